@@ -19,7 +19,9 @@ import dev.rondo.etcd.testing.etcd.EtcdMember;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,15 +51,16 @@ class CrowdTest {
     return runtime.totalMemory() - runtime.freeMemory();
   }
 
-  private static int ownThreads() {
-    return (int)
-        Thread.getAllStackTraces().keySet().stream()
-            .filter(thread -> thread.getName().startsWith("rondo-"))
-            .count();
+  /** Returns the threads of all clients, except for the event loops, which they share. */
+  private static Set<Thread> ownThreads() {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().matches("rondo-(?!io-).*"))
+        .collect(Collectors.toSet());
   }
 
   @Test
   void allAreServedSoonAfterItIsBackAndCostLittleMeanwhile() {
+    Set<Thread> ofEarlierTests = ownThreads();
     try (EtcdCluster cluster = backend.cluster().members(3).proxied().start();
         Connection connection = Connection.builder().endpoints(cluster.endpoints()).build()) {
       AsyncKvClient kv =
@@ -75,7 +78,8 @@ class CrowdTest {
         everySecond.add(knocks(cluster));
         await().pollDelay(Duration.ofSeconds(1)).atMost(Duration.ofSeconds(10)).until(() -> true);
       }
-      int threads = ownThreads();
+      List<Thread> threads =
+          ownThreads().stream().filter(thread -> !ofEarlierTests.contains(thread)).toList();
       long memory = usedMemory() - memoryBefore;
       cluster.members().forEach(EtcdMember::restart);
       await()
@@ -88,8 +92,8 @@ class CrowdTest {
 
       System.out.printf(
           "[figure] %s, crowd of %d: %d threads, %d KiB, connection attempts each second %s%n",
-          backend, CALLERS, threads, memory / 1024, everySecond);
-      assertThat(threads).isLessThan(10);
+          backend, CALLERS, threads.size(), memory / 1024, everySecond);
+      assertThat(threads).hasSizeLessThan(10);
       assertThat(memory).isLessThan(CALLERS * 16L * 1024);
       for (int i = 0; i < 3; i++) {
         long knocks = everySecond.get(everySecond.size() - 1).get(i) - everySecond.get(2).get(i);
