@@ -92,6 +92,12 @@ class MemberIdentificationTest {
   }
 
   private Calls connect(PickPolicy policy) {
+    Calls calls = startToConnect(policy);
+    await().until(() -> connected(connection) == 3);
+    return calls;
+  }
+
+  private Calls startToConnect(PickPolicy policy) {
     Connection made =
         Connection.builder()
             .endpoints(servers.stream().map(ScriptedServer::endpoint).toList())
@@ -99,7 +105,6 @@ class MemberIdentificationTest {
             .listener(events::add)
             .build();
     connection = made;
-    await().until(() -> connected(made) == 3);
     return Calls.over(made);
   }
 
@@ -151,6 +156,49 @@ class MemberIdentificationTest {
       Blocking.await(put(Calls.over(made)));
     }
     assertThat(puts()).containsExactly(3, 3, 0);
+  }
+
+  @Test
+  void theFirstMemberDoesNotWaitForSilentEndpointsUntilTheyFail() {
+    servers.subList(1, 3).forEach(server -> server.proxy().blackhole());
+
+    Blocking.await(put(startToConnect(PickPolicy.ROUND_ROBIN)));
+
+    assertThat(connection.endpoints()).allMatch(status -> status.lastFailure().isEmpty());
+  }
+
+  @Test
+  void aTieEndsWhenAnotherMemberCanBeReached() {
+    member(0, 0xabcd, 7, 1, false);
+    servers.get(2).stop();
+    CompletableFuture<PutResponse> write = put(startToConnect(PickPolicy.ROUND_ROBIN));
+    assertThat(awaitRefusal(1).reason()).contains("no cluster has more members");
+
+    servers.get(2).restart();
+
+    Blocking.await(write);
+    await().until(() -> connected(connection) == 2);
+    assertThat(puts().get(0)).isZero();
+  }
+
+  @Test
+  void aServerThatReportsAnotherClusterOnlyLaterIsDisconnected() {
+    servers
+        .get(2)
+        .on(
+            MaintenanceGrpc.getStatusMethod(),
+            (request, call) -> {
+              member(2, 0xabcd, 7, 3, false);
+              call.fail(io.grpc.Status.UNAVAILABLE);
+            });
+    Calls calls = startToConnect(PickPolicy.ROUND_ROBIN);
+
+    awaitRefusal(2);
+
+    for (int i = 0; i < 6; i++) {
+      Blocking.await(put(calls));
+    }
+    assertThat(puts().get(2)).isZero();
   }
 
   @Test

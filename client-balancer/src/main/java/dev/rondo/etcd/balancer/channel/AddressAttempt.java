@@ -1,6 +1,5 @@
 package dev.rondo.etcd.balancer.channel;
 
-import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.transport.ContextTimers;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
@@ -136,31 +135,35 @@ final class AddressAttempt {
     if (isOver) {
       return;
     }
-    Status objection = rejection(said, status);
-    if (objection != null) {
-      fail(objection);
-      return;
+    Duration took = Duration.ofNanos(System.nanoTime() - probeStartNanos);
+    if (said != null) {
+      ContextTimers.cancel(timeout); // the member has responded, but may have to wait for others
+      context
+          .admission()
+          .check(
+              connector.endpoint(),
+              said,
+              mismatch -> {
+                if (mismatch == null) {
+                  succeed(said, took);
+                } else {
+                  fail(mismatch.toStatus());
+                }
+              });
+    } else if (FailureReason.isForeign(status)) {
+      fail(status);
+    } else {
+      succeed(null, took); // a gRPC server that does not report its identity, such as a proxy
     }
-    end();
-    isInPlace = true;
-    connection.becomeReady(Duration.ofNanos(System.nanoTime() - probeStartNanos));
-    owner.connected(this, said);
   }
 
-  /**
-   * Returns why the server may not be used; null if it may. A gRPC server that does not report its
-   * identity, such as a proxy, may be used.
-   */
-  private @Nullable Status rejection(@Nullable MemberReport said, Status status) {
-    if (said == null) {
-      return FailureReason.isForeign(status) ? status : null;
+  private void succeed(@Nullable MemberReport said, Duration probeTime) {
+    if (!isOver) {
+      end();
+      isInPlace = true;
+      connection.becomeReady(probeTime);
+      owner.connected(this, said);
     }
-    ClusterIdMismatchException other = connector.rejection(said);
-    return other == null
-        ? null
-        : Status.FAILED_PRECONDITION
-            .withDescription(Code.CLUSTER_ID_MISMATCH.text())
-            .withCause(other);
   }
 
   private void fail(Status why) {

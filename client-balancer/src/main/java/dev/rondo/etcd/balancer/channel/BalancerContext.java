@@ -10,13 +10,15 @@ import io.grpc.SynchronizationContext;
  *
  * @param probes sends probes to members
  * @param livenessMonitor monitors every connection
+ * @param admission decides which members may be used
  */
 record BalancerContext(
     Helper helper,
     ChannelSettings settings,
     ContextTimers timers,
     MemberProbes probes,
-    LivenessMonitor livenessMonitor) {
+    LivenessMonitor livenessMonitor,
+    ClusterAdmission admission) {
   /** Returns the context in which all changes to endpoints run. */
   SynchronizationContext synchronization() {
     return helper.getSynchronizationContext();

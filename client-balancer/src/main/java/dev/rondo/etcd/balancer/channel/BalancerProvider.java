@@ -22,6 +22,7 @@ final class BalancerProvider extends LoadBalancerProvider {
   private final String name = "dev.rondo.etcd-" + UUID.randomUUID();
   private final ChannelSettings settings;
   private final MemberProbes probes;
+  private final KnownCluster cluster;
   private final Consumer<BalancerProvider> onDeadLoop;
   private volatile @Nullable EndpointBalancer balancer;
   private volatile boolean hasFailed; // so gRPC has given up the channel without a balancer
@@ -32,9 +33,13 @@ final class BalancerProvider extends LoadBalancerProvider {
    * @param onDeadLoop runs when gRPC does not end a cancelled call
    */
   BalancerProvider(
-      ChannelSettings settings, MemberProbes probes, Consumer<BalancerProvider> onDeadLoop) {
+      ChannelSettings settings,
+      MemberProbes probes,
+      KnownCluster cluster,
+      Consumer<BalancerProvider> onDeadLoop) {
     this.settings = settings;
     this.probes = probes;
+    this.cluster = cluster;
     this.onDeadLoop = onDeadLoop;
   }
 
@@ -75,7 +80,7 @@ final class BalancerProvider extends LoadBalancerProvider {
   public LoadBalancer newLoadBalancer(LoadBalancer.Helper helper) {
     try {
       EndpointBalancer made =
-          new EndpointBalancer(helper, settings, probes, () -> onDeadLoop.accept(this));
+          new EndpointBalancer(helper, settings, probes, cluster, () -> onDeadLoop.accept(this));
       balancer = made;
       return made;
     } catch (RuntimeException | Error e) {

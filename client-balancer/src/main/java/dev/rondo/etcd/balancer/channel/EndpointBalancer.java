@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -61,8 +60,6 @@ final class EndpointBalancer extends LoadBalancer {
   // the following fields are only used in the synchronization context
   private @Nullable PickTargets published;
   private Map<Endpoint, Status> publishedFailures = Map.of();
-  private long clusterId; // 0 until a member reports it
-  private boolean mayBeOther; // the whole endpoint list was replaced, so any cluster is accepted
   private boolean isReplacing;
   private final Queue<EndpointConnector> toReplace = new ArrayDeque<>();
 
@@ -72,14 +69,20 @@ final class EndpointBalancer extends LoadBalancer {
    * @param onDeadLoop runs when gRPC does not end a cancelled call
    */
   EndpointBalancer(
-      Helper helper, ChannelSettings settings, MemberProbes probes, Runnable onDeadLoop) {
+      Helper helper,
+      ChannelSettings settings,
+      MemberProbes probes,
+      KnownCluster cluster,
+      Runnable onDeadLoop) {
     this.helper = helper;
     this.settings = settings;
     this.timers = new ContextTimers(helper.getSynchronizationContext(), settings.scheduler());
     leaderProber =
         new LeaderProber(timers, probes, leaderTracker, () -> connectors.values(), this::publish);
     livenessMonitor = new LivenessMonitor(timers, settings.liveness(), new Liveness(onDeadLoop));
-    context = new BalancerContext(helper, settings, timers, probes, livenessMonitor);
+    ClusterAdmission admission =
+        new ClusterAdmission(cluster, timers, settings.allowsNewCluster(), this::clusterChanged);
+    context = new BalancerContext(helper, settings, timers, probes, livenessMonitor, admission);
     for (RequiredMember requiredMember :
         RequiredMember.values()) { // separate cursors, so that calls of each kind are spread evenly
       strategies.put(requiredMember, strategy(settings.policy()));
@@ -119,9 +122,6 @@ final class EndpointBalancer extends LoadBalancer {
 
   private void replace(List<Endpoint> wanted) {
     Map<Endpoint, EndpointConnector> before = connectors;
-    if (Collections.disjoint(before.keySet(), wanted)) {
-      mayBeOther = true;
-    }
     Map<Endpoint, EndpointConnector> after = new LinkedHashMap<>();
     List<EndpointConnector> made = new ArrayList<>();
     for (Endpoint endpoint : wanted) {
@@ -133,6 +133,7 @@ final class EndpointBalancer extends LoadBalancer {
       after.put(endpoint, connector);
     }
     connectors = after;
+    context.admission().endpointsChanged(after);
     made.forEach(EndpointConnector::connect);
     changed();
     before.values().stream()
@@ -234,53 +235,10 @@ final class EndpointBalancer extends LoadBalancer {
     return failures;
   }
 
-  /**
-   * Returns why a member of this cluster may not be used; null if it may. After a restore from a
-   * backup, the cluster may have another ID. It is accepted only once all endpoints report it,
-   * because a single address may have been taken over by another cluster.
-   */
-  @Nullable ClusterIdMismatchException rejection(EndpointConnector connector, long memberOf) {
-    if (clusterId != 0 && clusterId != memberOf && !mayBeOther) {
-      if (connectors.values().stream().anyMatch(EndpointConnector::isConnected)) {
-        return new ClusterIdMismatchException(
-            memberOf, "which is not the cluster of the other endpoints");
-      }
-      String before = "and no longer one of " + Long.toHexString(clusterId) + "; ";
-      if (connectors.size() == 1 && !settings.allowsNewCluster()) {
-        return new ClusterIdMismatchException(
-            memberOf, before + "allowNewCluster lets a single endpoint change its cluster");
-      }
-      List<Endpoint> others =
-          connectors.values().stream()
-              .filter(other -> other != connector && !other.hasRefused(memberOf))
-              .map(EndpointConnector::endpoint)
-              .toList();
-      if (!others.isEmpty()) {
-        return new ClusterIdMismatchException(
-            memberOf,
-            before + "it is accepted once all endpoints report it; still missing: " + others);
-      }
-    }
-    joinCluster(memberOf);
-    return null;
-  }
-
-  private void joinCluster(long cluster) {
-    long before = clusterId;
-    clusterId = cluster;
-    mayBeOther = false;
-    if (before != 0 && before != cluster) {
-      leaderTracker.reset();
-      probedTerm = 0;
-      settings.listener().onEvent(new ConnectionEvent.ClusterChanged(before, cluster));
-      synchronization().execute(this::connectAll);
-    }
-  }
-
-  private void connectAll() {
-    connectors.values().stream()
-        .filter(connector -> !connector.isConnected())
-        .forEach(EndpointConnector::connect);
+  private void clusterChanged(ConnectionEvent.ClusterChanged change) {
+    leaderTracker.reset();
+    probedTerm = 0;
+    settings.listener().onEvent(change);
   }
 
   /** Handles a report of a member. */
@@ -411,6 +369,7 @@ final class EndpointBalancer extends LoadBalancer {
     connectors.values().forEach(EndpointConnector::close);
     livenessMonitor.stop();
     leaderProber.stop();
+    context.admission().stop();
     var unused = timers.schedule(livenessMonitor::endCalls, GRACE);
   }
 

@@ -97,6 +97,7 @@ public final class EndpointChannel extends Channel {
   }
 
   private final ChannelSettings settings;
+  private final KnownCluster cluster = new KnownCluster();
   private final ReentrantLock lock = new ReentrantLock();
   private final Backoff backoff = // guarded by the lock
       new Backoff(MAX_BACKOFF, () -> ThreadLocalRandom.current().nextDouble());
@@ -128,7 +129,7 @@ public final class EndpointChannel extends Channel {
 
   private Generation open(@Nullable EventLoopGroup ownLoops, Duration replaceableAfter) {
     MemberProbes probes = new MemberProbes(settings.scheduler(), settings.addToken());
-    BalancerProvider balancer = new BalancerProvider(settings, probes, this::replaceDead);
+    BalancerProvider balancer = new BalancerProvider(settings, probes, cluster, this::replaceDead);
     boolean isSocketFile = settings.scheme().isSocketFile();
     NettyChannelBuilder builder = builder();
     if (isSocketFile) {

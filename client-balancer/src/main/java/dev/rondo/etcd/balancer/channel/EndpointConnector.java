@@ -127,6 +127,13 @@ final class EndpointConnector {
     next.start();
   }
 
+  /** Ends the backoff, if the endpoint could not be reached. */
+  void retryNow() {
+    if (connectorStatus.state() == State.DISCONNECTED) {
+      connect();
+    }
+  }
+
   private void stopTrying(Status why) {
     ContextTimers.cancel(retry);
     retry = null;
@@ -134,11 +141,6 @@ final class EndpointConnector {
       attempt.cancel(why);
       attempt = null;
     }
-  }
-
-  /** Returns why a member with this report may not be used; null if it may. */
-  @Nullable ClusterIdMismatchException rejection(MemberReport said) {
-    return said.clusterId() == 0 ? null : balancer.rejection(this, said.clusterId());
   }
 
   /** Returns whether the last attempt reached a member of this cluster and rejected it. */
@@ -152,7 +154,7 @@ final class EndpointConnector {
   /** Uses the connection that the attempt has made. */
   void connected(EndpointConnection made, @Nullable MemberReport said) {
     EndpointConnection before = connection;
-    attempt = null;
+    attemptEnded();
     connection = made;
     report = said;
     lastFailure = null;
@@ -177,7 +179,7 @@ final class EndpointConnector {
 
   /** Handles a failed attempt. */
   void failed(Status reason) {
-    attempt = null;
+    attemptEnded();
     Status why = context.settings().credentials().explain(reason);
     if (connection != null) {
       keepCurrent(why);
@@ -187,6 +189,11 @@ final class EndpointConnector {
     setState(State.DISCONNECTED);
     retry = context.timers().schedule(this::connect, backoff.next());
     balancer.changed();
+  }
+
+  private void attemptEnded() {
+    attempt = null;
+    context.admission().attemptEnded(endpoint);
   }
 
   /** Keeps the current connection because it could not be replaced. */
@@ -253,6 +260,9 @@ final class EndpointConnector {
             || FailureReason.failure(endpoint, lastFailure).code() != now.code();
     lastFailure = why;
     if (isNews) {
+      if (now.code() == Code.CLUSTER_ID_MISMATCH) {
+        log.warn("{} is not used: {}", endpoint, now.reason());
+      }
       context.settings().listener().onEvent(new ConnectionEvent.Disconnected(endpoint, now));
     }
   }
@@ -331,7 +341,20 @@ final class EndpointConnector {
   }
 
   private void reportReceived(EndpointConnection asked, @Nullable MemberReport said) {
-    if (said == null || asked != connection || rejection(said) != null) {
+    if (said == null || asked != connection) {
+      return;
+    }
+    context.admission().check(endpoint, said, mismatch -> checked(asked, said, mismatch));
+  }
+
+  private void checked(
+      EndpointConnection asked, MemberReport said, @Nullable ClusterIdMismatchException mismatch) {
+    if (asked != connection) {
+      return;
+    }
+    if (mismatch != null) { // it did not report at first, or it is a proxy with another target now
+      disconnect(mismatch.toStatus());
+      asked.drain(AddressAttempt.CONNECTION_LOST);
       return;
     }
     boolean isNews = !said.equals(report);

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.integration.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
@@ -12,20 +13,29 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.Disconnected;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.kv.KvCall;
+import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import io.grpc.Attributes;
+import io.grpc.netty.NettyChannelBuilder.LocalSocketPicker;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -36,6 +46,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class OtherClusterTest {
   private static final int CALLS = 10;
 
+  @RegisterExtension final CapturedLog log = new CapturedLog();
   private final List<ConnectionEvent> events = new CopyOnWriteArrayList<>();
   private final EtcdCluster other;
   private final EtcdMember member;
@@ -119,17 +130,36 @@ class OtherClusterTest {
                       .map(event -> ((Disconnected) event).failure())
                       .extracting(EndpointFailure::code, EndpointFailure::reason)
                       .containsExactly(tuple(failure.code(), failure.reason())));
+      assertThat(log.text()).containsOnlyOnce(endpoint + " is not used: " + failure.reason());
     }
   }
 
   @Test
-  void whicheverClusterAnswersFirstIsTheOneThatIsUsed() {
-    try (Etcd client = connect(member, odd, other.member(1))) {
-      client.awaitReady(Duration.ofSeconds(10));
+  void theClusterWithTheMostMembersIsUsedInEveryStart() {
+    for (int start = 0; start < 25; start++) {
+      try (Etcd client = connect(member, odd, other.member(1))) {
+        assertThat(client.kv().put("key", "value").header().clusterId()).isEqualTo(clusterId(odd));
+      }
+    }
 
-      Set<Long> served = served(client);
+    assertThat(log.text().lines().filter(line -> line.contains("is not used")))
+        .isNotEmpty()
+        .allSatisfy(
+            line ->
+                assertThat(line)
+                    .contains("WARN", member.endpoint(), Long.toHexString(clusterId(member))));
+  }
 
-      assertThat(served).hasSize(1).isSubsetOf(Set.of(clusterId(member), clusterId(odd)));
+  @Test
+  void noneOfTwoEqualClustersIsUsedUntilTheListIsCorrected() {
+    try (Etcd client = connect(member, odd)) {
+      var hasty = client.kv().with(call -> call.waitForReady(false));
+      assertThatThrownBy(() -> hasty.put("key", "value"))
+          .hasMessageContaining("remove the endpoints of the wrong one");
+
+      client.connection().replaceEndpoints(List.of(odd.endpoint()));
+
+      assertThat(served(client)).containsExactly(clusterId(odd));
     }
   }
 
@@ -143,6 +173,47 @@ class OtherClusterTest {
 
       assertThat(served(client)).containsExactly(clusterId(odd));
       await().until(() -> AllConnected.of(client.connection()));
+    }
+  }
+
+  @Test
+  void aChannelThatReplacesAnotherKeepsItsCluster() {
+    AtomicBoolean isBreaking = new AtomicBoolean();
+    LocalSocketPicker breaking =
+        new LocalSocketPicker() {
+          @Override
+          public @Nullable SocketAddress createSocketAddress(
+              SocketAddress remote, Attributes ignored) {
+            if (isBreaking.getAndSet(false)) {
+              throw new IllegalStateException(
+                  "thrown by the test, so that gRPC gives up its channel");
+            }
+            return null;
+          }
+        };
+    GrpcTuning tuning =
+        GrpcTuning.builder().channel(channel -> channel.localSocketPicker(breaking)).build();
+    try (Etcd client =
+        Etcd.builder().endpoints(member.endpoint()).grpc(tuning).listener(events::add).build()) {
+      client.awaitReady(Duration.ofSeconds(10));
+
+      member.pause(); // so that only the other cluster responds to the new channel
+      try {
+        isBreaking.set(true);
+        client.connection().replaceEndpoints(List.of(member.endpoint(), odd.endpoint()));
+
+        await()
+            .untilAsserted(
+                () ->
+                    assertThat(client.connection().endpoints())
+                        .extracting(status -> status.lastFailure().map(EndpointFailure::code))
+                        .contains(Optional.of(Code.CLUSTER_ID_MISMATCH)));
+      } finally {
+        member.resume();
+      }
+
+      assertThat(served(client)).containsExactly(clusterId(member));
+      assertThat(events).contains(new ConnectionEvent.ChannelReplaced());
     }
   }
 }

@@ -1,0 +1,209 @@
+package dev.rondo.etcd.balancer.channel;
+
+import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.ClusterChanged;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.ConnectionLog;
+import dev.rondo.etcd.balancer.transport.ContextTimers;
+import io.grpc.SynchronizationContext.ScheduledHandle;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Admits only the members of one cluster. At first that is the cluster with the most members among
+ * the endpoints. Later it changes only if all endpoints report another one, as after a restore from
+ * a backup, because a single address may have been taken over by another cluster.
+ *
+ * <p>Runs in gRPC's synchronization context.
+ */
+final class ClusterAdmission {
+  private static final Logger log = ConnectionLog.get();
+
+  /**
+   * The first member waits for the others for at most ten of these ticks. A pause of this process
+   * costs only one of them.
+   */
+  private static final Duration TICK = Duration.ofMillis(50);
+
+  private static final int VOTE_TICKS = 10;
+
+  /** A member that waits for the vote. */
+  private record Applicant(
+      Endpoint endpoint, long clusterId, Consumer<@Nullable ClusterIdMismatchException> verdict) {}
+
+  private final KnownCluster cluster;
+  private final ContextTimers timers;
+  private final boolean allowsNewCluster;
+  private final Consumer<ClusterChanged> onChange;
+  private final List<Applicant> applicants = new ArrayList<>();
+  private Map<Endpoint, EndpointConnector> connectors = Map.of();
+  private ClusterVote vote = new ClusterVote(Set.of()); // empty unless a vote is under way
+  private @Nullable ScheduledHandle tick;
+
+  /**
+   * Creates an admission without endpoints.
+   *
+   * @param allowsNewCluster whether a single endpoint may change to another cluster
+   * @param onChange is called before the first member of another cluster is admitted
+   */
+  ClusterAdmission(
+      KnownCluster cluster,
+      ContextTimers timers,
+      boolean allowsNewCluster,
+      Consumer<ClusterChanged> onChange) {
+    this.cluster = cluster;
+    this.timers = timers;
+    this.allowsNewCluster = allowsNewCluster;
+    this.onChange = onChange;
+  }
+
+  /** Handles a new endpoint list, before its new endpoints connect. */
+  void endpointsChanged(Map<Endpoint, EndpointConnector> changed) {
+    connectors = changed;
+    cluster.endpointsChanged(changed.keySet());
+    applicants.removeIf(applicant -> !changed.containsKey(applicant.endpoint()));
+    vote = vote.among(changed.keySet());
+    ContextTimers.cancel(tick);
+    if (!vote.isEmpty()) {
+      countDown(VOTE_TICKS);
+    }
+  }
+
+  /**
+   * Decides whether a member may be used: at once, or at the end of the vote. A member that does
+   * not report its cluster may.
+   *
+   * @param verdict receives why the member may not be used; null if it may
+   */
+  void check(
+      Endpoint endpoint,
+      MemberReport report,
+      Consumer<@Nullable ClusterIdMismatchException> verdict) {
+    if (report.clusterId() == 0) {
+      verdict.accept(null);
+    } else if (cluster.isChosen()) {
+      verdict.accept(admit(endpoint, report.clusterId()));
+    } else {
+      if (vote.isEmpty()) {
+        startVote();
+      }
+      vote.add(endpoint, report);
+      applicants.add(new Applicant(endpoint, report.clusterId(), verdict));
+      count();
+    }
+  }
+
+  /** Handles the end of an attempt to connect, after which the endpoint has no more to report. */
+  void attemptEnded(Endpoint endpoint) {
+    if (!vote.isEmpty()) {
+      vote.stopWaitingFor(endpoint);
+      timers.context().execute(this::count); // once the connector has its new state
+    }
+  }
+
+  private void startVote() {
+    vote = new ClusterVote(connectors.keySet());
+    for (EndpointConnector connector : connectors.values()) {
+      if (connector.isConnected()) {
+        vote.stopWaitingFor(connector.endpoint());
+      } else {
+        connector.retryNow(); // it may have failed only because our own network was not up yet
+      }
+    }
+    countDown(VOTE_TICKS);
+  }
+
+  private void countDown(int ticks) {
+    if (ticks > 0) {
+      tick = timers.schedule(() -> countDown(ticks - 1), TICK);
+    } else {
+      vote.stopWaiting();
+      count();
+    }
+  }
+
+  private void count() {
+    vote.winner().ifPresent(this::choose);
+    if (vote.isWaiting()) {
+      return;
+    }
+    List<Applicant> decided = List.copyOf(applicants);
+    applicants.clear();
+    for (Applicant applicant : decided) {
+      applicant.verdict().accept(verdictOfVote(applicant.clusterId()));
+    }
+  }
+
+  private @Nullable ClusterIdMismatchException verdictOfVote(long clusterId) {
+    if (!cluster.isChosen()) {
+      return new ClusterIdMismatchException(
+          clusterId,
+          "and no cluster has more members among the endpoints than the others;"
+              + " remove the endpoints of the wrong one");
+    }
+    return clusterId == cluster.id() ? null : notOfTheOthers(clusterId);
+  }
+
+  private @Nullable ClusterIdMismatchException admit(Endpoint endpoint, long clusterId) {
+    if (clusterId == cluster.id()) {
+      return null;
+    }
+    List<EndpointConnector> others =
+        connectors.values().stream().filter(other -> !other.endpoint().equals(endpoint)).toList();
+    if (others.stream().anyMatch(EndpointConnector::isConnected)) {
+      return notOfTheOthers(clusterId);
+    }
+    String before = "and no longer one of " + Long.toHexString(cluster.id()) + "; ";
+    if (others.isEmpty() && !allowsNewCluster) {
+      return new ClusterIdMismatchException(
+          clusterId, before + "allowNewCluster lets a single endpoint change its cluster");
+    }
+    List<Endpoint> missing =
+        others.stream()
+            .filter(other -> !other.hasRefused(clusterId))
+            .map(EndpointConnector::endpoint)
+            .toList();
+    if (!missing.isEmpty()) {
+      return new ClusterIdMismatchException(
+          clusterId,
+          before + "it is accepted once all endpoints report it; still missing: " + missing);
+    }
+    choose(clusterId);
+    others.forEach(EndpointConnector::retryNow);
+    return null;
+  }
+
+  private static ClusterIdMismatchException notOfTheOthers(long clusterId) {
+    return new ClusterIdMismatchException(
+        clusterId, "which is not the cluster of the other endpoints");
+  }
+
+  private void choose(long clusterId) {
+    endVote();
+    long before = cluster.id();
+    cluster.choose(clusterId);
+    if (before != 0 && before != clusterId) {
+      log.info(
+          "the endpoints belong to cluster {} now, no longer to {}",
+          Long.toHexString(clusterId),
+          Long.toHexString(before));
+      onChange.accept(new ClusterChanged(before, clusterId));
+    }
+  }
+
+  private void endVote() {
+    ContextTimers.cancel(tick);
+    vote = new ClusterVote(Set.of());
+  }
+
+  /** Ends a vote without a result. */
+  void stop() {
+    endVote();
+    applicants.clear();
+  }
+}
