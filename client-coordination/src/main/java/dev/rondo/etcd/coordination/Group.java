@@ -45,10 +45,11 @@ public final class Group implements AutoCloseable {
 
   /**
    * Registers a member until it is closed. If its lease is lost, for example because no member of
-   * the cluster could be reached for a while, the client registers it again.
+   * the cluster could be reached for a while, or if its key is deleted, the client registers it
+   * again.
    *
    * @param name different for each member, such as its address; a member of the same name is
-   *     replaced
+   *     replaced, and comes back when this one leaves
    */
   public GroupMember join(String name, String value) {
     Recipes.checkName(name);

@@ -1,8 +1,10 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.lease.BoundKey;
 import dev.rondo.etcd.lease.LeaseStatus;
 import dev.rondo.etcd.lease.SelfHealingLease;
+import java.util.function.Consumer;
 
 /** The registration of a member of a {@link Group}, until it is closed. */
 public final class GroupMember implements AutoCloseable {
@@ -25,9 +27,26 @@ public final class GroupMember implements AutoCloseable {
     }
   }
 
-  /** Replaces the value that other members see. */
+  /** Replaces the value that other members see. If that fails, the member keeps its old value. */
   public void update(String value) {
     lease.bind(key, Bytes.utf8(value));
+  }
+
+  /**
+   * Returns whether others see this member, as far as this process knows. They do not while it is
+   * being registered again, or while another member has taken its name.
+   */
+  public boolean isRegistered() {
+    return lease.isAlive()
+        && lease.keys().stream().anyMatch(own -> own.state() == BoundKey.State.BOUND);
+  }
+
+  /**
+   * Calls {@code listener} after each change of the state of this member's key from now on, on the
+   * connection's executor.
+   */
+  public void onKeyChange(Consumer<BoundKey> listener) {
+    lease.onKeyChange(listener);
   }
 
   /** Returns the status of the lease that keeps the member registered. */

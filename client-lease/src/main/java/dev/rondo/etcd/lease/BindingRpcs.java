@@ -12,7 +12,9 @@ import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.wire.Compare;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
 import dev.rondo.etcd.wire.KVGrpc;
+import dev.rondo.etcd.wire.KeyValue;
 import dev.rondo.etcd.wire.PutRequest;
+import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
@@ -25,6 +27,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class BindingRpcs {
   static final String OPERATION = "lease bind";
+
+  /**
+   * What a request has left or found.
+   *
+   * @param state {@code PENDING} if the key does not exist, or has an outdated value
+   * @param revision the mod revision of a key that is {@code BOUND}
+   */
+  record StoredKey(BoundKey.State state, long revision) {
+    static final StoredKey MISSING = new StoredKey(BoundKey.State.PENDING, 0);
+    static final StoredKey TAKEN = new StoredKey(BoundKey.State.TAKEN, 0);
+
+    static StoredKey bound(long revision) {
+      return new StoredKey(BoundKey.State.BOUND, revision);
+    }
+  }
 
   private BindingRpcs() {}
 
@@ -39,11 +56,11 @@ final class BindingRpcs {
   }
 
   /** Puts the key, and overwrites what is there. */
-  static CompletableFuture<BoundKey.State> put(Calls calls, LeaseId id, Bytes key, Bytes value) {
+  static CompletableFuture<StoredKey> put(Calls calls, LeaseId id, Bytes key, Bytes value) {
     return calls.call(
         Rpc.repeatable(OPERATION, KVGrpc.getPutMethod(), answer -> answer.getHeader()),
         put(id, key, value),
-        answer -> BoundKey.State.BOUND);
+        answer -> StoredKey.bound(answer.getHeader().getRevision()));
   }
 
   private static PutRequest put(LeaseId id, Bytes key, Bytes value) {
@@ -55,8 +72,7 @@ final class BindingRpcs {
   }
 
   /** Puts the key unless it exists and does not belong to this lease. */
-  static CompletableFuture<BoundKey.State> restore(
-      Calls calls, LeaseId id, Bytes key, Bytes value) {
+  static CompletableFuture<StoredKey> restore(Calls calls, LeaseId id, Bytes key, Bytes value) {
     RequestOp put = RequestOp.newBuilder().setRequestPut(put(id, key, value)).build();
     TxnRequest ifAbsent = TxnRequest.newBuilder().addCompare(absent(key)).addSuccess(put).build();
     TxnRequest unlessTaken =
@@ -71,16 +87,39 @@ final class BindingRpcs {
         BindingRpcs::restored);
   }
 
-  private static BoundKey.State restored(TxnResponse answer) {
+  private static StoredKey restored(TxnResponse answer) {
     boolean isPut =
         answer.getSucceeded()
             || (answer.getResponsesCount() == 1
                 && answer.getResponses(0).getResponseTxn().getSucceeded());
-    return isPut ? BoundKey.State.BOUND : BoundKey.State.TAKEN;
+    return isPut ? StoredKey.bound(answer.getHeader().getRevision()) : StoredKey.TAKEN;
+  }
+
+  /**
+   * Reads the key through a quorum.
+   *
+   * @param known the last known mod revision. An older key was restored from a backup.
+   */
+  static CompletableFuture<StoredKey> check(Calls calls, LeaseId id, Bytes key, long known) {
+    return calls.call(
+        Rpc.read(OPERATION, KVGrpc.getRangeMethod(), answer -> answer.getHeader()),
+        // With its value, because etcd 3.7 leaves out the lease as well if only keys are requested.
+        RangeRequest.newBuilder().setKey(Wire.bytes(key)).build(),
+        answer ->
+            answer.getKvsCount() == 0 ? StoredKey.MISSING : found(answer.getKvs(0), id, known));
+  }
+
+  private static StoredKey found(KeyValue stored, LeaseId id, long known) {
+    if (stored.getLease() != id.value()) {
+      return StoredKey.TAKEN;
+    }
+    return stored.getModRevision() < known
+        ? StoredKey.MISSING
+        : StoredKey.bound(stored.getModRevision());
   }
 
   /** Deletes the key if it belongs to this lease. */
-  static CompletableFuture<BoundKey.State> delete(Calls calls, LeaseId id, Bytes key) {
+  static CompletableFuture<StoredKey> delete(Calls calls, LeaseId id, Bytes key) {
     DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(Wire.bytes(key)).build();
     TxnRequest ifOurs =
         TxnRequest.newBuilder()
@@ -90,7 +129,7 @@ final class BindingRpcs {
     return calls.call(
         Rpc.repeatable("lease unbind", KVGrpc.getTxnMethod(), answer -> answer.getHeader()),
         ifOurs,
-        answer -> BoundKey.State.PENDING);
+        answer -> StoredKey.MISSING);
   }
 
   private static Compare isUnder(LeaseId id, Bytes key) {

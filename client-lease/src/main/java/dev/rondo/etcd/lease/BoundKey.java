@@ -16,12 +16,11 @@ public record BoundKey(Bytes key, State state, Optional<EtcdException> failure) 
   public enum State {
     /** The key is being put, or waits for the lease to be granted again. */
     PENDING,
-    /** The key was put with the current lease. Later changes by others are not noticed. */
+    /** The key exists with the current lease. If it is deleted, it is put again. */
     BOUND,
     /**
-     * When the lease was granted again, another client had written the key, so it was not
-     * overwritten. The client retries the next time that it grants the lease again. Another {@link
-     * SelfHealingLease#bind bind} overwrites the key.
+     * Somebody else has written the key, with another lease or with none. It is put again as soon
+     * as it is deleted. Another {@link SelfHealingLease#bind bind} overwrites it.
      */
     TAKEN
   }

@@ -3,9 +3,12 @@ package dev.rondo.etcd.lease;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.internal.Backoff;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Timer;
+import dev.rondo.etcd.lease.BindingRpcs.StoredKey;
+import dev.rondo.etcd.lease.watch.BoundKeyWatcher;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -13,28 +16,32 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A key that is bound to a {@link RegrantingLease}. Sends one request at a time, so that none
- * overtakes another. Used by the lease's tasks only.
+ * overtakes another. Used by the lease's tasks only, except as a listener.
  */
-final class KeyBinding {
+final class KeyBinding implements BoundKeyWatcher.KeyListener {
   private enum Request {
     /** Puts the key for the user, whatever its value is. */
     PUT,
-    /**
-     * Puts the key again after the lease was granted again, unless another client has written it.
-     */
+    /** Puts the key again, unless another client has written it. */
     RESTORE,
+    /** Reads the key, which somebody else may have changed. */
+    CHECK,
     DELETE
   }
 
   private final RegrantingLease lease;
   private final Calls calls;
+  private final BoundKeyWatcher watcher;
   private final Bytes fullKey; // with the prefix of the namespace
   private final Backoff backoff = new Backoff(() -> ThreadLocalRandom.current().nextDouble());
-  private BoundKey toBoundKey;
+  private BoundKey status;
   private Bytes value = Bytes.EMPTY;
+  private @Nullable Bytes confirmedValue; // of the last successful bind; then the key is watched
+  private long revision; // the last known mod revision
   private boolean isBound;
+  private boolean isInDoubt; // the key may have changed since the last request was sent
   private @Nullable Request next; // sent when the lease is not lost and nothing is in flight
-  private boolean isInFlight;
+  private @Nullable Request inFlight;
   private @Nullable TaskFuture<Void> bindingFuture; // for the last bind or unbind
   private @Nullable Timer timeout; // of the last bind
   private @Nullable Timer retry;
@@ -42,8 +49,9 @@ final class KeyBinding {
   KeyBinding(RegrantingLease lease, Calls calls, Bytes key, Bytes fullKey) {
     this.lease = lease;
     this.calls = calls;
+    this.watcher = BoundKeyWatcher.of(calls);
     this.fullKey = fullKey;
-    this.toBoundKey = new BoundKey(key, BoundKey.State.PENDING, Optional.empty());
+    this.status = new BoundKey(key, BoundKey.State.PENDING, Optional.empty());
   }
 
   boolean isBound() {
@@ -51,7 +59,7 @@ final class KeyBinding {
   }
 
   BoundKey toBoundKey() {
-    return toBoundKey;
+    return status;
   }
 
   void bind(Bytes newValue, TaskFuture<Void> newWaiter) {
@@ -64,6 +72,7 @@ final class KeyBinding {
               }
             });
     timeout = lease.after(calls.settings().timeout(), this::timedOut);
+    backoff.reset();
     value = newValue;
     isBound = true;
     setState(BoundKey.State.PENDING, null);
@@ -71,7 +80,7 @@ final class KeyBinding {
   }
 
   void unbind(TaskFuture<Void> newWaiter) {
-    isBound = false;
+    stop();
     lease.updateKeys(); // first, because the caller may read them as soon as the wait ends
     replaceWaiter(newWaiter, "the key was unbound");
     if (lease.isLost()) {
@@ -98,7 +107,7 @@ final class KeyBinding {
   /** The lease was lost, so the server has deleted the key. */
   void lost() {
     if (isBound) {
-      setState(BoundKey.State.PENDING, null);
+      changeState(BoundKey.State.PENDING);
     } else {
       next = null;
       endWait(null);
@@ -110,6 +119,35 @@ final class KeyBinding {
     backoff.reset();
     if (isBound) {
       putAgain();
+    }
+  }
+
+  @Override
+  public void onPut(LeaseId owner) {
+    lease.run(
+        () -> {
+          boolean isOwnExpected =
+              inFlight == null ? status.state() == BoundKey.State.BOUND : inFlight != Request.CHECK;
+          if (!isOwnExpected || !owner.equals(lease.id())) {
+            doubt();
+          }
+        });
+  }
+
+  @Override
+  public void onDoubt() {
+    lease.run(this::doubt);
+  }
+
+  private void doubt() {
+    isInDoubt = true;
+    checkIfInDoubt();
+  }
+
+  /** A pending key needs no check, because the request that puts it shows its state. */
+  private void checkIfInDoubt() {
+    if (isInDoubt && isBound && inFlight == null && status.state() != BoundKey.State.PENDING) {
+      request(Request.CHECK);
     }
   }
 
@@ -125,48 +163,67 @@ final class KeyBinding {
 
   private void sendNext() {
     Request now = next;
-    if (now == null || isInFlight || lease.isLost()) {
+    if (now == null || inFlight != null || lease.isLost()) {
       return;
     }
     next = null;
-    isInFlight = true;
+    inFlight = now;
+    isInDoubt = false;
     long generation = lease.restorations();
     var unused =
         send(now)
             .whenComplete(
-                (state, failure) -> lease.run(() -> answered(generation, state, failure)));
+                (stored, failure) -> lease.run(() -> answered(now, generation, stored, failure)));
   }
 
-  private CompletableFuture<BoundKey.State> send(Request request) {
+  private CompletableFuture<StoredKey> send(Request request) {
     return switch (request) {
       case PUT -> BindingRpcs.put(calls, lease.id(), fullKey, value);
       case RESTORE -> BindingRpcs.restore(calls, lease.id(), fullKey, value);
+      case CHECK -> BindingRpcs.check(calls, lease.id(), fullKey, revision);
       case DELETE -> BindingRpcs.delete(calls, lease.id(), fullKey);
     };
   }
 
   private void answered(
-      long generation, BoundKey.@Nullable State state, @Nullable Throwable failure) {
-    isInFlight = false;
+      Request request, long generation, @Nullable StoredKey stored, @Nullable Throwable failure) {
+    inFlight = null;
     if (next != null) {
       sendNext();
     } else if (!isBound) {
       endWait(failure instanceof EtcdException known ? known : null);
       lease.forget(this);
     } else if (generation == lease.restorations() && !lease.isLost()) { // else restore() follows
-      if (state != null) {
-        setState(state, null);
-        endWait(null);
+      if (stored != null) {
+        succeeded(stored);
+      } else if (request == Request.CHECK) {
+        retry = lease.after(backoff.next(), this::doubt);
       } else if (failure instanceof EtcdException known) {
         refused(known);
       }
     }
   }
 
+  private void succeeded(StoredKey stored) {
+    if (confirmedValue == null) {
+      watcher.add(fullKey, this);
+    }
+    confirmedValue = value;
+    changeState(stored.state());
+    endWait(null);
+    switch (stored.state()) {
+      case BOUND -> revision = stored.revision();
+      // after a backoff, because somebody may delete the key each time that it appears
+      case PENDING -> retry = lease.after(backoff.next(), this::putAgain);
+      case TAKEN -> {}
+    }
+    checkIfInDoubt();
+  }
+
   private void refused(EtcdException failure) {
     boolean isLost = failure.code() == Code.LEASE_NOT_FOUND;
     if (bindingFuture != null && !isLost) {
-      cancelPut(failure);
+      bindFailed(failure);
       return;
     }
     setState(BoundKey.State.PENDING, failure);
@@ -176,13 +233,24 @@ final class KeyBinding {
     }
   }
 
+  /** Goes back to the value that was bound before, so that a registration does not end by this. */
+  private void bindFailed(EtcdException failure) {
+    if (confirmedValue == null) {
+      cancelPut(failure);
+    } else {
+      value = confirmedValue;
+      endWait(failure);
+      request(Request.RESTORE);
+    }
+  }
+
   private void timedOut() {
     String reason = lease.isLost() ? ": the lease is lost" : "";
-    cancelPut(
+    bindFailed(
         BindingRpcs.failure(
             Code.DEADLINE_EXCEEDED,
             "not put within " + calls.settings().timeout() + reason,
-            toBoundKey.failure().orElse(null)));
+            status.failure().orElse(null)));
   }
 
   private void cancelled(TaskFuture<Void> cancelled) {
@@ -196,7 +264,7 @@ final class KeyBinding {
     stop();
     lease.updateKeys();
     endWait(failure);
-    if (!isInFlight) {
+    if (inFlight == null) {
       lease.forget(this);
     }
   }
@@ -205,10 +273,20 @@ final class KeyBinding {
     isBound = false;
     next = null;
     Timer.stop(retry);
+    if (confirmedValue != null) {
+      confirmedValue = null;
+      watcher.remove(fullKey, this);
+    }
+  }
+
+  private void changeState(BoundKey.State state) {
+    if (state != status.state()) {
+      setState(state, null);
+    }
   }
 
   private void setState(BoundKey.State state, @Nullable EtcdException failure) {
-    toBoundKey = new BoundKey(toBoundKey.key(), state, Optional.ofNullable(failure));
+    status = new BoundKey(status.key(), state, Optional.ofNullable(failure));
     lease.changed(this);
   }
 

@@ -42,8 +42,9 @@ public interface SelfHealingLease extends LeaseHandle {
   }
 
   /**
-   * Puts {@code key} with this lease, and again each time the lease was granted again. Replaces the
-   * value that was bound before.
+   * Puts {@code key} with this lease, and again whenever it is missing: after the lease was lost,
+   * somebody deleted the key, or etcd was restored from a backup. That needs the permission to read
+   * the key. Replaces the value that was bound before.
    *
    * <p>The first put overwrites an existing key. Later ones do not overwrite what others have
    * written meanwhile; see {@link BoundKey.State#TAKEN}.
@@ -52,8 +53,9 @@ public interface SelfHealingLease extends LeaseHandle {
    * bound or unbound again before this is done, the later call replaces this one, which fails with
    * code {@code CANCELLED}.
    *
-   * @throws EtcdException if the key could not be put. It is not bound then, but it may exist if
-   *     the {@linkplain EtcdException#outcome() outcome} is unknown
+   * @throws EtcdException if the key could not be put. A value that was bound before stays bound.
+   *     Otherwise the key is not bound, but it may exist if the {@linkplain EtcdException#outcome()
+   *     outcome} is unknown
    * @throws IllegalArgumentException if the key is empty
    */
   void bind(Bytes key, Bytes value);

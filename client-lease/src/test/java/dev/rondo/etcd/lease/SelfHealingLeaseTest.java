@@ -25,6 +25,8 @@ import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.ResponseOp;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
+import dev.rondo.etcd.wire.WatchGrpc;
+import dev.rondo.etcd.wire.WatchResponse;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
@@ -312,6 +314,49 @@ class SelfHealingLeaseTest {
   }
 
   @Test
+  void keepsTheValueBeforeOneThatWasNotPutInTime() {
+    var lease = start(leases.with(call -> call.timeout(ofMillis(500))));
+    lease.bind(KEY, VALUE);
+    server.on(KVGrpc.getPutMethod(), (request, call) -> {});
+
+    assertThat(failure(() -> lease.bind(KEY, Bytes.utf8("new"))).code())
+        .isEqualTo(Code.DEADLINE_EXCEEDED);
+
+    await().until(() -> lease.keys().equals(List.of(bound())));
+    assertThat(restored().get(0).getSuccess(0).getRequestPut().getValue().toStringUtf8())
+        .isEqualTo(VALUE.utf8());
+  }
+
+  @Test
+  void theKeysOfAllLeasesShareAStreamThatEndsWithTheLastOfThem() {
+    server.on(
+        WatchGrpc.getWatchMethod(),
+        (request, call) -> {
+          if (request.hasCreateRequest()) {
+            call.send(
+                WatchResponse.newBuilder()
+                    .setCreated(true)
+                    .setWatchId(call.requests().size())
+                    .build());
+          }
+        });
+    var first = start();
+    var second = start();
+    first.bind("a", "1");
+    second.bind("b", "2");
+    server.awaitReceived(WatchGrpc.getWatchMethod(), 2);
+
+    first.close();
+    server.awaitReceived(WatchGrpc.getWatchMethod(), 3);
+    second.close();
+
+    assertThat(server.calls(WatchGrpc.getWatchMethod())).hasSize(1);
+    var stream = server.calls(WatchGrpc.getWatchMethod()).get(0);
+    assertThat(stream.requests().get(2).getCancelRequest().getWatchId()).isEqualTo(1);
+    await().until(stream::isCancelled);
+  }
+
+  @Test
   void takesOverALeaseThatWasGrantedUnheard() {
     var lease = start();
     server.on(
@@ -403,7 +448,12 @@ class SelfHealingLeaseTest {
     assertThat(granted).containsExactly(lease.id().value());
     assertThat(failure(() -> lease.bind(KEY, VALUE)).code()).isEqualTo(Code.CLOSED);
     await().until(() -> states.equals(List.of(LeaseState.CLOSED)));
-    await().until(() -> server.cancelledCalls() == 1);
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(server.calls(LeaseGrpc.getLeaseKeepAliveMethod()))
+                    .singleElement()
+                    .matches(ScriptedCall::isCancelled));
   }
 
   @Test

@@ -1,5 +1,8 @@
 package dev.rondo.etcd.integration.coordination;
 
+import static dev.rondo.etcd.lease.BoundKey.State.BOUND;
+import static dev.rondo.etcd.lease.BoundKey.State.PENDING;
+import static dev.rondo.etcd.lease.BoundKey.State.TAKEN;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +12,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.coordination.Group;
 import dev.rondo.etcd.coordination.GroupMember;
 import dev.rondo.etcd.integration.SharedCluster;
+import dev.rondo.etcd.lease.BoundKey;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -66,9 +70,42 @@ class GroupTest {
 
       etcd.leases().revoke(etcd.kv().get("workers/a").orElseThrow().lease());
 
-      await().until(() -> group.members().isEmpty());
+      await().until(() -> etcd.kv().get("workers/a").isPresent());
       await().until(() -> group.members().size() == 1);
       member.close();
+    }
+  }
+
+  @Test
+  void aMemberWhoseKeyWasDeletedIsRegisteredAgain() {
+    List<BoundKey.State> states = new CopyOnWriteArrayList<>();
+    try (Group group = etcd.namespace("tenant/").coordination().group("workers");
+        GroupMember member = group.join("a", "idle")) {
+      member.onKeyChange(key -> states.add(key.state()));
+
+      etcd.kv().delete("tenant/workers/a");
+
+      await().until(() -> etcd.kv().get("tenant/workers/a").isPresent());
+      await().untilAsserted(() -> assertThat(states).containsExactly(PENDING, BOUND));
+      assertThat(member.isRegistered()).isTrue();
+    }
+  }
+
+  @Test
+  void aMemberComesBackWhenAnotherOfTheSameNameHasLeft() {
+    List<BoundKey.State> states = new CopyOnWriteArrayList<>();
+    try (Group group = etcd.coordination().group("workers");
+        GroupMember first = group.join("a", "first")) {
+      first.onKeyChange(key -> states.add(key.state()));
+
+      try (GroupMember second = group.join("a", "second")) {
+        await().until(() -> !first.isRegistered());
+        assertThat(second.isRegistered()).isTrue();
+        await().until(() -> group.members().equals(Map.of("a", "second")));
+      }
+
+      await().until(() -> group.members().equals(Map.of("a", "first")));
+      await().untilAsserted(() -> assertThat(states).containsExactly(TAKEN, PENDING, BOUND));
     }
   }
 }

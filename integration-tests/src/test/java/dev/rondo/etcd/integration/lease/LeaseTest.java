@@ -18,7 +18,6 @@ import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
-import dev.rondo.etcd.lease.BoundKey;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.lease.LeaseLoss;
@@ -287,14 +286,14 @@ class LeaseTest {
       leases.revoke(lease.id());
       kv.put("c", "of somebody else");
       await().atMost(ofSeconds(20)).until(() -> lease.restorations() == 1);
+
       await()
           .atMost(ofSeconds(20))
-          .until(
-              () -> lease.keys().stream().noneMatch(key -> key.state() == BoundKey.State.PENDING));
-
-      assertThat(lease.keys())
-          .extracting(key -> key.key().utf8() + " " + key.state())
-          .containsExactly("a BOUND", "b BOUND", "c TAKEN");
+          .untilAsserted(
+              () ->
+                  assertThat(lease.keys())
+                      .extracting(key -> key.key().utf8() + " " + key.state())
+                      .containsExactly("a BOUND", "b BOUND", "c TAKEN"));
       assertThat(kv.get(KeyRange.all()).kvs())
           .extracting(kv1 -> kv1.value().utf8())
           .containsExactly("1", "3", "of somebody else");

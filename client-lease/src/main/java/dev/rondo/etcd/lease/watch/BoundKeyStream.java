@@ -1,0 +1,148 @@
+package dev.rondo.etcd.lease.watch;
+
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.RpcStream;
+import dev.rondo.etcd.balancer.internal.StreamListener;
+import dev.rondo.etcd.balancer.internal.Timer;
+import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.lease.watch.BoundKeyWatcher.KeyListener;
+import dev.rondo.etcd.wire.Event;
+import dev.rondo.etcd.wire.WatchCancelRequest;
+import dev.rondo.etcd.wire.WatchCreateRequest;
+import dev.rondo.etcd.wire.WatchGrpc;
+import dev.rondo.etcd.wire.WatchRequest;
+import dev.rondo.etcd.wire.WatchResponse;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A gRPC stream with a watch for each bound key. It creates one watch at a time: that shows which
+ * key a response is for, even through a proxy, and spreads the reads that follow. Used by the tasks
+ * of the {@link BoundKeyWatcher} only.
+ */
+final class BoundKeyStream implements StreamListener<WatchResponse> {
+  private static final Rpc<WatchRequest, WatchResponse> WATCH =
+      Rpc.read("watch", WatchGrpc.getWatchMethod(), WatchResponse::getHeader);
+  private static final Duration CREATION_TIMEOUT = Duration.ofSeconds(5);
+
+  private final BoundKeyWatcher watcher;
+  private final RpcStream<WatchRequest> rpc;
+  private final Set<Bytes> waiting = new LinkedHashSet<>(); // for a watch, until its response
+  private final Map<Bytes, Long> idsByKey = new HashMap<>();
+  private final Set<Long> ids = new HashSet<>(); // the same ones
+  private @Nullable Bytes requested; // null if no response is due
+  private @Nullable Timer timeout;
+  private boolean isClosed;
+
+  BoundKeyStream(BoundKeyWatcher watcher, Calls calls) {
+    this.watcher = watcher;
+    this.rpc = calls.open(WATCH, watcher::run, this);
+    rpc.request(1);
+  }
+
+  Optional<Endpoint> endpoint() {
+    return rpc.endpoint();
+  }
+
+  boolean isWatching(Bytes key) {
+    return idsByKey.containsKey(key);
+  }
+
+  void add(Bytes key) {
+    waiting.add(key);
+    requestNext();
+  }
+
+  void remove(Bytes key) {
+    waiting.remove(key);
+    Long id = idsByKey.remove(key);
+    if (id != null) {
+      ids.remove(id);
+      cancel(id);
+    }
+  }
+
+  private void requestNext() {
+    if (requested != null || waiting.isEmpty()) {
+      return;
+    }
+    Bytes key = waiting.iterator().next();
+    requested = key;
+    timeout = watcher.after(CREATION_TIMEOUT, () -> watcher.failed(this, null));
+    rpc.send(
+        WatchRequest.newBuilder()
+            .setCreateRequest(WatchCreateRequest.newBuilder().setKey(Wire.bytes(key)))
+            .build());
+  }
+
+  private void cancel(long id) {
+    rpc.send(
+        WatchRequest.newBuilder()
+            .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id))
+            .build());
+  }
+
+  @Override
+  public void onMessage(WatchResponse response) {
+    if (isClosed) {
+      return;
+    }
+    rpc.request(1);
+    if (response.getCreated() && requested != null) {
+      answered(requested, response);
+    } else if (response.getCanceled() && ids.contains(response.getWatchId())) {
+      watcher.failed(this, null); // the watch has fallen behind a compaction
+    }
+    response.getEventsList().forEach(this::changed);
+  }
+
+  private void answered(Bytes key, WatchResponse response) {
+    Timer.stop(timeout);
+    requested = null;
+    boolean isWanted = waiting.remove(key);
+    if (response.getCanceled()) {
+      watcher.refused(key);
+    } else if (isWanted) {
+      idsByKey.put(key, response.getWatchId());
+      ids.add(response.getWatchId());
+      watcher.created(key);
+    } else {
+      cancel(response.getWatchId());
+    }
+    requestNext();
+  }
+
+  private void changed(Event event) {
+    for (KeyListener listener : watcher.listeners(Wire.bytes(event.getKv().getKey()))) {
+      if (event.getType() == Event.EventType.PUT) {
+        listener.onPut(LeaseId.of(event.getKv().getLease()));
+      } else {
+        listener.onDoubt();
+      }
+    }
+  }
+
+  @Override
+  public void onEnd(@Nullable EtcdException failure) {
+    if (!isClosed) {
+      watcher.failed(this, failure);
+    }
+  }
+
+  void close() {
+    isClosed = true;
+    Timer.stop(timeout);
+    rpc.cancel("the bound keys are no longer watched here");
+  }
+}

@@ -1,0 +1,239 @@
+package dev.rondo.etcd.lease.watch;
+
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.CallSettings;
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.balancer.internal.AvoidedEndpoints;
+import dev.rondo.etcd.balancer.internal.Backoff;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.Timer;
+import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.wire.KVGrpc;
+import dev.rondo.etcd.wire.RangeRequest;
+import dev.rondo.etcd.wire.RangeResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Watches all bound keys of a connection, over one stream after another. Safe for use by many
+ * threads: its state is confined to tasks that run one at a time.
+ *
+ * <p>It only says when a key should be read. So it needs no revisions, and nothing depends on the
+ * history that a compaction or a restore may remove.
+ */
+public final class BoundKeyWatcher implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(BoundKeyWatcher.class);
+
+  private static final Rpc<RangeRequest, RangeResponse> GET =
+      Rpc.read("get", KVGrpc.getRangeMethod(), RangeResponse::getHeader);
+
+  /** A stream that ends after this time is replaced with the shortest delay again. */
+  private static final Duration STABLE = Duration.ofSeconds(10);
+
+  private static final Duration MAX_BACKOFF_AFTER_REFUSAL = Duration.ofMinutes(1);
+
+  /** Is notified about one key, on the connection's scheduler. Must not block. */
+  public interface KeyListener {
+    /** Called when the key was put, with this lease or with {@link LeaseId#NONE}. */
+    void onPut(LeaseId lease);
+
+    /** Called when the key was deleted, and when it is watched after a time in which it was not. */
+    void onDoubt();
+  }
+
+  private static final class WatchedKey {
+    final List<KeyListener> listeners = new ArrayList<>(1);
+    final Backoff refusals = new Backoff(MAX_BACKOFF_AFTER_REFUSAL, BoundKeyWatcher::random);
+    boolean isRefused; // and not read since
+    boolean isDenialLogged;
+  }
+
+  private final Calls calls;
+  private final SerialExecutor tasks;
+
+  // Used by tasks only.
+  private final Map<Bytes, WatchedKey> keys = new LinkedHashMap<>();
+  private final AvoidedEndpoints avoided = new AvoidedEndpoints();
+  private final Backoff backoff = new Backoff(BoundKeyWatcher::random);
+  private @Nullable BoundKeyStream stream; // null without keys, and during a backoff
+  private @Nullable Timer timer; // ends the backoff, or resets it once the stream is stable
+
+  private BoundKeyWatcher(Calls calls) {
+    this.calls = calls;
+    this.tasks = new SerialExecutor(calls.scheduler());
+  }
+
+  /** Returns the watcher of the connection that {@code calls} use. */
+  public static BoundKeyWatcher of(Calls calls) {
+    return calls.shared(
+        BoundKeyWatcher.class,
+        () -> new BoundKeyWatcher(calls.with(CallSettings.DEFAULT).background()));
+  }
+
+  private static double random() {
+    return ThreadLocalRandom.current().nextDouble();
+  }
+
+  /** Notifies {@code listener} about {@code key} from now on, beginning with a doubt. */
+  public void add(Bytes key, KeyListener listener) {
+    run(
+        () -> {
+          List<KeyListener> listeners = keys.computeIfAbsent(key, k -> new WatchedKey()).listeners;
+          listeners.add(listener);
+          if (stream == null) {
+            open();
+          } else if (stream.isWatching(key)) {
+            listener.onDoubt();
+          } else {
+            stream.add(key);
+          }
+        });
+  }
+
+  /** Stops notifying {@code listener}. */
+  public void remove(Bytes key, KeyListener listener) {
+    run(
+        () -> {
+          WatchedKey watched = keys.get(key);
+          if (watched != null
+              && watched.listeners.remove(listener)
+              && watched.listeners.isEmpty()) {
+            forget(key);
+          }
+        });
+  }
+
+  private void forget(Bytes key) {
+    keys.remove(key);
+    if (keys.isEmpty()) {
+      closeStream();
+    } else if (stream != null) {
+      stream.remove(key);
+    }
+  }
+
+  void run(Runnable task) {
+    tasks.execute(task);
+  }
+
+  /** Runs {@code task} after this time. To be called by a task, like the methods below. */
+  Timer after(Duration delay, Runnable task) {
+    return tasks.schedule(calls.scheduler(), Timer.nanos(delay), task, this::close);
+  }
+
+  List<KeyListener> listeners(Bytes key) {
+    WatchedKey watched = keys.get(key);
+    return watched == null ? List.of() : watched.listeners;
+  }
+
+  private void open() {
+    closeStream();
+    BoundKeyStream opened = new BoundKeyStream(this, avoided.applyTo(calls));
+    stream = opened;
+    timer = after(STABLE, backoff::reset);
+    keys.keySet().forEach(opened::add);
+  }
+
+  private void reopenLater() {
+    closeStream();
+    timer = after(backoff.next(), this::open);
+  }
+
+  private void closeStream() {
+    Timer.stop(timer);
+    if (stream != null) {
+      stream.close();
+      stream = null;
+    }
+  }
+
+  void created(Bytes key) {
+    avoided.clear();
+    WatchedKey watched = keys.get(key);
+    if (watched != null) {
+      watched.isRefused = false;
+      watched.refusals.reset();
+      watched.listeners.forEach(KeyListener::onDoubt);
+    }
+  }
+
+  /** Replaces the current stream, which has ended or does not respond. */
+  void failed(BoundKeyStream failed, @Nullable EtcdException reason) {
+    log.debug("the stream that watches the bound keys has failed", reason);
+    failed.endpoint().ifPresent(avoided::add);
+    reopenLater();
+  }
+
+  /**
+   * Handles a watch that the server has refused. Either the token of the stream has expired, or the
+   * user may not read the key, and etcd 3.4 says the same for both. A read shows which it is, and
+   * gets a new token if necessary. The other keys stay on their stream until it succeeds.
+   */
+  void refused(Bytes key) {
+    WatchedKey watched = keys.get(key);
+    if (watched != null && !watched.isRefused) {
+      watched.isRefused = true;
+      readLater(key, watched);
+    }
+  }
+
+  private void readLater(Bytes key, WatchedKey watched) {
+    var unused = after(watched.refusals.next(), () -> read(key, watched));
+  }
+
+  private void read(Bytes key, WatchedKey watched) {
+    if (isStillRefused(key, watched)) {
+      RangeRequest count =
+          RangeRequest.newBuilder().setKey(Wire.bytes(key)).setCountOnly(true).build();
+      var unused =
+          calls
+              .call(GET, count, RangeResponse::getCount)
+              .whenCompleteAsync((found, failure) -> readEnded(key, watched, failure), tasks);
+    }
+  }
+
+  private void readEnded(Bytes key, WatchedKey watched, @Nullable Throwable failure) {
+    if (!isStillRefused(key, watched)) {
+      return;
+    }
+    if (failure == null) {
+      watched.isRefused = false;
+      if (stream != null) {
+        reopenLater();
+      }
+      return;
+    }
+    if (failure instanceof EtcdException known
+        && known.code() == Code.PERMISSION_DENIED
+        && !watched.isDenialLogged) {
+      watched.isDenialLogged = true;
+      log.warn("the user may not read a key that is bound to a lease, so it cannot be put again");
+    }
+    readLater(key, watched);
+  }
+
+  private boolean isStillRefused(Bytes key, WatchedKey watched) {
+    return keys.get(key) == watched && watched.isRefused;
+  }
+
+  /** Called when the connection closes. */
+  @Override
+  public void close() {
+    tasks.executeInline( // the scheduler may discard pending tasks
+        () -> {
+          keys.clear();
+          closeStream();
+        });
+  }
+}
