@@ -151,7 +151,7 @@ final class Contender<H extends HeldLock> {
   }
 
   private void join(Session session) {
-    QueueKey own = new QueueKey(recipes, session, role.key(session.lease(), session.nextNumber()));
+    QueueKey own = new QueueKey(recipes, session, role);
     key = own;
     var unused = own.loss().thenRun(() -> fail(Session.ended(role.operation())));
     if (!outcome.isDone()) {
@@ -240,9 +240,18 @@ final class Contender<H extends HeldLock> {
               } else if (own.isIn(result.get(0))) {
                 decide(own, result.get(1), result.header().revision());
               } else {
-                fail(Session.ended(role.operation()));
+                fail(keyDeleted());
               }
             });
+  }
+
+  private EtcdException keyDeleted() {
+    return EtcdException.of(
+        Code.LEASE_NOT_FOUND,
+        WriteOutcome.NOT_APPLIED,
+        role.operation(),
+        "the key of this attempt was deleted, by somebody else or with the lease of its session",
+        null);
   }
 
   private void decide(QueueKey own, RangeResult found, Revision revision) {
@@ -267,6 +276,9 @@ final class Contender<H extends HeldLock> {
   private void hold(QueueKey own) {
     if (own.session().isAlive()) {
       isHolding = outcome.complete(Optional.of(hold.apply(own)));
+      if (isHolding) {
+        own.watchForLoss();
+      }
     } else {
       fail(Session.ended(role.operation()));
     }
@@ -293,7 +305,7 @@ final class Contender<H extends HeldLock> {
         range,
         options -> options.startRevision(from).noPuts(),
         event -> event instanceof WatchEvent.Delete deleted && isEnough.test(deleted.key()),
-        () -> check(own));
+        cause -> check(own));
   }
 
   private void fail(@Nullable Throwable failure) {

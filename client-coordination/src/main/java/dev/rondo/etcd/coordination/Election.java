@@ -101,18 +101,28 @@ public final class Election {
       try {
         task.run(leadership);
       } catch (Exception e) {
-        if (!thread.end() && !isLoss(e)) {
+        if (!thread.end() && !isLoss(leadership, e)) {
           throw e;
         }
         return false;
       }
-      return !thread.end();
+      return !thread.end() && !leadership.isLost(); // the task may know before the interrupt
     }
   }
 
-  /** A refused write may be the first sign that the leadership is lost. */
-  private static boolean isLoss(Exception thrown) {
-    return thrown instanceof EtcdException known && known.code() == Code.GUARD_FAILED;
+  /**
+   * A refused write may be the first sign that the leadership is lost. But the task may have guards
+   * of its own as well.
+   */
+  private static boolean isLoss(Leadership leadership, Exception thrown) {
+    if (!(thrown instanceof EtcdException known && known.code() == Code.GUARD_FAILED)) {
+      return leadership.isLost();
+    }
+    try {
+      return !leadership.confirm();
+    } catch (EtcdException e) {
+      return true; // nobody can tell, and the leadership ends now in any case
+    }
   }
 
   private Leadership awaitElection(String value) {

@@ -2,6 +2,7 @@ package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
@@ -12,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A lock that is held until it is closed or lost. It is lost when its {@link Session} ends, by the
- * clock of this process, before etcd can let anybody else in. Once lost, it stays lost. Safe for
- * use by many threads.
+ * clock of this process, before etcd can let anybody else in, and when somebody deletes its key.
+ * Once lost, it stays lost. Safe for use by many threads.
  *
  * <p>No lock can stop a process that was frozen and does not know it yet. Two holders are possible
  * for a moment, if one of them does not look at the lock. So write to etcd through {@link #kv}, and
@@ -24,21 +25,54 @@ public class HeldLock implements AutoCloseable {
 
   private final Recipes recipes;
   private final QueueKey key;
+  private final KvClient guarded;
   private volatile boolean isClosed;
+  private volatile boolean isKeyGone; // as a call of the holder has shown
 
   HeldLock(Recipes recipes, QueueKey key) {
     this.recipes = recipes;
     this.key = key;
+    this.guarded =
+        recipes.kv().guardedBy(Compare.createRevision(key.key()).isEqualTo(key.created()));
   }
 
   /**
    * Returns whether the lock is still held. Check this before work that only the holder may do.
    *
-   * <p>This uses the clock of this process and makes no call. If somebody deletes the key of the
-   * lock by hand, that is noticed only if there is a listener; see {@link #onLost}.
+   * <p>This makes no call. The end of the session is known in time, by the clock of this process.
+   * That somebody has deleted the key of the lock is known only afterwards, from a watch or from a
+   * refused write of {@link #kv}; see {@link #confirm}.
    */
   public boolean isHeld() {
-    return !isClosed && !key.loss().isDone() && key.session().isAlive();
+    return !isClosed && !isLost();
+  }
+
+  /**
+   * Asks the cluster whether the lock is still held. Unlike {@link #isHeld}, this is false whenever
+   * the key of the lock was deleted before the call.
+   *
+   * @throws EtcdException if the key cannot be read
+   */
+  public boolean confirm() {
+    if (isHeld() && !key.isIn(recipes.kv().get(KeyRange.key(key.key())))) {
+      keyGone();
+    }
+    return isHeld();
+  }
+
+  /** Returns whether the lock has ended in another way than by being closed. */
+  boolean isLost() {
+    if (!isKeyGone && guarded.hasGuardFailed()) {
+      keyGone();
+    }
+    return isKeyGone || key.loss().isDone() || (!isClosed && !key.session().isAlive());
+  }
+
+  private void keyGone() {
+    if (!isClosed) {
+      isKeyGone = true;
+      recipes.tasks().execute(key::lost);
+    }
   }
 
   /**
@@ -66,7 +100,7 @@ public class HeldLock implements AutoCloseable {
       throw EtcdException.of(
           Code.GUARD_FAILED, WriteOutcome.NOT_APPLIED, "lock", "no longer held", null);
     }
-    return recipes.kv().guardedBy(Compare.createRevision(key.key()).isEqualTo(key.created()));
+    return guarded;
   }
 
   /**
@@ -91,7 +125,6 @@ public class HeldLock implements AutoCloseable {
 
   /** Returns a future that completes at once when this lock is lost, in the recipes' tasks. */
   CompletableFuture<Void> loss() {
-    recipes.tasks().execute(key::watchForLoss);
     return key.loss();
   }
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Watches of which the first one that finds something ends all. Used in the recipes' tasks only.
@@ -25,18 +26,19 @@ final class KeyWatches {
    * the watch ends by itself, for example because of a compaction.
    *
    * @param client calls the listener in the recipes' tasks
+   * @param task receives the event; null if the watch has ended
    */
   void add(
       AsyncKvClient client,
       KeyRange range,
       Consumer<WatchOptions> options,
       Predicate<WatchEvent> awaited,
-      Runnable task) {
-    Runnable once =
-        () -> {
+      Consumer<@Nullable WatchEvent> task) {
+    Consumer<@Nullable WatchEvent> once =
+        cause -> {
           if (!watches.isEmpty()) { // else another watch was first
             close();
-            task.run();
+            task.accept(cause);
           }
         };
     CompletableFuture<Watch> watch =
@@ -46,27 +48,26 @@ final class KeyWatches {
             new WatchListener() {
               @Override
               public void onBatch(WatchBatch batch) {
-                if (batch.events().stream().anyMatch(awaited)) {
-                  once.run();
-                }
+                batch.events().stream().filter(awaited).findFirst().ifPresent(once);
               }
 
               @Override
               public void onEnd(WatchEnd end) {
-                once.run();
+                once.accept(null);
               }
             });
     watches.add(watch);
     var unused =
         watch.exceptionally(
             failure -> {
-              once.run();
+              once.accept(null);
               return null;
             });
   }
 
-  boolean isEmpty() {
-    return watches.isEmpty();
+  /** Runs {@code task} once servers have created all watches. */
+  void whenCreated(Runnable task) {
+    var unused = CompletableFuture.allOf(watches.toArray(CompletableFuture[]::new)).thenRun(task);
   }
 
   void close() {

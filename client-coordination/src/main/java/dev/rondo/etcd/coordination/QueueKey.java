@@ -1,15 +1,18 @@
 package dev.rondo.etcd.coordination;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.DeleteResult;
 import dev.rondo.etcd.kv.RangeResult;
 import dev.rondo.etcd.kv.watch.WatchEvent;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,24 +20,36 @@ import org.jspecify.annotations.Nullable;
  * in the recipes' tasks only.
  */
 final class QueueKey {
+  /** Most locks are released before this time, and then cost neither a watch nor a read. */
+  private static final Duration WATCH_DELAY = Duration.ofMillis(50);
+
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
   private final Recipes recipes;
   private final Session session;
+  private final long number;
   private final Bytes key;
   private final KeyWatches watches = new KeyWatches();
   private final CompletableFuture<Void> loss = new CompletableFuture<>();
   private volatile Revision created = Revision.NONE;
+  private @Nullable Future<?> watchTimer;
   private boolean mayAppearLater;
   private boolean isRemoved;
 
-  QueueKey(Recipes recipes, Session session, Bytes key) {
+  QueueKey(Recipes recipes, Session session, QueueRole role) {
     this.recipes = recipes;
     this.session = session;
-    this.key = key;
+    this.number = session.nextNumber();
+    this.key = role.key(session.lease(), number);
     session.add(this);
   }
 
   Session session() {
     return session;
+  }
+
+  long number() {
+    return number;
   }
 
   Bytes key() {
@@ -61,12 +76,17 @@ final class QueueKey {
   }
 
   boolean isIn(RangeResult found) {
-    return found.kvs().stream().anyMatch(kv -> kv.createRevision().equals(created));
+    return found.kvs().stream().anyMatch(this::isIntact);
+  }
+
+  /** Other contenders do not wait for a key that was overwritten without its lease. */
+  private boolean isIntact(KeyValue stored) {
+    return stored.createRevision().equals(created) && stored.lease().equals(session.lease());
   }
 
   /** The session has ended, and with it the lease of the key. */
   void sessionEnded() {
-    watches.close();
+    stopWatching();
     loss.complete(null);
   }
 
@@ -81,7 +101,7 @@ final class QueueKey {
    */
   void remove(CompletableFuture<Void> firstAttempt) {
     isRemoved = true;
-    watches.close();
+    stopWatching();
     if (created.equals(Revision.NONE) && !mayAppearLater) {
       session.remove(this);
       firstAttempt.complete(null);
@@ -116,48 +136,79 @@ final class QueueKey {
           KeyRange.key(key),
           options -> options.startRevision(next).noDeletes(),
           WatchEvent.Put.class::isInstance,
-          this::remove);
+          cause -> remove());
     } else {
       session.remove(this);
     }
   }
 
   private void later(Runnable retry) {
-    var unused = recipes.tasks().schedule(retry, 1, SECONDS);
+    var unused = recipes.tasks().schedule(retry, RETRY_DELAY.toNanos(), NANOSECONDS);
   }
 
   /**
-   * Notices at once when somebody else deletes the key, for example by revoking its lease.
-   * Otherwise the next renewal would tell.
+   * Notices when somebody else deletes the key: by hand, by revoking its lease, or by restoring a
+   * backup.
    */
   void watchForLoss() {
-    if (watches.isEmpty() && !isRemoved) {
+    watchAfter(WATCH_DELAY);
+  }
+
+  private void watchAfter(Duration delay) {
+    watchTimer = recipes.tasks().schedule(this::watch, delay.toNanos(), NANOSECONDS);
+  }
+
+  /** Reads the key once it is watched. Unlike its history, that also shows a restore. */
+  private void watch() {
+    watches.add(
+        recipes.background(),
+        KeyRange.key(key),
+        options -> {},
+        event -> !(event instanceof WatchEvent.Put put && isIntact(put.kv())),
+        this::watchEnded);
+    watches.whenCreated(this::check);
+  }
+
+  private void watchEnded(@Nullable WatchEvent cause) {
+    if (cause instanceof WatchEvent.Change) {
+      lost();
+    } else if (cause instanceof WatchEvent.Reconnected) {
+      watch();
+    } else {
       check();
+      watchAfter(RETRY_DELAY);
     }
   }
 
-  private void check() {
-    AsyncKvClient client = recipes.background();
-    var unused =
-        client.get(KeyRange.key(key)).whenComplete((found, failure) -> checked(client, found));
+  private void stopWatching() {
+    if (watchTimer != null) {
+      watchTimer.cancel(false);
+    }
+    watches.close();
   }
 
-  private void checked(AsyncKvClient client, @Nullable RangeResult found) {
+  private void check() {
+    var unused =
+        recipes
+            .background()
+            .get(KeyRange.key(key))
+            .whenComplete((found, failure) -> checked(found));
+  }
+
+  private void checked(@Nullable RangeResult found) {
     if (isRemoved || loss.isDone()) {
       return;
     }
     if (found == null) {
       later(this::check);
-    } else if (isIn(found)) {
-      Revision next = found.header().revision().next();
-      watches.add(
-          client,
-          KeyRange.key(key),
-          options -> options.startRevision(next).noPuts(),
-          WatchEvent.Delete.class::isInstance,
-          this::check);
-    } else { // somebody has deleted it
-      loss.complete(null);
+    } else if (!isIn(found)) {
+      lost();
+    }
+  }
+
+  /** Somebody else has deleted or overwritten the key. */
+  void lost() {
+    if (!isRemoved && loss.complete(null)) {
       remove();
     }
   }

@@ -7,6 +7,9 @@ import dev.rondo.etcd.api.LeaseId;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * How a contender takes part in the queue of a name. The queue consists of the contenders' keys
@@ -22,6 +25,8 @@ import java.util.List;
  */
 record QueueRole(String operation, String name, int permits, boolean isReader, Bytes value) {
   private static final String READER = "r"; // begins the last part of a reader's key
+  private static final Pattern KEY_END =
+      Pattern.compile("/" + READER + "?([0-9a-f]+)-([0-9]{1,18})$");
 
   QueueRole {
     Recipes.checkName(name);
@@ -36,8 +41,21 @@ record QueueRole(String operation, String name, int permits, boolean isReader, B
    * @param number different for each acquisition with this lease
    */
   Bytes key(LeaseId lease, long number) {
-    String owner = Long.toHexString(lease.value()) + "-" + number;
+    String owner = hex(lease) + "-" + number;
     return Bytes.utf8(name + "/" + (isReader ? READER : "") + owner);
+  }
+
+  /** Returns the number in a {@link #key} of any name; empty for other keys. */
+  static OptionalLong number(Bytes key, LeaseId lease) {
+    Matcher end = KEY_END.matcher(key.utf8());
+    return end.find() && end.group(1).equals(hex(lease))
+        ? OptionalLong.of(Long.parseLong(end.group(2)))
+        : OptionalLong.empty();
+  }
+
+  /** Returns an id as Go's client writes it, with a sign if it is negative. */
+  private static String hex(LeaseId lease) {
+    return Long.toString(lease.value(), 16);
   }
 
   /** Returns the range of the keys that this contender may have to wait for. */
@@ -59,7 +77,7 @@ record QueueRole(String operation, String name, int permits, boolean isReader, B
 
   /** Returns whether {@code owner}, the end of a key, begins with the id of the key's lease. */
   private static boolean isOfContender(String owner, LeaseId lease) {
-    String id = Long.toHexString(lease.value());
+    String id = hex(lease);
     return !lease.isNone()
         && (owner.startsWith(id) || owner.startsWith(READER + id))
         && !owner.contains("/");

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.coordination;
 
+import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
@@ -7,12 +8,13 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.lease.KeptLease;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * A lease that is renewed as long as this process lives, and to which its locks belong. When the
@@ -33,8 +35,13 @@ public final class Session implements AutoCloseable {
   private final KeptLease lease;
   private final Duration margin;
   private final Executor tasks;
-  private final AtomicLong keys = new AtomicLong();
-  private final Set<QueueKey> queueKeys = new HashSet<>(); // used by tasks only
+  private final LeftoverKeys leftovers;
+
+  /** Random, so that no key of the application looks like one of a lock. */
+  private final long firstNumber = ThreadLocalRandom.current().nextLong(100_000_000, 900_000_000);
+
+  private long nextNumber = firstNumber; // used by tasks only
+  private final Map<Long, QueueKey> queueKeys = new HashMap<>(); // by number; used by tasks only
   private volatile boolean isOver;
 
   /**
@@ -43,11 +50,12 @@ public final class Session implements AutoCloseable {
    * @param margin how long before the lease may expire the session ends
    * @param tasks runs one task at a time
    */
-  Session(Connection connection, KeptLease lease, Duration margin, Executor tasks) {
+  Session(Connection connection, KeptLease lease, Duration margin, ScheduledExecutorService tasks) {
     this.connection = connection;
     this.lease = lease;
     this.margin = margin;
     this.tasks = tasks;
+    this.leftovers = new LeftoverKeys(connection, lease, tasks, this::isReleased);
     lease.onExpiring(margin, this::end);
     var unused = lease.whenLost().whenComplete((loss, closed) -> end());
   }
@@ -85,7 +93,8 @@ public final class Session implements AutoCloseable {
     tasks.execute(
         () -> {
           var unused = lease.closeAsync(); // else others would wait for keys that nobody holds
-          List.copyOf(queueKeys).forEach(QueueKey::sessionEnded);
+          leftovers.stop();
+          List.copyOf(queueKeys.values()).forEach(QueueKey::sessionEnded);
           queueKeys.clear();
         });
   }
@@ -110,7 +119,7 @@ public final class Session implements AutoCloseable {
 
   /** Returns a number for the next key. */
   long nextNumber() {
-    return keys.incrementAndGet();
+    return nextNumber++;
   }
 
   /** Notifies {@code key} when this session ends. */
@@ -118,12 +127,21 @@ public final class Session implements AutoCloseable {
     if (isOver) {
       key.sessionEnded();
     } else {
-      queueKeys.add(key);
+      queueKeys.put(key.number(), key);
+      leftovers.start();
     }
   }
 
   void remove(QueueKey key) {
-    queueKeys.remove(key);
+    queueKeys.remove(key.number());
+  }
+
+  /** Returns whether a key was made for a contender of this session, and deleted since. */
+  private boolean isReleased(Bytes key) {
+    return QueueRole.number(key, lease()).stream()
+        .anyMatch(
+            number ->
+                number >= firstNumber && number < nextNumber && !queueKeys.containsKey(number));
   }
 
   /** Returns the exception for a contender whose session has ended. */

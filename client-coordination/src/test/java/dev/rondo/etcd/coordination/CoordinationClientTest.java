@@ -62,6 +62,7 @@ class CoordinationClientTest {
                 kv("a/2f-1", 0x2f, 7),
                 kv("a/r2f-2", 0x2f, 8), // a reader
                 kv("a/3a", 0x3a, 9), // of Go's client
+                kv("a/-3b", -0x3b, 10), // with an id of its own choice
                 kv("a/1-1", 0x1, 6),
                 kv("a/b/2f-1", 0x2f, 5), // of the name a/b
                 kv("a/2f-3", 0, 4), // data of somebody, without a lease
@@ -69,7 +70,7 @@ class CoordinationClientTest {
 
     assertThat(queue)
         .extracting(kv -> kv.key().utf8())
-        .containsExactly("a/1-1", "a/2f-1", "a/r2f-2", "a/3a");
+        .containsExactly("a/1-1", "a/2f-1", "a/r2f-2", "a/3a", "a/-3b");
   }
 
   private static KeyValue kv(String key, long lease, long created) {

@@ -402,6 +402,11 @@ public class AsyncKvClient {
     return new AsyncKvClient(calls, namespace, guards.and(requests.compares(conditions)));
   }
 
+  /** See {@link KvClient#hasGuardFailed}. */
+  public boolean hasGuardFailed() {
+    return guards.hasFailed().get();
+  }
+
   /** Keeps a local copy of a range; see {@link #cache(KeyRange, Consumer)}. */
   public CompletableFuture<KeyCache> cache(KeyRange range) {
     return cache(range, options -> {});

@@ -9,13 +9,16 @@ import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Comparisons that must hold for every write of a client. Their keys have the prefix of the
  * namespace in which they were given, so that a nested namespace does not change them.
+ *
+ * @param hasFailed whether a write was refused because of these comparisons
  */
-record Guards(List<Compare> compares) {
-  static final Guards NONE = new Guards(List.of());
+record Guards(List<Compare> compares, AtomicBoolean hasFailed) {
+  static final Guards NONE = new Guards(List.of(), new AtomicBoolean());
 
   boolean isEmpty() {
     return compares.isEmpty();
@@ -24,7 +27,7 @@ record Guards(List<Compare> compares) {
   Guards and(List<Compare> more) {
     List<Compare> all = new ArrayList<>(compares);
     all.addAll(more);
-    return new Guards(List.copyOf(all));
+    return new Guards(List.copyOf(all), new AtomicBoolean());
   }
 
   /**
@@ -62,6 +65,7 @@ record Guards(List<Compare> compares) {
             ? TxnResponse.getDefaultInstance()
             : response.getResponses(0).getResponseTxn();
     if (!otherwise.getSucceeded()) {
+      hasFailed.set(true);
       throw EtcdException.of(
           Code.GUARD_FAILED,
           WriteOutcome.NOT_APPLIED,

@@ -345,6 +345,15 @@ public class KvClient {
     return new KvClient(calls, namespace, guards.and(new Requests(namespace).compares(conditions)));
   }
 
+  /**
+   * Returns whether a write has failed with {@code GUARD_FAILED}: one of this client, or of another
+   * that comes from the same last call of {@link #guardedBy}. So whoever hands out a guarded client
+   * can learn what its users have seen.
+   */
+  public boolean hasGuardFailed() {
+    return guards.hasFailed().get();
+  }
+
   /** Keeps a local copy of a range; see {@link #cache(KeyRange, Consumer)}. */
   public KeyCache cache(KeyRange range) {
     return cache(range, options -> {});

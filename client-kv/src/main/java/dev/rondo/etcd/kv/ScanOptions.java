@@ -25,7 +25,7 @@ public final class ScanOptions {
     return this;
   }
 
-  /** Omits the values. */
+  /** Omits the values. Servers from etcd 3.7 on also omit the leases. */
   public ScanOptions keysOnly() {
     this.isKeysOnly = true;
     return this;

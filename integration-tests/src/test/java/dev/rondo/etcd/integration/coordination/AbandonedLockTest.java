@@ -11,6 +11,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.HeldLock;
@@ -52,10 +53,10 @@ class AbandonedLockTest {
       healthy.remove(frozen.endpoint());
       try (var etcd = Etcd.builder().endpoints(frozen.endpoint()).build();
           var others = Etcd.builder().endpoints(healthy).build()) {
-        LeaseId lease;
+        KeyValue before;
         try (HeldLock held = etcd.coordination().lock("other").acquire(LONG)) {
           assertThat(held.isHeld()).isTrue();
-          lease = others.kv().get(KeyRange.prefix("other/")).kvs().get(0).lease();
+          before = others.kv().get(KeyRange.prefix("other/")).kvs().get(0);
         }
 
         frozen.pause();
@@ -63,7 +64,9 @@ class AbandonedLockTest {
             .isEqualTo(Code.DEADLINE_EXCEEDED);
         etcd.connection().replaceEndpoints(healthy);
 
-        Bytes key = Bytes.utf8("lock/" + lease + "-2");
+        LeaseId lease = before.lease();
+        long number = Long.parseLong(before.key().utf8().replaceFirst(".*-", "")) + 1;
+        Bytes key = Bytes.utf8("lock/" + lease + "-" + number);
         for (int i = 0; i < 2; i++) { // the first one may be removed before it is watched for
           others.kv().put(key, Bytes.EMPTY, put -> put.lease(lease)); // as the member would
           await().until(() -> others.kv().get(key).isEmpty());

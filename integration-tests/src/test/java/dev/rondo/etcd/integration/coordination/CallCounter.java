@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class CallCounter implements ClientInterceptor {
   private final AtomicInteger calls = new AtomicInteger();
+  private final AtomicInteger gets = new AtomicInteger();
 
   GrpcTuning tuning() {
     return GrpcTuning.builder().interceptor(this).build();
@@ -24,13 +25,22 @@ final class CallCounter implements ClientInterceptor {
     return calls.get();
   }
 
+  /** Returns how many of the calls were gets. */
+  int gets() {
+    return gets.get();
+  }
+
   void reset() {
+    gets.set(0);
     calls.set(0);
   }
 
   @Override
   public <Q, R> ClientCall<Q, R> interceptCall(
       MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+    if (method.equals(KVGrpc.getRangeMethod())) {
+      gets.incrementAndGet();
+    }
     if (KVGrpc.SERVICE_NAME.equals(method.getServiceName())) {
       calls.incrementAndGet();
     }

@@ -16,6 +16,7 @@ import dev.rondo.etcd.coordination.Leadership;
 import dev.rondo.etcd.coordination.Session;
 import dev.rondo.etcd.integration.Figure;
 import dev.rondo.etcd.integration.SharedCluster;
+import dev.rondo.etcd.kv.Compare;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -147,6 +148,38 @@ class ElectionTest {
 
     done.join();
     assertThat(terms).hasSize(3).isSorted();
+  }
+
+  @Test
+  void aTaskThatReturnsBecauseItHasSeenTheLossStandsAgain() {
+    List<Long> terms = new CopyOnWriteArrayList<>();
+
+    coordination
+        .election("election/a")
+        .leadRepeatedly(
+            "me",
+            leadership -> {
+              terms.add(leadership.token());
+              if (terms.size() == 1) {
+                var kv = leadership.kv().async();
+                etcd.kv().async().delete(KeyRange.prefix("election/a/")).join();
+                assertThatThrownBy(kv.put("guarded", "late")::join).hasMessageContaining("guard");
+              }
+            });
+
+    assertThat(terms).hasSize(2);
+  }
+
+  @Test
+  void aGuardOfTheTaskItselfIsNoLossOfTheLeadership() {
+    Election election = coordination.election("election/a");
+    Compare own = Compare.value("nothing").isEqualTo("there");
+
+    assertThatThrownBy(
+            () ->
+                election.lead(
+                    "me", leadership -> leadership.kv().guardedBy(own).put("guarded", "1")))
+        .hasMessageContaining("a guard of the client does not hold");
   }
 
   private static LeaseId leaseOf(Optional<KeyValue> leader) {

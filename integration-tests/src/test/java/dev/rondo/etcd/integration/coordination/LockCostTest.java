@@ -29,7 +29,7 @@ class LockCostTest {
 
       counter.reset();
       lock.acquire(ofSeconds(30)).close();
-      assertThat(counter.calls()).isEqualTo(2);
+      assertThat(counter.calls() - counter.gets()).isEqualTo(2);
 
       HeldLock held = lock.acquire(ofSeconds(30));
       counter.reset();
@@ -42,7 +42,10 @@ class LockCostTest {
       waiters.forEach(CompletableFuture::join);
 
       // one to join the queue, one when the predecessor has left, one to release
-      assertThat(counter.calls()).isEqualTo(3 * WAITERS + 1);
+      assertThat(counter.calls() - counter.gets()).isEqualTo(3 * WAITERS + 1);
+      assertThat(counter.gets())
+          .as("only who holds for a while reads its key")
+          .isLessThan(WAITERS / 10);
     }
   }
 }

@@ -14,6 +14,7 @@ import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Lock;
 import dev.rondo.etcd.coordination.Session;
 import dev.rondo.etcd.integration.SharedCluster;
+import dev.rondo.etcd.kv.Compare;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,6 +143,64 @@ class LockTest {
     }
 
     assertThat(etcd.kv().get("guarded").orElseThrow().value().utf8()).isEqualTo("3");
+  }
+
+  @Test
+  void aLockWhoseKeyWasDeletedIsLost() {
+    Lock lock = etcd.coordination().lock("lock/a");
+    HeldLock former = lock.acquire(LONG);
+    HeldLock neighbour = etcd.coordination().lock("lock/b").acquire(LONG);
+
+    etcd.kv().delete(KeyRange.prefix("lock/a/"));
+
+    await().until(() -> !former.isHeld());
+    assertThat(neighbour.isHeld()).isTrue();
+    lock.tryAcquire().orElseThrow().close();
+    neighbour.close();
+  }
+
+  @Test
+  void aLockWhoseKeyWasOverwrittenWithoutItsLeaseIsLost() {
+    HeldLock former = etcd.coordination().lock("lock/a").acquire(LONG);
+    String key = etcd.kv().get(KeyRange.prefix("lock/a/")).kvs().get(0).key().utf8();
+
+    etcd.kv().put(key, "by hand");
+
+    await().until(() -> !former.isHeld());
+    await().until(() -> etcd.kv().get(key).isEmpty());
+  }
+
+  @Test
+  void aRefusedWriteShowsTheLossAtOnce() {
+    HeldLock former = etcd.coordination().lock("lock/a").acquire(LONG);
+    var kv = former.kv().namespace("guar");
+
+    etcd.kv().delete(KeyRange.prefix("lock/a/"));
+
+    assertThat(code(() -> kv.put("ded", "late"))).isEqualTo(Code.GUARD_FAILED);
+    assertThat(former.isHeld()).isFalse();
+  }
+
+  @Test
+  void aWriteThatAnotherGuardRefusesIsNoLoss() {
+    try (HeldLock held = etcd.coordination().lock("lock/a").acquire(LONG)) {
+      var kv = held.kv().guardedBy(Compare.value("nothing").isEqualTo("there"));
+
+      assertThat(code(() -> kv.put("guarded", "1"))).isEqualTo(Code.GUARD_FAILED);
+
+      assertThat(held.isHeld()).isTrue();
+    }
+  }
+
+  @Test
+  void askingTheClusterShowsTheLossAtOnce() {
+    HeldLock held = etcd.coordination().lock("lock/a").acquire(LONG);
+    assertThat(held.confirm()).isTrue();
+
+    etcd.kv().delete(KeyRange.prefix("lock/a/"));
+
+    assertThat(held.confirm()).isFalse();
+    assertThat(held.isHeld()).isFalse();
   }
 
   @Test
