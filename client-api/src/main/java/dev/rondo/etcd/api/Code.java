@@ -34,8 +34,12 @@ public enum Code {
   COMPACTED("etcdserver: mvcc: required revision has been compacted", Category.CONFLICT),
   /** {@code etcdserver: mvcc: required revision is a future revision}. */
   FUTURE_REVISION("etcdserver: mvcc: required revision is a future revision", Category.CONFLICT),
-  /** {@code etcdserver: mvcc: database space exceeded}. */
-  NO_SPACE("etcdserver: mvcc: database space exceeded", Category.NEEDS_OPERATOR),
+  /**
+   * {@code etcdserver: mvcc: database space exceeded}. If etcd notices this only while it applies a
+   * write, it completes the write and still sends the error.
+   */
+  NO_SPACE(
+      "etcdserver: mvcc: database space exceeded", Category.NEEDS_OPERATOR, WriteOutcome.UNKNOWN),
   /** {@code etcdserver: requested lease not found}. */
   LEASE_NOT_FOUND("etcdserver: requested lease not found", Category.CONFLICT),
   /** {@code etcdserver: lease already exists}. */

@@ -4,11 +4,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when a write was sent, but the client cannot know whether it was or will be applied: the
- * connection broke, or a timeout expired on the server or the client.
+ * connection broke, a timeout expired on the server or the client, or etcd sent an error that it
+ * also sends for applied writes, such as {@link Code#NO_SPACE}.
  *
  * <p>To find out, read the key. To retry safely, use a transaction that compares the key's
  * revision. If applying a write twice has the same effect as applying it once, set {@link
- * CallSettings.Builder#idempotent(boolean)}, and the client retries it.
+ * CallSettings.Builder#idempotent(boolean)}, and the client retries it after transient errors.
  */
 public final class OutcomeUnknownException extends EtcdException {
   private static final long serialVersionUID = 1L;

@@ -190,8 +190,7 @@ class RetryTest {
               call.fail(
                   calls.getAndIncrement() == 0
                       ? Status.UNAVAILABLE.withDescription("etcdserver: request timed out")
-                      : Status.RESOURCE_EXHAUSTED.withDescription(
-                          "etcdserver: mvcc: database space exceeded")));
+                      : Status.NOT_FOUND.withDescription("etcdserver: requested lease not found")));
     }
     Calls once = Calls.over(connection);
 
@@ -200,7 +199,7 @@ class RetryTest {
             OutcomeUnknownException.class,
             () -> put(once.with(once.settings().with(settings -> settings.idempotent(true)))));
 
-    assertThat(thrown.code()).isEqualTo(Code.NO_SPACE);
+    assertThat(thrown.code()).isEqualTo(Code.LEASE_NOT_FOUND);
     assertThat(thrown.attempts()).isEqualTo(2);
     assertThat(thrown.getSuppressed()).hasSize(1);
   }

@@ -60,7 +60,7 @@ class KvClientTest {
             EtcdException.class,
             failure -> {
               assertThat(failure.code()).isEqualTo(Code.NO_SPACE);
-              assertThat(failure.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
+              assertThat(failure.outcome()).isEqualTo(WriteOutcome.UNKNOWN);
               assertThat(failure.operation()).isEqualTo("put");
             })
         .hasMessageNotContainingAny("secret", "hunter2");

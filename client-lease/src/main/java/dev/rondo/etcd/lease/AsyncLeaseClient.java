@@ -60,12 +60,23 @@ public class AsyncLeaseClient {
     LeaseId id = randomId();
     long start = System.nanoTime();
     CompletableFuture<LeaseGrant> granted = grant(ttl, id);
-    // The id is random, so if the lease exists, an earlier attempt has granted it.
+    // The id is random, so if the lease exists, this call has granted it.
     return ChainedCall.of(
         GRANT,
         granted,
-        (grant, failure) ->
-            mayHaveBeenDone(failure, Code.LEASE_EXIST) ? renewGranted(id, start) : granted);
+        (grant, failure) -> {
+          if (mayHaveBeenDone(failure, Code.NO_SPACE)) {
+            return ChainedCall.of(
+                GRANT, withTimeLeft(start).revoke(id), (none, ignored) -> granted);
+          }
+          return mayHaveBeenDone(failure, Code.LEASE_EXIST) ? renewGranted(id, start) : granted;
+        });
+  }
+
+  /** Returns a client whose calls end with the timeout of the call that began at {@code start}. */
+  private AsyncLeaseClient withTimeLeft(long start) {
+    Duration left = calls.settings().timeout().minusNanos(System.nanoTime() - start);
+    return with(call -> call.timeout(left.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : left));
   }
 
   /**
@@ -73,9 +84,7 @@ public class AsyncLeaseClient {
    * live, within the timeout of the call that began at {@code start}.
    */
   private CompletableFuture<LeaseGrant> renewGranted(LeaseId id, long start) {
-    Duration left = calls.settings().timeout().minusNanos(System.nanoTime() - start);
-    Duration timeout = left.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : left;
-    CompletableFuture<LeaseGrant> renewed = with(call -> call.timeout(timeout)).keepAliveOnce(id);
+    CompletableFuture<LeaseGrant> renewed = withTimeLeft(start).keepAliveOnce(id);
     return ChainedCall.of(
         GRANT,
         renewed,
@@ -369,7 +378,7 @@ public class AsyncLeaseClient {
     return id.value();
   }
 
-  /** Returns whether {@code refusal} may be the result of an earlier attempt of the same call. */
+  /** Returns whether a call failed with {@code refusal} although it may have been applied. */
   private static boolean mayHaveBeenDone(@Nullable Throwable failure, Code refusal) {
     return failure instanceof EtcdException refused
         && refused.code() == refusal

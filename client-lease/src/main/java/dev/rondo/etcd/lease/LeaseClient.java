@@ -61,7 +61,8 @@ public class LeaseClient {
 
   /**
    * Grants a lease. The client chooses the id, so that a retry after a lost response does not grant
-   * a second lease.
+   * a second lease. etcd may grant a lease and still fail the call with {@code NO_SPACE}; the
+   * client then revokes it, within the timeout.
    *
    * @param ttl the time to live; the server may grant more
    */
@@ -74,7 +75,8 @@ public class LeaseClient {
    *
    * @throws EtcdException with code {@code LEASE_EXIST} if the id is in use. If the {@linkplain
    *     EtcdException#outcome() outcome} is {@code UNKNOWN}, an earlier attempt of this call may
-   *     have granted the lease, and its response was lost
+   *     have granted the lease, and its response was lost. With code {@code NO_SPACE} the lease may
+   *     exist as well; it is not revoked, because it may be that of another client
    */
   public LeaseGrant grant(Duration ttl, LeaseId id) {
     return Blocking.await(direct.grant(ttl, id));

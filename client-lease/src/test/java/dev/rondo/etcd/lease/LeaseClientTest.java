@@ -160,6 +160,24 @@ class LeaseClientTest {
   }
 
   @Test
+  void revokesWhatAFullStoreHasGrantedUnlessTheIdMayBeOfSomebodyElse() {
+    Status full = Status.RESOURCE_EXHAUSTED.withDescription(Code.NO_SPACE.text());
+    server.on(
+        LeaseGrpc.getLeaseGrantMethod(),
+        (request, call) -> {
+          granted.add(request.getID());
+          call.fail(full);
+        });
+
+    var drawn = catchThrowableOfType(EtcdException.class, () -> leases.grant(TTL));
+    var chosen = catchThrowableOfType(EtcdException.class, () -> leases.grant(TTL, LEASE));
+
+    assertThat(granted).containsExactly(LEASE.value());
+    assertThat(drawn.code()).isEqualTo(Code.NO_SPACE);
+    assertThat(chosen.outcome()).isEqualTo(WriteOutcome.UNKNOWN);
+  }
+
+  @Test
   void refusesAnIdThatIsTaken() {
     leases.grant(TTL, LEASE);
 

@@ -9,11 +9,18 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.integration.SingleMember;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.lease.LeaseGrant;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -125,7 +132,7 @@ class KvLimitsTest {
               });
 
       assertThat(failure.code()).isEqualTo(Code.NO_SPACE);
-      assertThat(failure.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
+      assertThat(failure.outcome()).isEqualTo(WriteOutcome.UNKNOWN);
       assertThat(failure.attempts()).isEqualTo(1);
       assertThatThrownBy(() -> full.put("small", "x"))
           .isInstanceOfSatisfying(
@@ -133,6 +140,39 @@ class KvLimitsTest {
       long written = full.get(KeyRange.prefix("large/")).count();
       assertThat(written).isPositive();
       assertThat(full.delete(KeyRange.prefix("large/")).deleted()).isEqualTo(written);
+    }
+  }
+
+  /** Requests that pass etcd's first check of the quota together are applied, and fail. */
+  @Test
+  void writesThatFillTheStoreTogetherMayExistAndLeaveNoLease() {
+    var builder = etcd.backend().cluster().quota(MEBIBYTE);
+    if (etcd.backend().isReal()) {
+      builder.flag("--backend-batch-limit=1"); // etcd sees the size of its store after each write
+    }
+    try (EtcdCluster cluster = builder.start();
+        Etcd client = Etcd.builder().endpoints(cluster.endpoints()).build()) {
+      Bytes value = Bytes.of(new byte[MEBIBYTE / 8]);
+      List<CompletableFuture<?>> puts = new ArrayList<>();
+      List<CompletableFuture<LeaseGrant>> grants = new ArrayList<>();
+
+      for (int i = 0; i < 40; i++) {
+        puts.add(client.kv().async().put(Bytes.utf8("large/" + i), value));
+        grants.add(client.leases().async().grant(Duration.ofHours(1)));
+      }
+
+      for (int i = 0; i < puts.size(); i++) {
+        Throwable failure = puts.get(i).handle((put, failed) -> failed).join();
+        if (failure != null && client.kv().get("large/" + i, get -> get.keysOnly()).isPresent()) {
+          assertThat(failure).as("the key exists").isInstanceOf(OutcomeUnknownException.class);
+        }
+      }
+      List<LeaseId> granted =
+          grants.stream()
+              .map(grant -> grant.thenApply(LeaseGrant::id).exceptionally(e -> LeaseId.NONE).join())
+              .filter(id -> !id.isNone())
+              .toList();
+      assertThat(client.leases().list()).containsExactlyInAnyOrderElementsOf(granted);
     }
   }
 }
