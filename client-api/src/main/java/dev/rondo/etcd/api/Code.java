@@ -213,7 +213,7 @@ public enum Code {
    * old. The cause names it; the README lists the versions that work.
    */
   INCOMPATIBLE_LIBRARY(Category.NEEDS_OPERATOR, WriteOutcome.UNKNOWN),
-  /** The response exceeded the maximum size that the client accepts. */
+  /** The response exceeded the maximum size that the client or a proxy accepts. */
   RESPONSE_TOO_LARGE(Category.INVALID_REQUEST, WriteOutcome.UNKNOWN),
   /** The server responded, but not as an etcd server does. */
   NOT_ETCD(Category.RETRY_LATER, WriteOutcome.UNKNOWN),
@@ -336,7 +336,10 @@ public enum Code {
     return text;
   }
 
-  /** Returns whether a write that failed with this code may have been applied. */
+  /**
+   * Returns whether a write that failed with this code may have been applied. For a failed call,
+   * use {@link EtcdException#outcome}, which also considers the request and all its attempts.
+   */
   public WriteOutcome outcome() {
     return outcome;
   }

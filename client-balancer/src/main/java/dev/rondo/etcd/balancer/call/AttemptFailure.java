@@ -72,6 +72,16 @@ final class AttemptFailure extends RuntimeException {
         status.getCause());
   }
 
+  /** Returns the failure of an attempt that had a single request. */
+  static AttemptFailure of(Status ended, CallAttempt attempt, Object request) {
+    AttemptFailure failure = of(ended, attempt);
+    return failure.code == Code.REQUEST_TOO_LARGE
+            && AmbiguousErrors.isAboutResponse(failure.detail, request)
+        ? new AttemptFailure(
+            Code.RESPONSE_TOO_LARGE, failure.endpoint, false, false, false, failure.detail, null)
+        : failure;
+  }
+
   /**
    * There was no token, so no attempt was made.
    *
@@ -176,8 +186,9 @@ final class AttemptFailure extends RuntimeException {
     return isQueued;
   }
 
-  WriteOutcome outcome() {
-    return isUnprocessed ? WriteOutcome.NOT_APPLIED : code.outcome();
+  /** Returns whether this attempt may have applied {@code request}. */
+  WriteOutcome outcome(Object request) {
+    return isUnprocessed ? WriteOutcome.NOT_APPLIED : AmbiguousErrors.outcome(code, request);
   }
 
   /** Returns what happened, without the endpoint. */

@@ -29,7 +29,7 @@ final class RetryRules {
     }
     return rpc.kind() != Rpc.Idempotency.WRITE
         || settings.isIdempotent()
-        || failure.outcome() == WriteOutcome.NOT_APPLIED;
+        || failure.code().outcome() == WriteOutcome.NOT_APPLIED;
   }
 
   /**

@@ -125,7 +125,7 @@ final class UnaryCall<Q, R, T> extends CompletableFuture<T> implements Blocking.
     // one that has ended.
     boolean isStream = !rpc.method().getType().clientSendsOneMessage();
     call.start(
-        new ResponseListener<>(attempt, attemptCallback, isStream ? call::halfClose : null),
+        new ResponseListener(attempt, attemptCallback, isStream ? call::halfClose : null),
         GrpcCalls.headers(rpc, token));
     call.request(2); // one response, and another one to detect a server that sends too many
     call.sendMessage(request);
@@ -151,7 +151,7 @@ final class UnaryCall<Q, R, T> extends CompletableFuture<T> implements Blocking.
     if (isNews && failure.endpoint() != null) {
       refused(failure.endpoint(), failure.code());
     }
-    if (rpc.kind() != Rpc.Idempotency.READ && failure.outcome() == WriteOutcome.UNKNOWN) {
+    if (rpc.kind() != Rpc.Idempotency.READ && failure.outcome(request) == WriteOutcome.UNKNOWN) {
       worstOutcome = WriteOutcome.UNKNOWN;
     }
     current = null; // before the check for a closed connection: see connectionClosed()
@@ -504,7 +504,7 @@ final class UnaryCall<Q, R, T> extends CompletableFuture<T> implements Blocking.
   }
 
   /** Receives the single response of an attempt. */
-  private static final class ResponseListener<R> extends ClientCall.Listener<R> {
+  private final class ResponseListener extends ClientCall.Listener<R> {
     private final CallAttempt attempt;
     private final AttemptCallback<R> attemptCallback;
     private final @Nullable Runnable endOfStream; // null if the request was the only message
@@ -528,7 +528,7 @@ final class UnaryCall<Q, R, T> extends CompletableFuture<T> implements Blocking.
     @Override
     public void onClose(Status status, Metadata trailers) {
       if (!status.isOk() && (response == null || endOfStream == null)) {
-        attemptCallback.ended(null, AttemptFailure.of(status, attempt));
+        attemptCallback.ended(null, AttemptFailure.of(status, attempt, request));
       } else if (response == null) {
         Status empty =
             Status.INTERNAL.withDescription("the server ended the call without an answer");

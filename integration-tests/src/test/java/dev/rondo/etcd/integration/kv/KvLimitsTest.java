@@ -15,6 +15,8 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.integration.SingleMember;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.kv.Op;
+import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.lease.LeaseGrant;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.time.Duration;
@@ -174,5 +176,26 @@ class KvLimitsTest {
               .toList();
       assertThat(client.leases().list()).containsExactlyInAnyOrderElementsOf(granted);
     }
+  }
+
+  /** Before etcd 3.7, the other members of a cluster skip the get and apply the put. */
+  @Test
+  void aTransactionThatFailsForItsGetMayHaveWritten() {
+    Revision compacted = kv.put(key, "1").header().revision();
+    kv.compact(kv.put(key, "2").header().revision());
+
+    for (Revision missing : List.of(compacted, Revision.of(Long.MAX_VALUE))) {
+      Op read = Op.get(key, get -> get.revision(missing));
+      Op write = Op.put(key, "3");
+
+      assertThat(outcomeOf(Txn.of(write, read))).isEqualTo(WriteOutcome.UNKNOWN);
+      assertThat(outcomeOf(Txn.of(read))).isEqualTo(WriteOutcome.NOT_APPLIED);
+      assertThat(outcomeOf(Txn.of(write, Op.get(key), Op.txn(Txn.of(read)))))
+          .isEqualTo(WriteOutcome.NOT_APPLIED);
+    }
+  }
+
+  private WriteOutcome outcomeOf(Txn failing) {
+    return catchThrowableOfType(EtcdException.class, () -> kv.txn(failing)).outcome();
   }
 }

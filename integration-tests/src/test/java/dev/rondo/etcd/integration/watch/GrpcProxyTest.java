@@ -2,12 +2,16 @@ package dev.rondo.etcd.integration.watch;
 
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.kv.cache.CacheState;
@@ -72,6 +76,25 @@ class GrpcProxyTest {
       awaitAll(caches, CacheState.ACTIVE);
 
       assertThatEachHasItsOwn(caches, writer, "reconnected");
+    }
+  }
+
+  @Test
+  void aResponseThatIsTooLargeForTheProxyIsNotTakenForARefusedRequest() {
+    try (GrpcProxy proxy =
+            GrpcProxy.start(shared.cluster(), "--max-send-bytes=8000", "--max-recv-bytes=10000");
+        Etcd client = Etcd.builder().endpoints(proxy.endpoint()).build()) {
+      KeyRange large = KeyRange.prefix("large/");
+      client.kv().put("large/1", "x".repeat(6_000));
+      client.kv().put("large/2", "x".repeat(6_000));
+
+      EtcdException failure =
+          catchThrowableOfType(
+              EtcdException.class, () -> client.kv().delete(large, delete -> delete.prevKv()));
+
+      assertThat(client.kv().get(large).kvs()).isEmpty();
+      assertThat(failure.outcome()).isEqualTo(WriteOutcome.UNKNOWN);
+      assertThat(failure.code()).isEqualTo(Code.RESPONSE_TOO_LARGE);
     }
   }
 
