@@ -79,8 +79,8 @@ public enum Code {
   ROOT_ROLE_NOT_EXIST("etcdserver: root user does not have root role", Category.CONFLICT),
   /** {@code etcdserver: user name already exists}. */
   USER_ALREADY_EXIST("etcdserver: user name already exists", Category.CONFLICT),
-  /** {@code etcdserver: user name is empty}. */
-  USER_EMPTY("etcdserver: user name is empty", Category.INVALID_REQUEST),
+  /** {@code etcdserver: user name is empty}: the cluster requires a login, and there was none. */
+  USER_EMPTY("etcdserver: user name is empty", Category.ACCESS_DENIED),
   /** {@code etcdserver: user name not found}. */
   USER_NOT_FOUND("etcdserver: user name not found", Category.CONFLICT),
   /** {@code etcdserver: role name already exists}. */
@@ -89,7 +89,10 @@ public enum Code {
   ROLE_NOT_FOUND("etcdserver: role name not found", Category.CONFLICT),
   /** {@code etcdserver: role name is empty}. */
   ROLE_EMPTY("etcdserver: role name is empty", Category.INVALID_REQUEST),
-  /** {@code etcdserver: authentication failed, invalid user ID or password}. */
+  /**
+   * {@code etcdserver: authentication failed, invalid user ID or password}. Also the code for a
+   * login as a user who has no password.
+   */
   AUTH_FAILED(
       "etcdserver: authentication failed, invalid user ID or password", Category.ACCESS_DENIED),
   /** {@code etcdserver: permission not given}. */
@@ -287,6 +290,10 @@ public enum Code {
     BY_TEXT.put("auth: invalid auth token", INVALID_AUTH_TOKEN);
     BY_TEXT.put("auth: revision in header is old", AUTH_OLD_REVISION);
     BY_TEXT.put("auth: user name is empty", USER_EMPTY);
+    BY_TEXT.put("auth: user not found", USER_NOT_FOUND);
+    // No version translates this error of a login.
+    BY_TEXT.put(
+        "auth: authentication failed, password was given for no password user", AUTH_FAILED);
   }
 
   private final @Nullable String text;

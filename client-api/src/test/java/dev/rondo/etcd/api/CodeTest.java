@@ -79,6 +79,8 @@ class CodeTest {
     "2, auth: invalid auth token, INVALID_AUTH_TOKEN",
     "2, auth: revision in header is old, AUTH_OLD_REVISION",
     "2, auth: user name is empty, USER_EMPTY",
+    "2, auth: user not found, USER_NOT_FOUND",
+    "2, 'auth: authentication failed, password was given for no password user', AUTH_FAILED",
     "2, raft proposal dropped, RAFT_PROPOSAL_DROPPED",
     "2, raft: stopped, STOPPED",
     "2, not a primary lessor, NOT_PRIMARY_LESSOR",
@@ -134,6 +136,7 @@ class CodeTest {
     "REQUEST_TOO_LARGE, INVALID_REQUEST",
     "LEASE_NOT_FOUND, CONFLICT",
     "AUTH_FAILED, ACCESS_DENIED",
+    "USER_EMPTY, ACCESS_DENIED",
     "NO_SPACE, NEEDS_OPERATOR",
     "CLOSED, CANCELLED"
   })

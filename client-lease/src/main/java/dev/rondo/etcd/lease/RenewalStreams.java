@@ -191,6 +191,13 @@ final class RenewalStreams {
       return;
     }
     log.debug("the stream that renews leases ended at {}; reopening it", over.where(), failure);
+    if (failure != null && TokenRefusal.isFinal(failure.code(), calls)) {
+      leave(over, failure);
+      // ends the wait of callers; leases that were confirmed before are tried until they expire
+      List.copyOf(due).forEach(lease -> lease.confirmation().completeExceptionally(failure));
+      openLater();
+      return;
+    }
     LeaseId first = over.first().orElse(null);
     if (first == null || failure == null || !mayConcernOneLease(failure.code())) {
       leave(over, failure);

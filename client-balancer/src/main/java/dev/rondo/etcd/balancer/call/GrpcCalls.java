@@ -130,6 +130,11 @@ public record GrpcCalls(
   }
 
   @Override
+  public int maxTokenRenewals() {
+    return tokens == null ? 0 : tokens.maxRenewals();
+  }
+
+  @Override
   public RestoreDetector history() {
     return context.history();
   }

@@ -484,9 +484,11 @@ final class UnaryCall<Q, R, T> extends CompletableFuture<T> implements Blocking.
     }
 
     private boolean needsNewToken(Token token, AttemptFailure failure) {
-      return TokenRefusal.isTokenRefused(failure.code())
-          && tokens.refused(token)
-          && tokenRenewals < TokenRefusal.MAX_TOKEN_RENEWALS
+      if (!TokenRefusal.isTokenRefused(failure.code())) {
+        return false;
+      }
+      tokens.refused(token);
+      return tokenRenewals < tokens.maxRenewals()
           && !isDone()
           && !deadline.isExpired()
           && !context.inFlight().isClosed();

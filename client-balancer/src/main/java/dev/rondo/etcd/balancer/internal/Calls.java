@@ -86,6 +86,14 @@ public interface Calls {
    */
   <S> S shared(Class<S> type, Supplier<S> make);
 
+  /**
+   * Returns how many times a call or stream may request a new token after a refusal; 0 if the
+   * connection cannot get another one.
+   */
+  default int maxTokenRenewals() {
+    return TokenRefusal.MAX_TOKEN_RENEWALS;
+  }
+
   /** Returns the detector that sees the responses of all calls over this connection. */
   RestoreDetector history();
 

@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.login;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -99,14 +100,18 @@ public final class Login implements TokenSource {
   }
 
   @Override
-  public boolean refused(Token token) {
+  public void refused(Token token) {
     synchronized (lock) {
       if (current == token) {
         current = null;
         log.debug("a server refused the token");
       }
     }
-    return true;
+  }
+
+  @Override
+  public int maxRenewals() {
+    return TokenRefusal.MAX_TOKEN_RENEWALS;
   }
 
   /** Starts a login, delayed if the last one started less than 100 ms ago. */

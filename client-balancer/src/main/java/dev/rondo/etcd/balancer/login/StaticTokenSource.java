@@ -21,8 +21,11 @@ final class StaticTokenSource implements TokenSource {
   }
 
   @Override
-  public boolean refused(Token refused) {
-    return false;
+  public void refused(Token refused) {}
+
+  @Override
+  public int maxRenewals() {
+    return 0;
   }
 
   /** Does nothing, because a string cannot be erased. */

@@ -14,12 +14,11 @@ public sealed interface TokenSource permits StaticTokenSource, Login {
    */
   CompletableFuture<Token> next();
 
-  /**
-   * Discards {@code token}, because a server refused it.
-   *
-   * @return whether a new token can be requested
-   */
-  boolean refused(Token token);
+  /** Discards {@code token}, because a server refused it, unless there can be no other. */
+  void refused(Token token);
+
+  /** Returns how many times a call or stream may request a new token after a refusal. */
+  int maxRenewals();
 
   /** Erases all secrets. Futures that wait for a token fail. */
   void close();

@@ -17,6 +17,7 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
@@ -123,6 +124,37 @@ class AuthTest {
       assertThat(logins.count()).isBetween(1, 1 + (int) halves);
       assertThat(code(() -> unknown.kv().put("a/1", "x"))).isEqualTo(Code.AUTH_FAILED);
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource(BACKENDS)
+  void aLoginThatCannotSucceedIsNamedWithoutWaiting(EtcdBackend backend) {
+    try (var guarded = Guarded.start(backend);
+        Etcd root = guarded.root();
+        Etcd nobody = guarded.client().build();
+        Etcd stale = guarded.client().token("stale.1").build();
+        Etcd bob = guarded.client().user("bob", "guess").build()) {
+      root.auth().addUserWithoutPassword("bob");
+      LeaseId lease = root.leases().grant(ofSeconds(60)).id();
+
+      assertAllFail(bob, Code.AUTH_FAILED);
+      assertAllFail(nobody, Code.USER_EMPTY);
+      assertAllFail(stale, Code.INVALID_AUTH_TOKEN);
+
+      assertThat(code(() -> bob.leases().keep(lease))).isEqualTo(Code.AUTH_FAILED);
+      if (backend.version().isAtLeast(3, 7)) { // older ones may renew leases for everybody
+        assertThat(code(() -> nobody.leases().keep(lease))).isEqualTo(Code.USER_EMPTY);
+      }
+    }
+  }
+
+  /** The timeout is too short for ten more attempts to create a watch. */
+  private static void assertAllFail(Etcd etcd, Code expected) {
+    var kv = etcd.kv().with(call -> call.timeout(ofSeconds(3)));
+    KeyRange range = KeyRange.prefix("a/");
+    assertThat(code(() -> etcd.kv().put("a/1", "x"))).as("put").isEqualTo(expected);
+    assertThat(code(() -> kv.watch(range, batch -> {}))).as("watch").isEqualTo(expected);
+    assertThat(code(() -> kv.cache(range))).as("cache").isEqualTo(expected);
   }
 
   private static <T> void joined(CompletableFuture<T> call) {

@@ -324,7 +324,7 @@ public final class ResumableWatch implements Watch, WatchBuffer.BufferListener {
   /** Called when the stream ended or could not be opened. */
   void streamEnded(@Nullable EtcdException failure) {
     lastFailure = failure;
-    if (failure != null && !isCreated && isPermanent(failure.code())) {
+    if (failure != null && preventsCreation(failure.code())) {
       end(new WatchEnd.Refused(failure));
       return;
     }
@@ -362,10 +362,15 @@ public final class ResumableWatch implements Watch, WatchBuffer.BufferListener {
     return code == Code.AUTH_FAILED || code == Code.INCOMPATIBLE_LIBRARY;
   }
 
+  /** Returns whether this error ends the wait for the creation of this watch. */
+  private boolean preventsCreation(Code code) {
+    return !isCreated && (isPermanent(code) || TokenRefusal.isFinal(code, calls));
+  }
+
   /** Called when a server refuses this watch, but keeps the stream open. */
   void refused(WatchStream by, EtcdException failure) {
     Code code = failure.code();
-    if (TokenRefusal.isTokenRefused(code) && refusals < TokenRefusal.MAX_TOKEN_RENEWALS) {
+    if (TokenRefusal.isTokenRefused(code) && refusals < maxRefusals()) {
       refusals++;
       by.tokenRefused();
       failed(failure);
@@ -376,6 +381,11 @@ public final class ResumableWatch implements Watch, WatchBuffer.BufferListener {
     } else {
       end(new WatchEnd.Refused(failure));
     }
+  }
+
+  /** A watch that was running also retries a fixed token, which another member may accept. */
+  private int maxRefusals() {
+    return Math.max(calls.maxTokenRenewals(), isCreated ? TokenRefusal.MAX_TOKEN_RENEWALS : 0);
   }
 
   /**
@@ -407,6 +417,8 @@ public final class ResumableWatch implements Watch, WatchBuffer.BufferListener {
       manager.retryLater(this);
     } else if (failure instanceof EtcdException found && found.code() == Code.PERMISSION_DENIED) {
       end(new WatchEnd.Refused(denial));
+    } else if (failure instanceof EtcdException found && preventsCreation(found.code())) {
+      end(new WatchEnd.Refused(found));
     } else {
       manager.retryLater(this);
     }
