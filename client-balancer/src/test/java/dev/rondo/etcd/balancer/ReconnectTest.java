@@ -227,6 +227,16 @@ class ReconnectTest {
                               ? Code.NOT_ETCD
                               : Code.UNAVAILABLE))
           .hasMessageContaining("no endpoint could be reached within PT4S");
+      EndpointStatus status = connection.endpoints().get(0);
+      Calls pinned = Calls.over(connection).at(status.endpoint());
+      assertThatThrownBy(
+              () ->
+                  Blocking.await(
+                      pinned.call(
+                          ConnectionTest.GET, RangeRequest.getDefaultInstance(), answer -> answer)))
+          .isInstanceOfSatisfying(
+              EtcdException.class,
+              e -> assertThat(e.code()).isEqualTo(status.lastFailure().orElseThrow().code()));
     }
   }
 

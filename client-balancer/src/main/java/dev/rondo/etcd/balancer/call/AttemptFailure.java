@@ -4,10 +4,12 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.login.Login;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
+import dev.rondo.etcd.balancer.transport.UnreachableEndpointException;
 import io.grpc.Status;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,17 @@ final class AttemptFailure extends RuntimeException {
   }
 
   static AttemptFailure of(Status ended, CallAttempt attempt) {
+    if (ended.getCause() instanceof UnreachableEndpointException unreachable) {
+      EndpointFailure why = unreachable.failure();
+      return new AttemptFailure(
+          why.code(),
+          null,
+          isUnprocessed(ended, attempt),
+          false,
+          false,
+          why.reason(),
+          unreachable.getCause());
+    }
     EndpointConnection source = attempt.streamSource();
     if (source != null
         && !attempt.isStarted()

@@ -6,6 +6,7 @@ import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.MemberProbe;
 import dev.rondo.etcd.balancer.transport.PickRequest;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
+import dev.rondo.etcd.balancer.transport.UnreachableEndpointException;
 import io.grpc.LoadBalancer.PickResult;
 import io.grpc.LoadBalancer.PickSubchannelArgs;
 import io.grpc.LoadBalancer.SubchannelPicker;
@@ -152,7 +153,9 @@ public final class EndpointPicker extends SubchannelPicker {
    */
   private PickResult none(@Nullable Endpoint pinned) {
     Status failure = pinned == null ? null : failures.get(pinned);
-    return failure == null ? PickResult.withNoResult() : PickResult.withDrop(failure);
+    return pinned == null || failure == null
+        ? PickResult.withNoResult()
+        : PickResult.withDrop(UnreachableEndpointException.status(pinned, failure));
   }
 
   @Override

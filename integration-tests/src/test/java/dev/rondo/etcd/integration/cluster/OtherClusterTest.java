@@ -1,11 +1,13 @@
 package dev.rondo.etcd.integration.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.Connected;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.Disconnected;
@@ -108,6 +110,10 @@ class OtherClusterTest {
                   + " answers there, which is not the cluster of the other endpoints");
       assertThat(served(client)).containsExactly(clusterId(member));
       Endpoint endpoint = Endpoint.parse(odd.endpoint());
+      assertThatThrownBy(() -> client.maintenance().status(endpoint))
+          .isInstanceOfSatisfying(
+              EtcdException.class, e -> assertThat(e.code()).isEqualTo(failure.code()))
+          .hasMessageContaining(failure.reason());
       await() // the client keeps retrying this endpoint
           .during(Duration.ofSeconds(2))
           .atMost(Duration.ofSeconds(10))
