@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.channel.LibraryCheck;
 import dev.rondo.etcd.balancer.discovery.EndpointSource;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
@@ -334,6 +335,7 @@ public final class ConnectionBuilder<T> {
     warnIfReadable(source.scheme());
     ConnectionThreads threads = new ConnectionThreads();
     try {
+      LibraryCheck.run();
       return new GrpcConnection(this, source, used, threads);
     } catch (LinkageError e) {
       threads.close();

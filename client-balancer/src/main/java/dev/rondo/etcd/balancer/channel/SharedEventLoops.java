@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.balancer.dns.EventLoops;
+import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
@@ -51,8 +52,22 @@ final class SharedEventLoops implements AutoCloseable {
   /** Returns whether the application has Netty's epoll transport, which takes less CPU time. */
   private static boolean isEpollAvailable() {
     try {
-      return Epoll.isAvailable();
+      return Epoll.isAvailable() && fitsNetty();
     } catch (LinkageError e) {
+      return false;
+    }
+  }
+
+  /** An old native library loads, but lacks functions that a newer Netty calls when it connects. */
+  private static boolean fitsNetty() {
+    try {
+      Class.forName("io.netty.channel.unix.Errors", true, Epoll.class.getClassLoader());
+      return true;
+    } catch (ClassNotFoundException | LinkageError e) {
+      ConnectionLog.get()
+          .warn(
+              "Netty's epoll transport does not fit its other modules and is not used; import netty-bom: {}",
+              e.toString());
       return false;
     }
   }

@@ -19,6 +19,10 @@ public final class FailureReason {
 
   /** Returns the description of {@code status} in one line. */
   public static String of(Status status) {
+    LinkageError incompatible = linkageError(status);
+    if (incompatible != null) {
+      return ofIncompatibleLibrary(incompatible);
+    }
     String said = description(status);
     String cause = cause(status);
     if (cause == null) {
@@ -32,11 +36,15 @@ public final class FailureReason {
 
   /** Returns whether something failed because a library is missing or incompatible. */
   public static boolean isIncompatibleLibrary(Status status) {
+    return linkageError(status) != null;
+  }
+
+  private static @Nullable LinkageError linkageError(Status status) {
     Throwable cause = status.getCause();
     while (cause != null && !(cause instanceof LinkageError)) {
       cause = cause.getCause();
     }
-    return cause != null;
+    return (LinkageError) cause;
   }
 
   /** Returns the status of a call that failed because of {@code error}. */
@@ -46,9 +54,11 @@ public final class FailureReason {
 
   /** Returns the description of {@code error} for users. */
   public static String ofIncompatibleLibrary(LinkageError error) {
+    Throwable cause = error.getCause(); // of a class that could not be initialized
     return "a library is missing or has an incompatible version (Rondo's README lists those that"
-        + " do): "
-        + error;
+        + " work; grpc-bom and netty-bom keep their modules at one version): "
+        + error
+        + (cause == null || cause instanceof ClassNotFoundException ? "" : " (" + cause + ")");
   }
 
   /** Describes the end of a call whose channel gRPC has given up ("panic mode"). */

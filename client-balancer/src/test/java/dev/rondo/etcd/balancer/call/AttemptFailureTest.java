@@ -8,6 +8,7 @@ import dev.rondo.etcd.balancer.transport.PickRequest;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
 import io.grpc.Status;
 import java.nio.channels.ClosedChannelException;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,5 +57,17 @@ class AttemptFailureTest {
     assertThat(failure(Status.UNAVAILABLE.withDescription("io exception")).isUnprocessed())
         .isTrue();
     assertThat(failure(Status.DEADLINE_EXCEEDED).isUnprocessed()).isTrue();
+  }
+
+  @Test
+  void aMissingMethodIsExplainedWhereverGrpcMeetsIt() {
+    var missing = new UnsatisfiedLinkError("errorEHOSTUNREACH()");
+
+    for (Status status :
+        List.of(Status.UNKNOWN, Status.INTERNAL.withDescription("Panic! This is a bug!"))) {
+      assertThat(failure(status.withCause(missing)).detail())
+          .startsWith("a library is missing or has an incompatible version")
+          .endsWith(missing.toString());
+    }
   }
 }

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -59,6 +60,13 @@ class ClassPathTest {
           HostApplication.NEWEST,
           HostApplication.SPRING_BOOT_3,
           HostApplication.SHADED_GRPC);
+
+  private static final Set<HostApplication> TOO_OLD =
+      EnumSet.of(
+          HostApplication.OLDER,
+          HostApplication.OLD_GRPC,
+          HostApplication.OLD_EPOLL,
+          HostApplication.MIXED_NETTY);
 
   private static final Pattern LIBRARY =
       Pattern.compile("(grpc-core|grpc-netty|netty-common|protobuf-java|guava)-(\\d.*)\\.jar");
@@ -92,7 +100,7 @@ class ClassPathTest {
   }
 
   static Stream<Arguments> supported() {
-    return applications(host -> host != HostApplication.OLDER);
+    return applications(host -> !TOO_OLD.contains(host));
   }
 
   static Stream<Arguments> all() {
@@ -217,6 +225,24 @@ class ClassPathTest {
                 .filter(line -> line.startsWith("INCOMPATIBLE_LIBRARY: ")))
         .hasSize(3)
         .allSatisfy(line -> assertThat(line).contains("NoClassDefFoundError: " + missing));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"OLD_GRPC", "MIXED_NETTY"})
+  void aLibraryThatIsTooOldIsCalledSo(HostApplication host) throws Exception {
+    List<File> classPath = classPaths.of(host, List.of("rondo-client"), Resolution.MAVEN_LAST);
+
+    String output = run(classPath, LookupProgram.class, plain.endpoints().get(0)).output();
+
+    assertThat(output)
+        .contains("INCOMPATIBLE_LIBRARY: connect: a library is missing or has an incompatible")
+        .doesNotContain("Panic!");
+  }
+
+  @Test
+  void aNativeTransportThatIsTooOldIsNotUsed() throws Exception {
+    assertClientWorks(
+        classPaths.of(HostApplication.OLD_EPOLL, List.of("rondo-client"), Resolution.MAVEN_LAST));
   }
 
   private File without(String entry, File jar) {

@@ -106,7 +106,7 @@ final class ClassPaths implements AutoCloseable {
   private static Dependency dependency(String wanted, Map<String, Dependency> managed) {
     List<String> parts = PARTS.splitToList(wanted);
     Artifact artifact =
-        parts.size() == 3
+        parts.size() >= 3
             ? new DefaultArtifact(wanted)
             : managed.get(parts.get(0) + ":" + parts.get(1) + ":jar:").getArtifact();
     return new Dependency(artifact, "compile");

@@ -17,6 +17,17 @@ enum HostApplication {
           "io.grpc:grpc-protobuf",
           "com.google.guava:guava:20.0",
           "org.slf4j:slf4j-api:1.7.36")),
+  OLD_GRPC("gRPC older than the range", List.of("io.grpc:grpc-bom:1.65.0"), List.of()),
+  OLD_EPOLL(
+      "a native transport older than the rest of Netty",
+      List.of("io.netty:netty-bom:4.2.17.Final"),
+      List.of(
+          "io.netty:netty-transport-native-epoll:jar:linux-x86_64:4.1.86.Final",
+          "io.netty:netty-transport-classes-epoll:4.1.86.Final")),
+  MIXED_NETTY(
+      "an old native transport that brings a part of its Netty",
+      List.of(),
+      List.of("io.netty:netty-transport-native-epoll:jar:linux-x86_64:4.1.86.Final")),
   OLDEST(
       "the oldest libraries of the range",
       List.of(
