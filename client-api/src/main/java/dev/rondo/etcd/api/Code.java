@@ -206,7 +206,7 @@ public enum Code {
   UNAVAILABLE(Category.RETRY_LATER, WriteOutcome.UNKNOWN),
   /** Data was lost. */
   DATA_LOSS(Category.NEEDS_OPERATOR, WriteOutcome.UNKNOWN),
-  /** The caller is not authenticated. */
+  /** The caller is not authenticated, or its credentials cannot be read. */
   UNAUTHENTICATED(Category.ACCESS_DENIED, WriteOutcome.NOT_APPLIED),
 
   /** The client was closed. */

@@ -14,13 +14,16 @@ import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.LivenessSettings;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -179,6 +182,40 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
+   * Logs in as {@code user} with the password in a file, which is read now and for each login; see
+   * {@link #userFrom(Supplier)}.
+   *
+   * @param passwordFile text in UTF-8, at most 64 KiB; line ends after it are ignored
+   * @throws IllegalArgumentException if the file cannot be read, is empty or is no such text
+   */
+  public ConnectionBuilder<T> userFrom(String user, Path passwordFile) {
+    return credentials(UserCredentials.passwordFrom(user, passwordFile));
+  }
+
+  /** Logs in with the name and the password in two files; see {@link #userFrom(String, Path)}. */
+  public ConnectionBuilder<T> userFrom(Path userFile, Path passwordFile) {
+    return credentials(UserCredentials.passwordFrom(userFile, passwordFile));
+  }
+
+  /**
+   * Logs in as {@link #user(String, char[])} does, but asks {@code supplier} for each login, so
+   * that name and password may change while the connection is open.
+   *
+   * <p>If the server refuses them, or the supplier throws or returns null, it is asked again every
+   * 500 ms. Calls wait meanwhile, and after their timeout fail with {@link Code#AUTH_FAILED} or
+   * {@link Code#UNAUTHENTICATED}. The message of the supplier's exception is never shown, because
+   * it may quote a secret.
+   *
+   * @param supplier called by one thread of the connection at a time. It may block, and is
+   *     interrupted after 30 s or when the connection is closed. It must not use this connection.
+   * @throws IllegalStateException if a {@link #token} is set
+   */
+  public ConnectionBuilder<T> userFrom(Supplier<UserPassword> supplier) {
+    Objects.requireNonNull(supplier, "supplier");
+    return credentials(UserCredentials.passwordFrom(supplier, UserPassword::toAccount));
+  }
+
+  /**
    * Sends this token with every call, for example a JSON Web Token that was issued elsewhere. The
    * token is never renewed: when a server refuses it, calls fail with the server's error code.
    *
@@ -187,6 +224,31 @@ public final class ConnectionBuilder<T> {
    */
   public ConnectionBuilder<T> token(String token) {
     return credentials(UserCredentials.token(token));
+  }
+
+  /**
+   * Sends the token in a file, which is read now and whenever a token is needed; see {@link
+   * #tokenFrom(Supplier)}.
+   *
+   * @param file visible ASCII characters, at most 64 KiB; line ends after them are ignored
+   * @throws IllegalArgumentException if the file cannot be read, is empty or is no such text
+   */
+  public ConnectionBuilder<T> tokenFrom(Path file) {
+    return credentials(UserCredentials.tokenFrom(file));
+  }
+
+  /**
+   * Sends a token from {@code supplier} with every call. It is asked before the first call and
+   * whenever a server refuses the token, at most every 500 ms. Calls wait for a valid token within
+   * their timeout.
+   *
+   * @param supplier returns visible ASCII characters; called like that of {@link
+   *     #userFrom(Supplier)}
+   * @throws IllegalStateException if a {@link #user(String, char[]) user} is set
+   */
+  public ConnectionBuilder<T> tokenFrom(Supplier<String> supplier) {
+    Objects.requireNonNull(supplier, "supplier");
+    return credentials(UserCredentials.tokenFrom(supplier));
   }
 
   private ConnectionBuilder<T> credentials(UserCredentials given) {

@@ -21,9 +21,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Scripted servers that require a token, and issue {@code token-1}, {@code token-2} and so on. */
-final class GuardedServers implements AutoCloseable {
-  static final String USER = "the-user";
-  static final String PASSWORD = "pass-word-ä";
+public final class GuardedServers implements AutoCloseable {
+  public static final String USER = "the-user";
+  public static final String PASSWORD = "pass-word-ä";
   static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
   static final Status INVALID_TOKEN =
@@ -41,7 +41,7 @@ final class GuardedServers implements AutoCloseable {
   /** The writes that were applied, without those that were refused. */
   final List<String> writes = new CopyOnWriteArrayList<>();
 
-  GuardedServers(int number) {
+  public GuardedServers(int number) {
     servers = Stream.generate(ScriptedServer::start).limit(number).toList();
     for (ScriptedServer server : servers) {
       server.on(AuthGrpc.getAuthenticateMethod(), (request, call) -> logIn(request, call));
@@ -102,7 +102,7 @@ final class GuardedServers implements AutoCloseable {
   }
 
   /** Invalidates all tokens that were issued so far. */
-  void expire() {
+  public void expire() {
     valid.clear();
   }
 
@@ -114,7 +114,7 @@ final class GuardedServers implements AutoCloseable {
     return servers.get(number);
   }
 
-  List<String> urls() {
+  public List<String> urls() {
     return servers.stream().map(ScriptedServer::endpoint).toList();
   }
 

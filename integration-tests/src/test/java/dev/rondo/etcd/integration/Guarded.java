@@ -46,6 +46,11 @@ public final class Guarded implements AutoCloseable {
     return EtcdBackend.real().stream().filter(EtcdBackend::isPartitionable).toList();
   }
 
+  /** Returns the {@link #processes}, but in a brief run only the first. */
+  public static List<EtcdBackend> someProcesses() {
+    return Lengths.processes().stream().filter(EtcdBackend::isReal).toList();
+  }
+
   public static Guarded start(EtcdBackend backend) {
     return start(backend.cluster());
   }

@@ -107,7 +107,8 @@ final class AttemptFailure extends RuntimeException {
         .orElseGet(() -> withoutToken(Code.CANCELLED, cancelled));
   }
 
-  private static AttemptFailure loginFailure(EtcdException login) {
+  /** The login failed, so no attempt was made. */
+  static AttemptFailure loginFailure(EtcdException login) {
     // only this login has timed out: the next one may succeed before the call's deadline
     Code code = login.code() == Code.DEADLINE_EXCEEDED ? Code.UNAVAILABLE : login.code();
     return new AttemptFailure(

@@ -161,11 +161,15 @@ public record GrpcCalls(
 
   @Override
   public Optional<EtcdException> outage(String operation, Duration waited) {
-    return context.reachability().isConnected()
-        ? Optional.empty()
-        : Optional.of(
-            new CallFailure(this, operation, 0, WriteOutcome.NOT_APPLIED, null, List.of(), false)
-                .unreachable(" within " + waited));
+    var failure =
+        new CallFailure(this, operation, 0, WriteOutcome.NOT_APPLIED, null, List.of(), false);
+    if (!context.reachability().isConnected()) {
+      return Optional.of(failure.unreachable(" within " + waited));
+    }
+    return Optional.ofNullable(tokens)
+        .flatMap(TokenSource::refusal)
+        .map(AttemptFailure::loginFailure)
+        .map(failure::of);
   }
 
   long timeoutNanos() {

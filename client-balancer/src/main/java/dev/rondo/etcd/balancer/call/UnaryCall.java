@@ -454,20 +454,31 @@ final class UnaryCall<Q, R, T> extends CompletableFuture<T> implements Blocking.
     }
 
     private @Nullable Future<?> scheduleTimeout(CompletableFuture<Token> next) {
-      String late = "not logged in within " + calls.settings().timeout();
       try {
         return calls
             .scheduler()
             .schedule(
-                () ->
-                    next.completeExceptionally(
-                        AttemptFailure.withoutToken(Code.DEADLINE_EXCEEDED, late)),
+                () -> next.completeExceptionally(timedOut()),
                 deadline.timeRemaining(TimeUnit.NANOSECONDS),
                 TimeUnit.NANOSECONDS);
       } catch (RejectedExecutionException e) {
         next.cancel(false); // the connection was closed concurrently
         return null;
       }
+    }
+
+    /** Returns the failure of a call that has waited for a token until its deadline. */
+    private AttemptFailure timedOut() {
+      EtcdException login = tokens.refusal().orElse(null);
+      if (login != null) {
+        return AttemptFailure.loginFailure(login);
+      }
+      String late = "not logged in within " + calls.settings().timeout();
+      AttemptFailure before = last;
+      // the first refusal is only the end of an old token
+      return tokenRenewals > 1 && before != null && TokenRefusal.isTokenRefused(before.code())
+          ? AttemptFailure.withoutToken(before.code(), late + ": " + before.detail())
+          : AttemptFailure.withoutToken(Code.DEADLINE_EXCEEDED, late);
     }
 
     private void attemptWith(Token token) {

@@ -111,8 +111,8 @@ public interface Calls {
 
   /**
    * Returns the exception for an {@code operation} that has waited for {@code waited} while no
-   * endpoint could be reached, with the reason for each endpoint. Returns empty if an endpoint is
-   * connected.
+   * endpoint could be reached, with the reason for each endpoint, or while logins were refused.
+   * Returns empty if neither is the case.
    */
   default Optional<EtcdException> outage(String operation, Duration waited) {
     return Optional.empty();

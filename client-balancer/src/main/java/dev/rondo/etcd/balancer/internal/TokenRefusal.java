@@ -11,6 +11,9 @@ public final class TokenRefusal {
    */
   public static final int MAX_TOKEN_RENEWALS = 10;
 
+  /** The limit for tokens from a file or a supplier, which may have a valid one at any time. */
+  public static final int UNLIMITED_RENEWALS = Integer.MAX_VALUE;
+
   private TokenRefusal() {}
 
   /** Whether {@code code} means that the server needs another token. */

@@ -2,10 +2,13 @@ package dev.rondo.etcd.balancer.login;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -18,13 +21,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets tokens for a user with a password: when a token is first needed, and whenever a server
- * refuses the current one, for example because it has expired.
+ * Gets tokens: when a token is first needed, and whenever a server refuses the current one, for
+ * example because it has expired.
  *
  * <p>At most one login is in flight, and all waiting calls share it. It has a timeout of its own,
  * so that a call with a short deadline does not end it for the others. Each login costs etcd a slow
  * password hash and a log entry. So logins start at least 100 ms apart, and after the server has
  * refused one, further logins fail immediately for 500 ms.
+ *
+ * <p>Credentials that rotate change at their source and on the server at different moments. If they
+ * are refused or cannot be read, calls go on waiting, and the login is repeated after those 500 ms.
  */
 public final class Login implements TokenSource {
   /** The timeout of a login, independent of the calls that wait for it. */
@@ -32,10 +38,10 @@ public final class Login implements TokenSource {
 
   private static final Logger log = LoggerFactory.getLogger(Login.class);
 
-  private static final long MIN_LOGIN_INTERVAL = Duration.ofMillis(100).toNanos();
   private static final long REFUSAL_DELAY = Duration.ofMillis(500).toNanos();
 
   private final Authenticator authenticator;
+  private final LoginRules rules;
   private final ScheduledExecutorService scheduler;
   private final LongSupplier nanoTime;
   private final Runnable onToken;
@@ -44,7 +50,8 @@ public final class Login implements TokenSource {
   private volatile @Nullable Token current; // written under the lock
 
   // All of this is guarded by the lock.
-  private @Nullable CompletableFuture<Token> inFlight;
+  private final Set<CompletableFuture<Token>> waiting = new LinkedHashSet<>();
+  private boolean isInFlight; // or scheduled
   private @Nullable Long startedAt; // when the last login began
   private @Nullable EtcdException refusal; // of the last login
   private long refusedAt;
@@ -52,10 +59,12 @@ public final class Login implements TokenSource {
 
   Login(
       Authenticator authenticator,
+      LoginRules rules,
       ScheduledExecutorService scheduler,
       LongSupplier nanoTime,
       Runnable onToken) {
     this.authenticator = authenticator;
+    this.rules = rules;
     this.scheduler = scheduler;
     this.nanoTime = nanoTime;
     this.onToken = onToken;
@@ -77,7 +86,7 @@ public final class Login implements TokenSource {
 
   @Override
   public CompletableFuture<Token> next() {
-    CompletableFuture<Token> login;
+    CompletableFuture<Token> token = new CompletableFuture<>();
     synchronized (lock) {
       if (current != null) {
         return CompletableFuture.completedFuture(current);
@@ -85,18 +94,30 @@ public final class Login implements TokenSource {
       if (isClosed) {
         return CompletableFuture.failedFuture(new CancellationException("the client was closed"));
       }
-      if (refusal != null && nanoTime.getAsLong() - refusedAt < REFUSAL_DELAY) {
+      if (refusal != null
+          && !rules.waitsAfter(refusal.code())
+          && nanoTime.getAsLong() - refusedAt < REFUSAL_DELAY) {
         return CompletableFuture.failedFuture(refusal);
       }
-      if (inFlight != null) {
-        return inFlight.copy();
-      }
-      login = new CompletableFuture<>();
-      inFlight = login;
+      waiting.add(token);
     }
-    CompletableFuture<Token> waiting = login.copy();
-    begin(login);
-    return waiting;
+    var unused = token.whenComplete((found, failure) -> forget(token));
+    begin();
+    return token;
+  }
+
+  @SuppressWarnings("CollectionUndefinedEquality") // futures are equal by identity
+  private void forget(CompletableFuture<Token> token) {
+    synchronized (lock) {
+      waiting.remove(token);
+    }
+  }
+
+  @Override
+  public Optional<EtcdException> refusal() {
+    synchronized (lock) {
+      return Optional.ofNullable(refusal);
+    }
   }
 
   @Override
@@ -111,76 +132,113 @@ public final class Login implements TokenSource {
 
   @Override
   public int maxRenewals() {
-    return TokenRefusal.MAX_TOKEN_RENEWALS;
+    return rules.maxRenewals();
   }
 
-  /** Starts a login, delayed if the last one started less than 100 ms ago. */
-  private void begin(CompletableFuture<Token> login) {
+  /** Starts a login if somebody waits for one, delayed if the last one was too recent. */
+  private void begin() {
     long pause;
     synchronized (lock) {
-      pause = startedAt == null ? 0 : startedAt + MIN_LOGIN_INTERVAL - nanoTime.getAsLong();
+      if (isInFlight || waiting.isEmpty()) {
+        return;
+      }
+      isInFlight = true;
+      pause = nanosUntilNextLogin();
     }
     if (pause <= 0) {
-      authenticate(login);
+      authenticate();
       return;
     }
     try {
-      var unused = scheduler.schedule(() -> authenticate(login), pause, TimeUnit.NANOSECONDS);
+      var unused = scheduler.schedule(this::authenticate, pause, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
-      end(login, null, e); // the connection was closed concurrently
+      fail(e); // the connection was closed concurrently
     }
   }
 
-  private void authenticate(CompletableFuture<Token> login) {
+  private long nanosUntilNextLogin() {
+    if (refusal != null) {
+      return refusedAt + REFUSAL_DELAY - nanoTime.getAsLong();
+    }
+    return startedAt == null ? 0 : startedAt + rules.interval().toNanos() - nanoTime.getAsLong();
+  }
+
+  private void authenticate() {
     synchronized (lock) {
       startedAt = nanoTime.getAsLong();
     }
-    var unused =
-        authenticator.authenticate().whenComplete((text, failure) -> end(login, text, failure));
+    var unused = authenticator.authenticate().whenComplete(this::end);
   }
 
-  private void end(
-      CompletableFuture<Token> login, @Nullable String text, @Nullable Throwable failure) {
-    if (failure != null && isAuthOff(failure)) {
-      succeed(login, ""); // until a server requires a user
-    } else if (failure != null) {
-      fail(login, failure);
+  private void end(@Nullable String text, @Nullable Throwable failure) {
+    if (failure == null) {
+      succeed(Objects.requireNonNull(text));
+      return;
+    }
+    EtcdException known = failure(failure).orElse(null);
+    if (known == null) {
+      fail(failure);
+    } else if (known.code() == Code.AUTH_NOT_ENABLED) {
+      succeed(""); // until a server requires a user
+    } else if (rules.waitsAfter(known.code())) {
+      retry(known);
     } else {
-      succeed(login, Objects.requireNonNull(text));
+      fail(known);
     }
   }
 
-  private static boolean isAuthOff(Throwable failure) {
-    return failure instanceof EtcdException refused && refused.code() == Code.AUTH_NOT_ENABLED;
-  }
-
-  private void succeed(CompletableFuture<Token> login, String text) {
+  private void succeed(String text) {
     Token token = new Token(text);
+    List<CompletableFuture<Token>> served;
     synchronized (lock) {
       if (isClosed) {
         return; // close() has already failed the waiting calls
       }
-      inFlight = null;
       refusal = null;
       current = token;
+      served = finish();
     }
     onToken.run();
-    login.complete(token);
+    served.forEach(each -> each.complete(token));
   }
 
-  private void fail(CompletableFuture<Token> login, Throwable failure) {
+  private void retry(EtcdException failure) {
+    boolean isNews;
     synchronized (lock) {
       if (isClosed) {
         return;
       }
-      inFlight = null;
-      if (failure instanceof EtcdException refused && isPermanent(refused.code())) {
-        refusal = refused;
-        refusedAt = nanoTime.getAsLong();
+      isNews = refusal == null || refusal.code() != failure.code();
+      refusal = failure;
+      refusedAt = nanoTime.getAsLong();
+      isInFlight = false;
+    }
+    if (isNews) {
+      ConnectionLog.get().warn("calls wait for valid credentials: {}", failure.getMessage());
+    }
+    begin();
+  }
+
+  private void fail(Throwable failure) {
+    List<CompletableFuture<Token>> failed;
+    synchronized (lock) {
+      if (isClosed) {
+        return;
       }
+      refusal = failure instanceof EtcdException known && isPermanent(known.code()) ? known : null;
+      refusedAt = nanoTime.getAsLong();
+      failed = finish();
     }
     log.debug("the login failed", failure);
-    login.completeExceptionally(failure);
+    failed.forEach(each -> each.completeExceptionally(failure));
+  }
+
+  /** Ends the login, and returns the futures that the caller completes outside of the lock. */
+  private List<CompletableFuture<Token>> finish() {
+    List<CompletableFuture<Token>> all = List.copyOf(waiting);
+    waiting.clear();
+    isInFlight = false;
+    return all;
   }
 
   private static boolean isPermanent(Code code) {
@@ -189,17 +247,15 @@ public final class Login implements TokenSource {
 
   @Override
   public void close() {
-    CompletableFuture<Token> waiting;
+    List<CompletableFuture<Token>> failed;
     synchronized (lock) {
       isClosed = true;
       current = null;
-      waiting = inFlight;
-      inFlight = null;
+      failed = finish();
     }
     authenticator.close();
-    if (waiting != null) {
-      waiting.completeExceptionally(new CancellationException("the client was closed"));
-    }
+    var closed = new CompletionException(new CancellationException("the client was closed"));
+    failed.forEach(each -> each.completeExceptionally(closed));
   }
 
   /** Returns the exception of a failed login from the failure of a future of {@link #next}. */

@@ -1,12 +1,10 @@
 package dev.rondo.etcd.balancer.login;
 
-import com.google.protobuf.UnsafeByteOperations;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.wire.AuthGrpc;
 import dev.rondo.etcd.wire.AuthenticateRequest;
 import dev.rondo.etcd.wire.AuthenticateResponse;
-import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -18,33 +16,26 @@ final class PasswordAuthenticator implements Login.Authenticator {
       Rpc.repeatable("login", AuthGrpc.getAuthenticateMethod(), AuthenticateResponse::getHeader);
 
   private final Calls calls;
-  private final String user;
-  private final byte[] password;
+  private final Account account;
 
   /**
    * Creates an authenticator.
    *
    * @param calls calls without a token
-   * @param password in UTF-8; copied
+   * @param account erased by {@link #close}
    */
-  PasswordAuthenticator(Calls calls, String user, byte[] password) {
+  PasswordAuthenticator(Calls calls, Account account) {
     this.calls = calls.with(calls.settings().with(call -> call.timeout(Login.TIMEOUT)));
-    this.user = user;
-    this.password = password.clone();
+    this.account = account;
   }
 
   @Override
   public CompletableFuture<String> authenticate() {
-    AuthenticateRequest request =
-        AuthenticateRequest.newBuilder()
-            .setName(user)
-            .setPasswordBytes(UnsafeByteOperations.unsafeWrap(password))
-            .build();
-    return calls.call(AUTHENTICATE, request, AuthenticateResponse::getToken);
+    return calls.call(AUTHENTICATE, account.toRequest(), AuthenticateResponse::getToken);
   }
 
   @Override
   public void close() {
-    Arrays.fill(password, (byte) 0);
+    account.erase();
   }
 }

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer.login;
 
+import dev.rondo.etcd.api.EtcdException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Provides a fixed token that the user has supplied, and that cannot be renewed. */
@@ -26,6 +28,11 @@ final class StaticTokenSource implements TokenSource {
   @Override
   public int maxRenewals() {
     return 0;
+  }
+
+  @Override
+  public Optional<EtcdException> refusal() {
+    return Optional.empty();
   }
 
   /** Does nothing, because a string cannot be erased. */

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer.login;
 
+import dev.rondo.etcd.api.EtcdException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,9 @@ public sealed interface TokenSource permits StaticTokenSource, Login {
 
   /** Returns how many times a call or stream may request a new token after a refusal. */
   int maxRenewals();
+
+  /** Returns why the last login was refused, for callers whose wait for a token has timed out. */
+  Optional<EtcdException> refusal();
 
   /** Erases all secrets. Futures that wait for a token fail. */
   void close();

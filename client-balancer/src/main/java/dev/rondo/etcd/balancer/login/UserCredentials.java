@@ -1,8 +1,11 @@
 package dev.rondo.etcd.balancer.login;
 
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Passwords;
+import java.nio.file.Path;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The credentials of a connection's user. {@code toString} does not show them.
@@ -12,31 +15,97 @@ import java.util.function.BiFunction;
  *     an action that runs whenever there is a new token
  */
 public record UserCredentials(String name, BiFunction<Calls, Runnable, TokenSource> source) {
+  private static final String PASSWORD = "the password";
+  private static final String TOKEN = "the token";
+
   /** Returns credentials with a user name and a password. */
   public static UserCredentials password(String user, char[] password) {
-    if (user.isEmpty()) {
-      throw new IllegalArgumentException("user must have at least one character, was empty");
-    }
-    byte[] encoded = Passwords.encoded(password);
-    return new UserCredentials(
-        "the password",
-        (login, onToken) ->
-            new Login(
-                new PasswordAuthenticator(login, user, encoded),
-                login.scheduler(),
-                System::nanoTime,
-                onToken));
+    Account account = Account.of(user, password);
+    return login(
+        PASSWORD,
+        LoginRules.FIXED_PASSWORD,
+        calls -> new PasswordAuthenticator(calls, account.copy()));
+  }
+
+  /** Returns credentials with a password that is checked now, and read for each login. */
+  public static UserCredentials passwordFrom(String user, Path passwordFile) {
+    return checked(() -> new Account(user, SecretFile.bytes(passwordFile)));
+  }
+
+  /**
+   * Returns credentials with a name and a password that are checked now, and read for each login.
+   */
+  public static UserCredentials passwordFrom(Path userFile, Path passwordFile) {
+    return checked(() -> new Account(SecretFile.text(userFile), SecretFile.bytes(passwordFile)));
+  }
+
+  /**
+   * Returns credentials that are requested for each login.
+   *
+   * @param toAccount returns an account that the login may erase
+   */
+  public static <T> UserCredentials passwordFrom(
+      Supplier<T> supplier, Function<T, Account> toAccount) {
+    return login(
+        PASSWORD,
+        LoginRules.ROTATING_PASSWORD,
+        calls ->
+            RotatingAuthenticator.ofAccounts(
+                calls, () -> toAccount.apply(supplied(supplier.get()))));
+  }
+
+  private static UserCredentials checked(Supplier<Account> files) {
+    files.get().erase();
+    return passwordFrom(files, Function.identity());
   }
 
   /** Returns credentials with a token that was issued elsewhere. */
   public static UserCredentials token(String text) {
+    validToken("token", text);
+    return new UserCredentials(TOKEN, (login, onToken) -> new StaticTokenSource(text));
+  }
+
+  /** Returns credentials with a token that is checked now, and read whenever one is needed. */
+  public static UserCredentials tokenFrom(Path file) {
+    Supplier<String> read = () -> validToken("the token in " + file, SecretFile.text(file));
+    var unused = read.get();
+    return tokenFrom(read);
+  }
+
+  /** Returns credentials with a token that is requested whenever one is needed. */
+  public static UserCredentials tokenFrom(Supplier<String> supplier) {
+    return login(
+        TOKEN,
+        LoginRules.ROTATING_TOKEN,
+        calls ->
+            RotatingAuthenticator.ofTokens(
+                calls, () -> validToken("token", supplied(supplier.get()))));
+  }
+
+  private static UserCredentials login(
+      String name, LoginRules rules, Function<Calls, Login.Authenticator> authenticator) {
+    return new UserCredentials(
+        name,
+        (calls, onToken) ->
+            new Login(
+                authenticator.apply(calls), rules, calls.scheduler(), System::nanoTime, onToken));
+  }
+
+  private static <T> T supplied(@Nullable T value) {
+    if (value == null) {
+      throw new InvalidCredentialsException("the supplier returned null");
+    }
+    return value;
+  }
+
+  private static String validToken(String name, String text) {
     if (text.isEmpty()) {
-      throw new IllegalArgumentException("token must have at least one character, was empty");
+      throw new InvalidCredentialsException(name + " must have at least one character, was empty");
     }
     if (text.chars().anyMatch(letter -> letter <= ' ' || letter > '~')) {
-      throw new IllegalArgumentException(
-          "token must consist of visible ASCII characters, and has another one");
+      throw new InvalidCredentialsException(
+          name + " must consist of visible ASCII characters, and has another one");
     }
-    return new UserCredentials("the token", (login, onToken) -> new StaticTokenSource(text));
+    return text;
   }
 }

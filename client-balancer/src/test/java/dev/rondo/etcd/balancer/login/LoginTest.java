@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -24,7 +25,8 @@ class LoginTest {
 
   private final FakeTime time = new FakeTime();
   private final FakeAuthenticator fakeAuthenticator = new FakeAuthenticator();
-  private final Login login = new Login(fakeAuthenticator, time, time::nanoTime, () -> {});
+  private final Login login =
+      new Login(fakeAuthenticator, LoginRules.FIXED_PASSWORD, time, time::nanoTime, () -> {});
 
   private static EtcdException failure(Code code) {
     return EtcdException.of(
@@ -172,6 +174,40 @@ class LoginTest {
     assertThat(login.current()).isNull();
     assertThat(login.next()).isCompletedExceptionally();
     assertThat(time.waiting()).isZero();
+  }
+
+  @Test
+  void aPasswordThatRotatesIsTriedEveryHalfSecondWhileSomebodyWaits() {
+    var rotating =
+        new Login(fakeAuthenticator, LoginRules.ROTATING_PASSWORD, time, time::nanoTime, () -> {});
+    var waiting = rotating.next();
+
+    fakeAuthenticator.fail(failure(Code.AUTH_FAILED));
+    var later = rotating.next();
+    time.advance(Duration.ofMillis(499));
+    assertThat(fakeAuthenticator.asked).hasSize(1);
+    time.advance(Duration.ofMillis(1));
+
+    assertThat(fakeAuthenticator.asked).hasSize(2);
+    assertThat(List.of(waiting, later)).noneMatch(CompletableFuture::isDone);
+    waiting.cancel(false);
+    later.cancel(false);
+    fakeAuthenticator.fail(failure(Code.AUTH_FAILED));
+    assertThat(time.waiting()).isZero();
+  }
+
+  @Test
+  void aSupplierThatTakesTooLongIsInterrupted() {
+    Supplier<Boolean> slow =
+        () -> {
+          time.advance(CredentialsReader.TIMEOUT);
+          return Thread.currentThread().isInterrupted();
+        };
+
+    var wasInterrupted = new CredentialsReader<>(slow, Runnable::run, time).read();
+
+    assertThat(wasInterrupted).isCompletedWithValue(true);
+    assertThat(Thread.interrupted()).as("the thread after the read").isFalse();
   }
 
   /** Keeps login requests until the test responds. */

@@ -25,15 +25,20 @@ import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.cluster.auth.Permission;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.Guarded;
+import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.kv.Txn;
+import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseState;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -216,6 +221,59 @@ class AuthTest {
       root.auth().deleteUser(ALICE);
       assertThat(code(() -> alice.kv().put("a/1", "z"))).isEqualTo(Code.AUTH_FAILED);
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("dev.rondo.etcd.integration.Guarded#someProcesses")
+  void callsWatchesAndLeasesSurviveARotationInEitherOrder(EtcdBackend backend, @TempDir Path folder)
+      throws IOException {
+    Path user = Files.writeString(folder.resolve("user"), ALICE + "\n");
+    Path password = Files.writeString(folder.resolve("password"), ALICE_PASSWORD + "\n");
+    var logins = new Guarded.Logins();
+    try (var guarded = Guarded.start(backend.cluster().proxied());
+        Etcd root =
+            Etcd.builder()
+                .endpoints(guarded.cluster.member(0).directEndpoint())
+                .user(ROOT, ROOT_PASSWORD)
+                .build();
+        Etcd service = guarded.client().userFrom(user, password).grpc(logins.tuning()).build();
+        var lease = service.leases().keep(ofSeconds(4))) {
+      var heard = new RecordedEvents();
+      var watch = service.kv().watch(KeyRange.prefix("a/"), heard);
+
+      root.auth().changePassword(ALICE, "second"); // the server first
+      guarded.cluster.member(0).proxy().cut(); // so that the streams need a new token as well
+      await().until(() -> logins.count() >= 2);
+      var first = service.kv().async().put("a/key", "1", put -> put.lease(lease.id()));
+      Files.writeString(password, "second\n");
+      first.join();
+      heard.awaitChanges(1);
+
+      Files.writeString(user, "bob\n"); // the file first
+      root.auth().deleteUser(ALICE);
+      int before = logins.count();
+      var second = service.kv().async().put("a/key", "2", put -> put.lease(lease.id()));
+      await().until(() -> logins.count() >= before + 2); // so one was refused
+      root.auth().addUser("bob", "not yet");
+      root.auth().grantRole("bob", "a");
+      root.auth().changePassword("bob", "second");
+      second.join();
+
+      heard.awaitChanges(2);
+      assertThat(heard.told()).containsExactly("a/key=1", "a/key=2");
+      assertThat(watch.end()).isEmpty();
+      awaitRenewal(lease);
+    }
+  }
+
+  private static void awaitRenewal(KeptLease lease) {
+    var before = new AtomicReference<>(lease.status().remaining());
+    await()
+        .until(
+            () -> {
+              Duration now = lease.status().remaining();
+              return now.compareTo(before.getAndSet(now)) > 0;
+            });
   }
 
   @ParameterizedTest

@@ -11,10 +11,13 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.cluster.auth.Permission;
 import dev.rondo.etcd.integration.BackgroundLoad;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.integration.QuietMachine;
+import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
 import dev.rondo.etcd.wire.AuthGrpc;
@@ -33,6 +36,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
@@ -106,6 +110,39 @@ class JwtTest {
       assertThat(alice.kv().get(KeyRange.prefix("a/x")).kvs())
           .hasSize(200)
           .allMatch(kv -> kv.version() == 1);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("dev.rondo.etcd.integration.Guarded#someProcesses")
+  void callsAndWatchesWaitForTheNextTokenInAFile(EtcdBackend backend, @TempDir Path folder)
+      throws IOException {
+    var events = new CopyOnWriteArrayList<ConnectionEvent>();
+    try (var guarded = Guarded.start(cluster(backend, Duration.ofMinutes(5)));
+        Etcd root = guarded.root()) {
+      Path file = Files.writeString(folder.resolve("token"), token(guarded) + "\n");
+      try (Etcd alice = guarded.client().tokenFrom(file).listener(events::add).build()) {
+        Revision start = alice.kv().put("a/key", "1").header().revision();
+        var heard = new RecordedEvents();
+
+        root.auth().addRole("new"); // makes all tokens outdated
+        var put = alice.kv().async().put("a/key", "2");
+        var watch =
+            alice
+                .kv()
+                .async()
+                .watch(KeyRange.prefix("a/"), options -> options.startRevision(start), heard);
+        await()
+            .until(
+                () ->
+                    events.stream().filter(ConnectionEvent.Retried.class::isInstance).count() > 1);
+        Files.writeString(file, token(guarded) + "\n");
+
+        put.join();
+        heard.awaitChanges(2);
+        assertThat(heard.told()).containsExactly("a/key=1", "a/key=2");
+        assertThat(watch.join().end()).isEmpty();
+      }
     }
   }
 

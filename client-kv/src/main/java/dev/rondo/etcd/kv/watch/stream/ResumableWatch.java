@@ -367,6 +367,14 @@ public final class ResumableWatch implements Watch, WatchBuffer.BufferListener {
     return !isCreated && (isPermanent(code) || TokenRefusal.isFinal(code, calls));
   }
 
+  /** Returns whether this watch was created, and outlasts an error that a rotation may cause. */
+  boolean waitsForCredentials(Code code) {
+    boolean isTokenAwaited =
+        TokenRefusal.isTokenRefused(code)
+            && calls.maxTokenRenewals() == TokenRefusal.UNLIMITED_RENEWALS;
+    return isCreated && (code == Code.AUTH_FAILED || isTokenAwaited);
+  }
+
   /** Called when a server refuses this watch, but keeps the stream open. */
   void refused(WatchStream by, EtcdException failure) {
     Code code = failure.code();
@@ -511,9 +519,10 @@ public final class ResumableWatch implements Watch, WatchBuffer.BufferListener {
     if (!isCreated && !isOver) {
       String operation = WatchStream.WATCH.operation();
       String detail = "the watch was not created within " + timeout;
+      // the first refusal is only the end of an old token
+      Code code = refusals > 1 && lastFailure != null ? lastFailure.code() : Code.DEADLINE_EXCEEDED;
       EtcdException failure =
-          EtcdException.of(
-              Code.DEADLINE_EXCEEDED, WriteOutcome.NOT_APPLIED, operation, detail, lastFailure);
+          EtcdException.of(code, WriteOutcome.NOT_APPLIED, operation, detail, lastFailure);
       fail(calls.outage(operation, timeout).orElse(failure));
     }
   }

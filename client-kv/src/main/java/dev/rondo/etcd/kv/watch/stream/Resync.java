@@ -85,7 +85,7 @@ final class Resync {
       rest = watch.range();
       revision = Revision.NONE;
       startLater();
-    } else if (code.text() != null && !code.isTransient()) {
+    } else if (code.text() != null && !code.isTransient() && !watch.waitsForCredentials(code)) {
       watch.end(new WatchEnd.Refused(known));
     } else {
       startLater();

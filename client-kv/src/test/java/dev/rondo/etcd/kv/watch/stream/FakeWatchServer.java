@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
+import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.kv.TestCalls;
 import dev.rondo.etcd.testing.FakeTime;
 import dev.rondo.etcd.wire.Event;
@@ -54,6 +55,7 @@ public final class FakeWatchServer extends TestCalls {
   public final List<FakeWatchStream> fakeWatchStreams = new ArrayList<>();
   public final List<RangeRequest> reads = new ArrayList<>();
   public final Deque<EtcdException> readFailures = new ArrayDeque<>(); // of the next reads
+  int maxTokenRenewals = TokenRefusal.MAX_TOKEN_RENEWALS;
   public final Set<Endpoint> down = new HashSet<>(); // end every stream
   public final Set<Endpoint> silent = new HashSet<>(); // answer nothing
   public CallSettings settings = CallSettings.DEFAULT;
@@ -379,6 +381,11 @@ public final class FakeWatchServer extends TestCalls {
     public Optional<Endpoint> endpoint() {
       return isConnected ? Optional.of(endpoint) : Optional.empty();
     }
+  }
+
+  @Override
+  public int maxTokenRenewals() {
+    return maxTokenRenewals;
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
@@ -220,6 +221,32 @@ class ResyncTest {
         .isInstanceOfSatisfying(
             WatchEnd.Refused.class,
             end -> assertThat(end.failure().code()).isEqualTo(Code.PERMISSION_DENIED));
+  }
+
+  @Test
+  void outlastsAPasswordThatIsRefusedForAWhile() {
+    server.readFailures.add(failure(Code.AUTH_FAILED));
+    Watch watch = start(100).join();
+
+    given.advance(ofSeconds(1));
+
+    assertThat(watch.state()).isEqualTo(WatchState.ACTIVE);
+    assertThat(keys()).hasSize(5);
+  }
+
+  @Test
+  void waitsWithoutALimitForATokenFromElsewhere() {
+    server.maxTokenRenewals = TokenRefusal.UNLIMITED_RENEWALS;
+    server.readFailures.add(failure(Code.INVALID_AUTH_TOKEN));
+    Watch watch = start(100).join();
+    server.refusal = request -> "etcdserver: invalid auth token";
+
+    given.advance(ofSeconds(60));
+    assertThat(watch.state()).isEqualTo(WatchState.DISCONNECTED);
+    server.refusal = request -> "";
+    given.advance(ofSeconds(2));
+
+    assertThat(watch.state()).isEqualTo(WatchState.ACTIVE);
   }
 
   @Test

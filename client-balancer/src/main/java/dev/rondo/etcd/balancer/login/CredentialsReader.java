@@ -1,0 +1,104 @@
+package dev.rondo.etcd.balancer.login;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.ConnectionLog;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Gets credentials from a supplier that may block or throw, on a thread that may block. A read ends
+ * only when the supplier returns, so a supplier that hangs takes one thread, not one per login.
+ */
+final class CredentialsReader<T> {
+  /** The time after which a supplier is interrupted. */
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private static final Logger log = ConnectionLog.get();
+
+  private final Supplier<T> supplier;
+  private final Executor threads;
+  private final ScheduledExecutorService scheduler;
+  private @Nullable Thread reading; // guarded by this
+  private boolean isClosed; // guarded by this
+
+  CredentialsReader(Supplier<T> supplier, Executor threads, ScheduledExecutorService scheduler) {
+    this.supplier = supplier;
+    this.threads = threads;
+    this.scheduler = scheduler;
+  }
+
+  /** Starts a read; the previous one must have ended. Fails with {@link Code#UNAUTHENTICATED}. */
+  CompletableFuture<T> read() {
+    return CompletableFuture.supplyAsync(this::readNow, threads);
+  }
+
+  private T readNow() {
+    Future<?> timer = begin();
+    try {
+      return supplier.get();
+    } catch (Throwable e) {
+      throw unreadable(e);
+    } finally {
+      end(timer);
+    }
+  }
+
+  private synchronized Future<?> begin() {
+    if (isClosed) {
+      throw new RejectedExecutionException("the client was closed");
+    }
+    Future<?> timer = scheduler.schedule(this::timedOut, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+    reading = Thread.currentThread();
+    return timer;
+  }
+
+  private synchronized void end(Future<?> timer) {
+    timer.cancel(false);
+    reading = null;
+    Thread.interrupted(); // an interrupt was meant for the supplier only
+  }
+
+  /** Keeps the class and stack trace of a supplier's exception. Its message may quote a secret. */
+  private static EtcdException unreadable(Throwable thrown) {
+    String reason =
+        thrown instanceof InvalidCredentialsException
+            ? thrown.getMessage()
+            : "the supplier threw " + thrown.getClass().getName();
+    EtcdException failure =
+        EtcdException.of(
+            Code.UNAUTHENTICATED,
+            WriteOutcome.NOT_APPLIED,
+            "login",
+            "no credentials: " + reason,
+            null);
+    failure.setStackTrace(thrown.getStackTrace());
+    return failure;
+  }
+
+  private void timedOut() {
+    log.warn("the credentials were not read within {}; interrupting the read", TIMEOUT);
+    interrupt();
+  }
+
+  private synchronized void interrupt() {
+    if (reading != null) {
+      reading.interrupt();
+    }
+  }
+
+  /** Interrupts the read in flight, and starts no other. */
+  synchronized void close() {
+    isClosed = true;
+    interrupt();
+  }
+}

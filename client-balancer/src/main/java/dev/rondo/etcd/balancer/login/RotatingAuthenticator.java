@@ -1,0 +1,46 @@
+package dev.rondo.etcd.balancer.login;
+
+import dev.rondo.etcd.balancer.internal.Calls;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Reads the credentials anew for each login. */
+final class RotatingAuthenticator<T> implements Login.Authenticator {
+  private final CredentialsReader<T> reader;
+  private final Function<T, CompletableFuture<String>> toToken;
+
+  private RotatingAuthenticator(
+      Calls calls, Supplier<T> supplier, Function<T, CompletableFuture<String>> toToken) {
+    // not the application's executor, whose threads may all wait for this login
+    this.reader =
+        new CredentialsReader<>(supplier, calls.background().executor(), calls.scheduler());
+    this.toToken = toToken;
+  }
+
+  /** Returns an authenticator that logs in with each account once, and then erases it. */
+  static Login.Authenticator ofAccounts(Calls calls, Supplier<Account> accounts) {
+    return new RotatingAuthenticator<>(
+        calls,
+        accounts,
+        account -> {
+          var once = new PasswordAuthenticator(calls, account);
+          return once.authenticate().whenComplete((token, failure) -> once.close());
+        });
+  }
+
+  /** Returns an authenticator that needs no server, because its tokens are issued elsewhere. */
+  static Login.Authenticator ofTokens(Calls calls, Supplier<String> tokens) {
+    return new RotatingAuthenticator<>(calls, tokens, CompletableFuture::completedFuture);
+  }
+
+  @Override
+  public CompletableFuture<String> authenticate() {
+    return reader.read().thenCompose(toToken);
+  }
+
+  @Override
+  public void close() {
+    reader.close();
+  }
+}
