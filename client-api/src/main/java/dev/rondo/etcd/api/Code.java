@@ -34,8 +34,12 @@ public enum Code {
   COMPACTED("etcdserver: mvcc: required revision has been compacted", Category.CONFLICT),
   /** {@code etcdserver: mvcc: required revision is a future revision}. */
   FUTURE_REVISION("etcdserver: mvcc: required revision is a future revision", Category.CONFLICT),
-  /** {@code etcdserver: mvcc: database space exceeded}. */
-  NO_SPACE("etcdserver: mvcc: database space exceeded", Category.NEEDS_OPERATOR),
+  /**
+   * {@code etcdserver: mvcc: database space exceeded}. If etcd notices this only while it applies a
+   * write, it completes the write and still sends the error.
+   */
+  NO_SPACE(
+      "etcdserver: mvcc: database space exceeded", Category.NEEDS_OPERATOR, WriteOutcome.UNKNOWN),
   /** {@code etcdserver: requested lease not found}. */
   LEASE_NOT_FOUND("etcdserver: requested lease not found", Category.CONFLICT),
   /** {@code etcdserver: lease already exists}. */
@@ -75,8 +79,8 @@ public enum Code {
   ROOT_ROLE_NOT_EXIST("etcdserver: root user does not have root role", Category.CONFLICT),
   /** {@code etcdserver: user name already exists}. */
   USER_ALREADY_EXIST("etcdserver: user name already exists", Category.CONFLICT),
-  /** {@code etcdserver: user name is empty}. */
-  USER_EMPTY("etcdserver: user name is empty", Category.INVALID_REQUEST),
+  /** {@code etcdserver: user name is empty}: the cluster requires a login, and there was none. */
+  USER_EMPTY("etcdserver: user name is empty", Category.ACCESS_DENIED),
   /** {@code etcdserver: user name not found}. */
   USER_NOT_FOUND("etcdserver: user name not found", Category.CONFLICT),
   /** {@code etcdserver: role name already exists}. */
@@ -85,7 +89,10 @@ public enum Code {
   ROLE_NOT_FOUND("etcdserver: role name not found", Category.CONFLICT),
   /** {@code etcdserver: role name is empty}. */
   ROLE_EMPTY("etcdserver: role name is empty", Category.INVALID_REQUEST),
-  /** {@code etcdserver: authentication failed, invalid user ID or password}. */
+  /**
+   * {@code etcdserver: authentication failed, invalid user ID or password}. Also the code for a
+   * login as a user who has no password.
+   */
   AUTH_FAILED(
       "etcdserver: authentication failed, invalid user ID or password", Category.ACCESS_DENIED),
   /** {@code etcdserver: permission not given}. */
@@ -199,7 +206,7 @@ public enum Code {
   UNAVAILABLE(Category.RETRY_LATER, WriteOutcome.UNKNOWN),
   /** Data was lost. */
   DATA_LOSS(Category.NEEDS_OPERATOR, WriteOutcome.UNKNOWN),
-  /** The caller is not authenticated. */
+  /** The caller is not authenticated, or its credentials cannot be read. */
   UNAUTHENTICATED(Category.ACCESS_DENIED, WriteOutcome.NOT_APPLIED),
 
   /** The client was closed. */
@@ -209,7 +216,7 @@ public enum Code {
    * old. The cause names it; the README lists the versions that work.
    */
   INCOMPATIBLE_LIBRARY(Category.NEEDS_OPERATOR, WriteOutcome.UNKNOWN),
-  /** The response exceeded the maximum size that the client accepts. */
+  /** The response exceeded the maximum size that the client or a proxy accepts. */
   RESPONSE_TOO_LARGE(Category.INVALID_REQUEST, WriteOutcome.UNKNOWN),
   /** The server responded, but not as an etcd server does. */
   NOT_ETCD(Category.RETRY_LATER, WriteOutcome.UNKNOWN),
@@ -283,6 +290,10 @@ public enum Code {
     BY_TEXT.put("auth: invalid auth token", INVALID_AUTH_TOKEN);
     BY_TEXT.put("auth: revision in header is old", AUTH_OLD_REVISION);
     BY_TEXT.put("auth: user name is empty", USER_EMPTY);
+    BY_TEXT.put("auth: user not found", USER_NOT_FOUND);
+    // No version translates this error of a login.
+    BY_TEXT.put(
+        "auth: authentication failed, password was given for no password user", AUTH_FAILED);
   }
 
   private final @Nullable String text;
@@ -332,7 +343,10 @@ public enum Code {
     return text;
   }
 
-  /** Returns whether a write that failed with this code may have been applied. */
+  /**
+   * Returns whether a write that failed with this code may have been applied. For a failed call,
+   * use {@link EtcdException#outcome}, which also considers the request and all its attempts.
+   */
   public WriteOutcome outcome() {
     return outcome;
   }

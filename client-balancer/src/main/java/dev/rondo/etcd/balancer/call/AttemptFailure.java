@@ -4,10 +4,12 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.login.Login;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
+import dev.rondo.etcd.balancer.transport.UnreachableEndpointException;
 import io.grpc.Status;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,17 @@ final class AttemptFailure extends RuntimeException {
   }
 
   static AttemptFailure of(Status ended, CallAttempt attempt) {
+    if (ended.getCause() instanceof UnreachableEndpointException unreachable) {
+      EndpointFailure why = unreachable.failure();
+      return new AttemptFailure(
+          why.code(),
+          null,
+          isUnprocessed(ended, attempt),
+          false,
+          false,
+          why.reason(),
+          unreachable.getCause());
+    }
     EndpointConnection source = attempt.streamSource();
     if (source != null
         && !attempt.isStarted()
@@ -72,6 +85,16 @@ final class AttemptFailure extends RuntimeException {
         status.getCause());
   }
 
+  /** Returns the failure of an attempt that had a single request. */
+  static AttemptFailure of(Status ended, CallAttempt attempt, Object request) {
+    AttemptFailure failure = of(ended, attempt);
+    return failure.code == Code.REQUEST_TOO_LARGE
+            && AmbiguousErrors.isAboutResponse(failure.detail, request)
+        ? new AttemptFailure(
+            Code.RESPONSE_TOO_LARGE, failure.endpoint, false, false, false, failure.detail, null)
+        : failure;
+  }
+
   /**
    * There was no token, so no attempt was made.
    *
@@ -84,7 +107,8 @@ final class AttemptFailure extends RuntimeException {
         .orElseGet(() -> withoutToken(Code.CANCELLED, cancelled));
   }
 
-  private static AttemptFailure loginFailure(EtcdException login) {
+  /** The login failed, so no attempt was made. */
+  static AttemptFailure loginFailure(EtcdException login) {
     // only this login has timed out: the next one may succeed before the call's deadline
     Code code = login.code() == Code.DEADLINE_EXCEEDED ? Code.UNAVAILABLE : login.code();
     return new AttemptFailure(
@@ -176,8 +200,9 @@ final class AttemptFailure extends RuntimeException {
     return isQueued;
   }
 
-  WriteOutcome outcome() {
-    return isUnprocessed ? WriteOutcome.NOT_APPLIED : code.outcome();
+  /** Returns whether this attempt may have applied {@code request}. */
+  WriteOutcome outcome(Object request) {
+    return isUnprocessed ? WriteOutcome.NOT_APPLIED : AmbiguousErrors.outcome(code, request);
   }
 
   /** Returns what happened, without the endpoint. */

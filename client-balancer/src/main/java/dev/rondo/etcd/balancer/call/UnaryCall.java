@@ -125,7 +125,7 @@ final class UnaryCall<Q, R, T> extends CompletableFuture<T> implements Blocking.
     // one that has ended.
     boolean isStream = !rpc.method().getType().clientSendsOneMessage();
     call.start(
-        new ResponseListener<>(attempt, attemptCallback, isStream ? call::halfClose : null),
+        new ResponseListener(attempt, attemptCallback, isStream ? call::halfClose : null),
         GrpcCalls.headers(rpc, token));
     call.request(2); // one response, and another one to detect a server that sends too many
     call.sendMessage(request);
@@ -151,7 +151,7 @@ final class UnaryCall<Q, R, T> extends CompletableFuture<T> implements Blocking.
     if (isNews && failure.endpoint() != null) {
       refused(failure.endpoint(), failure.code());
     }
-    if (rpc.kind() != Rpc.Idempotency.READ && failure.outcome() == WriteOutcome.UNKNOWN) {
+    if (rpc.kind() != Rpc.Idempotency.READ && failure.outcome(request) == WriteOutcome.UNKNOWN) {
       worstOutcome = WriteOutcome.UNKNOWN;
     }
     current = null; // before the check for a closed connection: see connectionClosed()
@@ -454,20 +454,31 @@ final class UnaryCall<Q, R, T> extends CompletableFuture<T> implements Blocking.
     }
 
     private @Nullable Future<?> scheduleTimeout(CompletableFuture<Token> next) {
-      String late = "not logged in within " + calls.settings().timeout();
       try {
         return calls
             .scheduler()
             .schedule(
-                () ->
-                    next.completeExceptionally(
-                        AttemptFailure.withoutToken(Code.DEADLINE_EXCEEDED, late)),
+                () -> next.completeExceptionally(timedOut()),
                 deadline.timeRemaining(TimeUnit.NANOSECONDS),
                 TimeUnit.NANOSECONDS);
       } catch (RejectedExecutionException e) {
         next.cancel(false); // the connection was closed concurrently
         return null;
       }
+    }
+
+    /** Returns the failure of a call that has waited for a token until its deadline. */
+    private AttemptFailure timedOut() {
+      EtcdException login = tokens.refusal().orElse(null);
+      if (login != null) {
+        return AttemptFailure.loginFailure(login);
+      }
+      String late = "not logged in within " + calls.settings().timeout();
+      AttemptFailure before = last;
+      // the first refusal is only the end of an old token
+      return tokenRenewals > 1 && before != null && TokenRefusal.isTokenRefused(before.code())
+          ? AttemptFailure.withoutToken(before.code(), late + ": " + before.detail())
+          : AttemptFailure.withoutToken(Code.DEADLINE_EXCEEDED, late);
     }
 
     private void attemptWith(Token token) {
@@ -484,9 +495,11 @@ final class UnaryCall<Q, R, T> extends CompletableFuture<T> implements Blocking.
     }
 
     private boolean needsNewToken(Token token, AttemptFailure failure) {
-      return TokenRefusal.isTokenRefused(failure.code())
-          && tokens.refused(token)
-          && tokenRenewals < TokenRefusal.MAX_TOKEN_RENEWALS
+      if (!TokenRefusal.isTokenRefused(failure.code())) {
+        return false;
+      }
+      tokens.refused(token);
+      return tokenRenewals < tokens.maxRenewals()
           && !isDone()
           && !deadline.isExpired()
           && !context.inFlight().isClosed();
@@ -504,7 +517,7 @@ final class UnaryCall<Q, R, T> extends CompletableFuture<T> implements Blocking.
   }
 
   /** Receives the single response of an attempt. */
-  private static final class ResponseListener<R> extends ClientCall.Listener<R> {
+  private final class ResponseListener extends ClientCall.Listener<R> {
     private final CallAttempt attempt;
     private final AttemptCallback<R> attemptCallback;
     private final @Nullable Runnable endOfStream; // null if the request was the only message
@@ -528,7 +541,7 @@ final class UnaryCall<Q, R, T> extends CompletableFuture<T> implements Blocking.
     @Override
     public void onClose(Status status, Metadata trailers) {
       if (!status.isOk() && (response == null || endOfStream == null)) {
-        attemptCallback.ended(null, AttemptFailure.of(status, attempt));
+        attemptCallback.ended(null, AttemptFailure.of(status, attempt, request));
       } else if (response == null) {
         Status empty =
             Status.INTERNAL.withDescription("the server ended the call without an answer");

@@ -86,6 +86,14 @@ public interface Calls {
    */
   <S> S shared(Class<S> type, Supplier<S> make);
 
+  /**
+   * Returns how many times a call or stream may request a new token after a refusal; 0 if the
+   * connection cannot get another one.
+   */
+  default int maxTokenRenewals() {
+    return TokenRefusal.MAX_TOKEN_RENEWALS;
+  }
+
   /** Returns the detector that sees the responses of all calls over this connection. */
   RestoreDetector history();
 
@@ -103,8 +111,8 @@ public interface Calls {
 
   /**
    * Returns the exception for an {@code operation} that has waited for {@code waited} while no
-   * endpoint could be reached, with the reason for each endpoint. Returns empty if an endpoint is
-   * connected.
+   * endpoint could be reached, with the reason for each endpoint, or while logins were refused.
+   * Returns empty if neither is the case.
    */
   default Optional<EtcdException> outage(String operation, Duration waited) {
     return Optional.empty();

@@ -11,6 +11,9 @@ public final class TokenRefusal {
    */
   public static final int MAX_TOKEN_RENEWALS = 10;
 
+  /** The limit for tokens from a file or a supplier, which may have a valid one at any time. */
+  public static final int UNLIMITED_RENEWALS = Integer.MAX_VALUE;
+
   private TokenRefusal() {}
 
   /** Whether {@code code} means that the server needs another token. */
@@ -19,5 +22,10 @@ public final class TokenRefusal {
       case INVALID_AUTH_TOKEN, AUTH_OLD_REVISION, USER_EMPTY -> true;
       default -> false;
     };
+  }
+
+  /** Whether {@code code} means that the user is not logged in, and another login cannot help. */
+  public static boolean isFinal(Code code, Calls calls) {
+    return code == Code.AUTH_FAILED || (isTokenRefused(code) && calls.maxTokenRenewals() == 0);
   }
 }
