@@ -36,13 +36,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(120)
 @ParameterizedClass(name = "{0}")
 @MethodSource("clusters")
-class GrpcProxyTest {
+class WatchThroughProxyTest {
   private static final Duration PATIENCE = ofSeconds(20);
   private static final int CACHES = 20;
 
   private final SharedCluster shared;
 
-  GrpcProxyTest(SharedCluster shared) {
+  WatchThroughProxyTest(SharedCluster shared) {
     this.shared = shared;
   }
 
