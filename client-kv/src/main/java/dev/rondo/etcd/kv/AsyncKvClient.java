@@ -219,9 +219,11 @@ public class AsyncKvClient {
   }
 
   private <T> CompletableFuture<T> write(TxnRequest txn, Function<TxnResponse, T> result) {
-    return guards.isEmpty()
-        ? calls.call(TXN, txn, result)
-        : calls.call(TXN, guards.addTo(txn), response -> result.apply(guards.removeFrom(response)));
+    if (guards.isEmpty()) {
+      return calls.call(TXN, txn, result);
+    }
+    GuardedTxn guarded = GuardedTxn.of(guards, txn);
+    return calls.call(TXN, guarded.request(), result.compose(guarded::withoutGuards));
   }
 
   private static boolean isReadOnly(TxnRequest txn) {

@@ -338,8 +338,14 @@ public class KvClient {
    * asOwner.put("orders/17", "paid");
    * }</pre>
    *
-   * <p>The conditions are added to those of this client. They count as comparisons of a
-   * transaction, of which etcd allows 128 by default, and {@link #compact} is not supported.
+   * <p>The conditions are added to those of this client. {@link #compact} is not supported.
+   *
+   * <p>By default, etcd allows a transaction 128 comparisons, and 128 operations in each branch.
+   * Each condition lowers these limits by one: with one condition, 127 operations in each branch
+   * succeed, and 128 in either fail with {@code TOO_MANY_OPS}. A transaction with neither
+   * comparisons nor nested transactions keeps all 128 operations. If the server's {@code
+   * --max-txn-ops} is below 128, the operations of {@code orElse} share that limit with those of
+   * {@code then}, and with the comparisons.
    */
   public KvClient guardedBy(Compare... conditions) {
     return new KvClient(calls, namespace, guards.and(new Requests(namespace).compares(conditions)));

@@ -17,10 +17,14 @@ import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.kv.TxnResult;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a client whose writes are applied only while conditions hold. */
 @Timeout(60)
@@ -106,5 +110,82 @@ class GuardedKvTest {
     assertThat(guarded.txn(Txn.of(Op.get("owner"))).get(0).kvs()).hasSize(1);
     assertThatThrownBy(() -> guarded.compact(Revision.of(1)))
         .isInstanceOf(UnsupportedOperationException.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"64, 64", "64, 65", "70, 70", "127, 127", "127, 1", "1, 127"})
+  void eachBranchHasItsOwnLimitAndIsGuarded(int puts, int deletes) {
+    Txn toggle = Txn.when(Compare.missing("k0")).then(puts(puts)).orElse(deletes(deletes));
+
+    assertRefusedToOthers(toggle);
+    TxnResult first = guarded.txn(toggle);
+
+    assertThat(first.succeeded()).isTrue();
+    assertThat(first.results()).hasSize(puts);
+    assertThat(kv.get(KeyRange.prefix("k")).kvs())
+        .hasSize(puts)
+        .allMatch(written -> written.modRevision().equals(first.header().revision()));
+
+    assertRefusedToOthers(toggle);
+    TxnResult second = guarded.txn(toggle);
+
+    assertThat(second.succeeded()).isFalse();
+    assertThat(second.results()).hasSize(deletes);
+    assertThat(second.delete(0).deleted()).isEqualTo(1);
+    assertThat(second.header()).isEqualTo(kv.get(KeyRange.all()).header());
+  }
+
+  private void assertRefusedToOthers(Txn txn) {
+    Revision before = kv.put("owner", "somebody else").header().revision();
+    assertThat(refusal(guarded, txn)).isEqualTo(Code.GUARD_FAILED);
+    assertThat(kv.put("owner", "me").header().revision()).isEqualTo(before.next());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void eachGuardLowersTheLimitOfATransactionWithComparisonsByOne(int guards) {
+    KvClient client = kv.guardedBy(comparisons(guards));
+    int limit = 128 - guards;
+    Txn small = Txn.when(comparisons(1));
+
+    assertThat(
+            List.of(
+                Txn.of(puts(128)),
+                Txn.when(comparisons(limit)).then(puts(limit)).orElse(puts(limit)),
+                small.then(puts(70)).orElse(Op.txn(Txn.of(puts(limit - 70))))))
+        .allMatch(txn -> client.txn(txn).succeeded());
+    assertThat(
+            List.of(
+                Txn.when(comparisons(limit + 1)).then(puts(1)),
+                small.then(puts(limit + 1)),
+                small.orElse(puts(limit + 1))))
+        .extracting(txn -> refusal(client, txn))
+        .containsOnly(Code.TOO_MANY_OPS);
+  }
+
+  @Test
+  void aLargeTransactionMayNotWriteAKeyTwiceEither() {
+    Txn large = Txn.when(comparisons(1)).then(puts(70)).orElse(puts(70));
+
+    assertThat(refusal(guarded, large.then(Op.delete("k0")))).isEqualTo(Code.DUPLICATE_KEY);
+    assertThat(refusal(guarded, large.orElse(Op.put("k0", "")))).isEqualTo(Code.DUPLICATE_KEY);
+  }
+
+  private static Code refusal(KvClient client, Txn txn) {
+    return catchThrowableOfType(EtcdException.class, () -> client.txn(txn)).code();
+  }
+
+  private static Compare[] comparisons(int count) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> Compare.missing("c" + i))
+        .toArray(Compare[]::new);
+  }
+
+  private static Op[] puts(int count) {
+    return IntStream.range(0, count).mapToObj(i -> Op.put("k" + i, "")).toArray(Op[]::new);
+  }
+
+  private static Op[] deletes(int count) {
+    return IntStream.range(0, count).mapToObj(i -> Op.delete("k" + i)).toArray(Op[]::new);
   }
 }
