@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,11 @@ final class PartFile {
     }
   }
 
+  /** Returns what {@code reader} finds in the data that was appended. */
+  synchronized <T> T read(Function<FileChannel, T> reader) throws IOException {
+    return reader.apply(open());
+  }
+
   /**
    * Opens the file. Where the system supports file permissions, createTempFile grants access only
    * to the owner.
@@ -47,7 +53,7 @@ final class PartFile {
       return channel;
     }
     path = Files.createTempFile(target.getParent(), target.getFileName() + ".", ".part");
-    channel = FileChannel.open(path, StandardOpenOption.WRITE);
+    channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
     return channel;
   }
 

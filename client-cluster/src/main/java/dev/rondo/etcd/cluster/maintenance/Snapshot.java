@@ -12,8 +12,9 @@ import java.util.Optional;
  * @param size size of the file in bytes, including the digest at its end
  * @param digest the SHA-256 of all data before the digest, sent by the server and verified by the
  *     client
- * @param revision the revision of the newest key in the backup; {@link Revision#NONE} from servers
- *     up to 3.6, which do not report it
+ * @param revision the revision of the store in the backup, at which a restored cluster begins. It
+ *     is read from the file: {@link Revision#NONE} if that is not etcd's database from a
+ *     little-endian machine, such as x86 or ARM
  * @param version the version of the storage format; empty from servers before 3.6
  */
 public record Snapshot(

@@ -168,6 +168,9 @@ final class SnapshotDownload extends CompletableFuture<Snapshot>
     }
     try {
       Bytes checked = checkedDigest();
+      if (revision.equals(Revision.NONE)) {
+        revision = part.read(SnapshotRevision::of);
+      }
       part.moveToTarget();
       Snapshot snapshot = new Snapshot(target, size, checked, revision, version);
       completion.execute(() -> complete(snapshot));

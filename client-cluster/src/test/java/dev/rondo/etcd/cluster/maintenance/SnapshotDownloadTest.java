@@ -22,6 +22,8 @@ import dev.rondo.etcd.wire.SnapshotRequest;
 import dev.rondo.etcd.wire.SnapshotResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -460,5 +462,23 @@ class SnapshotDownloadTest {
 
   private void assertNothingElseIsLeft() {
     assertThat(partFiles()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {-1, 1, 2, 3, Long.MAX_VALUE})
+  void keepsABackupWhosePagesMakeNoSense(long child) throws Exception {
+    ByteBuffer database = ByteBuffer.wrap(DATA.clone()).order(ByteOrder.LITTLE_ENDIAN);
+    database.position(16).putInt(0xed0cdaed).putInt(2).putInt(4096).putInt(0).putLong(1);
+    // Page 1, the root, is a branch with one element, which has an empty key.
+    database.position(4096).putLong(1).putShort((short) 1).putShort((short) 1).putInt(0);
+    database.putInt(16).putInt(0).putLong(child);
+    var snapshot = maintenance.async().snapshot(ENDPOINT, file);
+
+    deliver(database.array(), 4096);
+    deliver(sha256(database.array()), 32);
+    stream().end();
+
+    assertThat(snapshot.get().revision()).isEqualTo(Revision.NONE);
+    assertThat(file).hasSize(DATA.length + 32);
   }
 }

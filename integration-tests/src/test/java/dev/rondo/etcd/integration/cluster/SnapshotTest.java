@@ -5,18 +5,24 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.cluster.maintenance.MemberStatus;
 import dev.rondo.etcd.cluster.maintenance.Snapshot;
+import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.kv.Op;
+import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,17 +63,52 @@ class SnapshotTest {
 
       assertThat(snapshot.file()).isEqualTo(file).hasSize(snapshot.size());
       assertThat(snapshot.size()).isGreaterThan(2_000_000);
-      assertThat(snapshot.revision()).isEqualTo(Revision.NONE);
+      assertThat(snapshot.revision()).isEqualTo(Revision.of(21));
       assertThat(snapshot.version().isPresent()).isEqualTo(backend.version().isAtLeast(3, 6));
       assertThat(written).isSorted().endsWith(snapshot.size());
       assertThat(remaining).isSortedAccordingTo((a, b) -> Long.compare(b, a)).endsWith(0L);
       assertThat(folder).isDirectoryNotContaining("glob:**.part");
-      String status =
-          backend
-              .snapshotTool()
-              .run(List.of("snapshot", "status", file.toString(), "--write-out=fields"));
-      assertThat(status).contains("\"Revision\" : 21");
+      assertThat(revisionByEtcd(file)).isEqualTo(snapshot.revision());
     }
+  }
+
+  @Test
+  void theRevisionIsTheOneThatARestoredClusterBeginsWith() {
+    try (EtcdCluster etcd = backend.cluster().start();
+        Etcd client = Etcd.builder().endpoints(etcd.endpoints()).build()) {
+      KvClient kv = client.kv();
+      Path file = folder.resolve("backup.db");
+      Endpoint member = Endpoint.parse(etcd.member(0).endpoint());
+      Supplier<Revision> backUp = () -> client.maintenance().snapshot(member, file).revision();
+      assertThat(backUp.get()).as("without keys").isEqualTo(Revision.of(1));
+
+      kv.put("kept", "");
+      assertThat(backUp.get()).as("in less than a page").isEqualTo(revisionByEtcd(file));
+
+      Op[] puts = new Op[100];
+      Arrays.setAll(puts, i -> Op.put("many/" + i, "x".repeat(1_000)));
+      for (int i = 0; i < 10; i++) {
+        kv.txn(Txn.of(puts));
+      }
+      assertThat(backUp.get()).as("in a deep tree").isEqualTo(revisionByEtcd(file));
+
+      Revision deleted = kv.delete(KeyRange.prefix("many/")).header().revision();
+      assertThat(backUp.get()).as("after a delete").isEqualTo(deleted);
+
+      kv.compact(deleted, compact -> compact.physical());
+      assertThat(backUp.get()).as("after a compaction").isEqualTo(deleted);
+
+      etcd.restore(file);
+      assertThat(etcd.member(0).status().getHeader().getRevision()).isEqualTo(deleted.value());
+    }
+  }
+
+  private Revision revisionByEtcd(Path file) {
+    String status =
+        backend
+            .snapshotTool()
+            .run(List.of("snapshot", "status", file.toString(), "--write-out=fields"));
+    return Revision.of(Long.parseLong(status.replaceFirst("(?s).*\"Revision\" : (\\d+).*", "$1")));
   }
 
   @Test
