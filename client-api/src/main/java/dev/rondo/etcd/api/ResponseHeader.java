@@ -8,4 +8,11 @@ package dev.rondo.etcd.api;
  * @param revision the revision of the store, or {@link Revision#NONE}
  * @param raftTerm the Raft term; it increases with each election
  */
-public record ResponseHeader(long clusterId, MemberId memberId, Revision revision, long raftTerm) {}
+public record ResponseHeader(long clusterId, MemberId memberId, Revision revision, long raftTerm) {
+  /** Returns all components, with the ids in hexadecimal, as etcd logs them. */
+  @Override
+  public String toString() {
+    return "ResponseHeader[clusterId=%x, memberId=%s, revision=%s, raftTerm=%s]"
+        .formatted(clusterId, memberId, revision, raftTerm);
+  }
+}

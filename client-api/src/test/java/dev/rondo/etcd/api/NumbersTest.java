@@ -36,4 +36,11 @@ class NumbersTest {
     assertThat(MemberId.NONE.isNone()).isTrue();
     assertThat(MemberId.of(1).isNone()).isFalse();
   }
+
+  @Test
+  void aHeaderHasTheClusterIdInHexadecimal() {
+    assertThat(new ResponseHeader(0xcdf818194e3a8c32L, MemberId.of(0xa1), Revision.of(12), 10))
+        .hasToString(
+            "ResponseHeader[clusterId=cdf818194e3a8c32, memberId=a1, revision=12, raftTerm=10]");
+  }
 }

@@ -67,7 +67,13 @@ public interface ConnectionEvent {
    * @param before the previous cluster id
    * @param clusterId the new cluster id
    */
-  record ClusterChanged(long before, long clusterId) implements ConnectionEvent {}
+  record ClusterChanged(long before, long clusterId) implements ConnectionEvent {
+    /** Returns the ids in hexadecimal, as etcd logs them. */
+    @Override
+    public String toString() {
+      return "ClusterChanged[before=%x, clusterId=%x]".formatted(before, clusterId);
+    }
+  }
 
   /**
    * A member reported a leader that was not known yet, or the leader of a new term.
