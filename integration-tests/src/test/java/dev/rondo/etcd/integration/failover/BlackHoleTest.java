@@ -13,15 +13,18 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.Figure;
+import dev.rondo.etcd.integration.Pause;
 import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.integration.kv.KvCall;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.kv.PutResult;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -101,6 +104,31 @@ class BlackHoleTest {
     for (int i = 0; i < CALLS; i++) {
       assertThat(KvCall.GET.of(kv, "key").memberId()).isEqualTo(expected);
       assertThat(KvCall.PUT.of(kv, "key").memberId()).isEqualTo(expected);
+    }
+  }
+
+  /** The setting that the guide names for networks that lose packets. */
+  @Test
+  void withALongerProbeTimeoutWritesOutlastAStallOfASecond() {
+    try (Etcd patient =
+        Etcd.builder()
+            .endpoints(a.endpoint(), b.endpoint())
+            .policy(PickPolicy.ROUND_ROBIN)
+            .keepAlive(Duration.ofMillis(100), Duration.ofSeconds(3))
+            .build()) {
+      await().atMost(PATIENCE).until(() -> AllConnected.of(patient.connection()));
+
+      a.proxy().blackhole();
+      List<CompletableFuture<PutResult>> writes =
+          Stream.generate(() -> patient.kv().async().put("key", "stalled")).limit(CALLS).toList();
+      Pause.of(Duration.ofSeconds(1));
+      MemberId reader = KvCall.GET.of(patient.kv(), "key").memberId();
+      a.proxy().heal();
+
+      assertThat(reader).isEqualTo(MemberId.of(b.id()));
+      assertThat(writes)
+          .extracting(write -> write.join().header().memberId())
+          .contains(MemberId.of(a.id()));
     }
   }
 
