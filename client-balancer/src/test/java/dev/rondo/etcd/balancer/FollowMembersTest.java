@@ -274,6 +274,7 @@ class FollowMembersTest {
           member("http://localhost:2379"),
           member("http://127.0.0.1:2379"),
           member("http://[::1]:2379"),
+          member("http://[::1%25lo]:" + other.port()),
           member("http://0.0.0.0:2379"));
       try (Connection connection =
           builder(EVERY_SECOND)

@@ -4,6 +4,7 @@ import static dev.rondo.etcd.balancer.ConnectionTest.GET;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
@@ -12,10 +13,13 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -211,6 +215,25 @@ class HandshakeTest {
         Connection own = connect(server, Tls.builder().sslContext(context("TLS")).build())) {
       assertThat(get(ours)).isNotNull();
       assertThat(get(own)).isNotNull();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"%", "%25"})
+  void aCertificateNamesAnIpv6AddressWithoutItsZone(String separator) throws Exception {
+    NetworkInterface loopback =
+        NetworkInterface.getByInetAddress(InetAddress.getAllByName("::1")[0]);
+    assumeTrue(loopback != null, "needs IPv6");
+    String host = "[::1" + separator + loopback.getName() + "]";
+    try (ScriptedServer server =
+            answering(ScriptedServer.builder().tls(CERTIFICATES.ip("::1")).start());
+        TcpProxy overIpv6 = TcpProxy.between("::1", "127.0.0.1", server.port());
+        Connection connection =
+            Connection.builder()
+                .endpoints("https://" + host + ":" + overIpv6.port())
+                .tls(Tls.builder().trust(CERTIFICATES.ca()).build())
+                .build()) {
+      assertThat(get(connection)).isEqualTo(RangeResponse.getDefaultInstance());
     }
   }
 }

@@ -125,7 +125,7 @@ public class AsyncClusterClient {
     return new Member(
         MemberId.of(member.getID()),
         member.getName(),
-        member.getPeerURLsList().stream().map(URI::create).toList(),
+        member.getPeerURLsList().stream().map(PeerUrlRules::parse).toList(),
         member.getClientURLsList(),
         member.getIsLearner());
   }

@@ -9,7 +9,9 @@ import java.util.List;
  *
  * @param id the id of the member
  * @param name the name from its configuration; empty until it has started
- * @param peerUrls the URLs for other members
+ * @param peerUrls the URLs for other members. If {@link URI} refuses the zone of an IPv6 address,
+ *     such as {@code br-0}, the brackets are escaped as {@code %5B} and {@code %5D}; {@link
+ *     ClusterClient} accepts that form
  * @param clientUrls the URLs for clients, as the member advertises them, in the form that
  *     connections accept; empty until it has started
  * @param isLearner whether it is a learner, which does not vote

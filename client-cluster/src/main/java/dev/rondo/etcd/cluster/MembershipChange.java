@@ -93,8 +93,8 @@ final class MembershipChange implements AutoCloseable {
   }
 
   Member replace(MemberId old, URI peerUrl, Duration timeout) {
-    PeerUrlRules.checked(peerUrl);
-    return repeat("member replace", timeout, () -> replaceStep(old, peerUrl));
+    URI listed = PeerUrlRules.asListed(peerUrl);
+    return repeat("member replace", timeout, () -> replaceStep(old, listed));
   }
 
   /** Takes the next step. Returns the new member if there is none left. */

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.cluster;
 
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -12,7 +13,26 @@ final class PeerUrlRules {
   private static final Pattern HOST_AND_PORT =
       Pattern.compile("(\\[[^\\[\\]]+]|[^:\\[\\]]+):(?<port>[0-9]{1,5})");
 
+  private static final Pattern PLAIN_ZONE_SEPARATOR = Pattern.compile("^(\\[[^%]+)%(?!25[^]])");
+
   private PeerUrlRules() {}
+
+  /**
+   * Parses a URL from the server. {@link URI} refuses an IPv6 address with a zone such as br-0,
+   * unless its brackets are escaped.
+   */
+  static URI parse(String url) {
+    try {
+      return new URI(url);
+    } catch (URISyntaxException e) {
+      return URI.create(url.replace("[", "%5B").replace("]", "%5D"));
+    }
+  }
+
+  /** Checks a URL, and returns it as the member list will have it. */
+  static URI asListed(URI url) {
+    return parse(checked(url));
+  }
 
   /** Returns the URLs in the form that the server expects. */
   static List<String> checked(URI... urls) {
@@ -33,7 +53,7 @@ final class PeerUrlRules {
               + authority.substring(authority.lastIndexOf('@'))
               + '"');
     }
-    if (authority == null || !hasScheme(url) || !hasHostAndPort(authority)) {
+    if (authority == null || !hasScheme(url) || !hasHostAndPort(forServer(authority))) {
       throw new IllegalArgumentException(
           "a peer URL must have the form http(s)://host:port, was \"" + url + '"');
     }
@@ -41,7 +61,13 @@ final class PeerUrlRules {
       throw new IllegalArgumentException(
           "a peer URL must have no path, query or fragment, was \"" + url + '"');
     }
-    return url.toString();
+    return url.getScheme() + "://" + forServer(authority);
+  }
+
+  /** etcd expects plain brackets around an IPv6 address, and "%25" before its zone. */
+  private static String forServer(String authority) {
+    String bracketed = authority.replaceFirst("^%5B(.*)%5D", "[$1]");
+    return PLAIN_ZONE_SEPARATOR.matcher(bracketed).replaceFirst("$1%25");
   }
 
   private static boolean hasScheme(URI url) {

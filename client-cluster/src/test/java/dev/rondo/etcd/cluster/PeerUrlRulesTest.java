@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import java.net.URI;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PeerUrlRulesTest {
@@ -65,5 +66,17 @@ class PeerUrlRulesTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> PeerUrlRules.checked(URI.create(url)))
         .withMessage("a peer URL must have no user info, was \"http://***@10.0.0.1:2380\"");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "http://[fe80::1%25eth0]:1, http://[fe80::1%25eth0]:1",
+    "http://[fe80::1%eth0]:1, http://[fe80::1%25eth0]:1",
+    "http://[fe80::1%25]:1, http://[fe80::1%2525]:1",
+    "http://%5Bfe80::1%25br-0%5D:1, http://[fe80::1%25br-0]:1"
+  })
+  void writesZonesAsEtcdDoesAndRecognizesThemInItsList(URI given, String sent) {
+    assertThat(PeerUrlRules.checked(given)).containsExactly(sent);
+    assertThat(PeerUrlRules.asListed(given)).isEqualTo(PeerUrlRules.parse(sent));
   }
 }

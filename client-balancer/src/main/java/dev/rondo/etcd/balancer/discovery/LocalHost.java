@@ -22,7 +22,8 @@ final class LocalHost {
     if (HostLookup.mayBlock(endpoint)) {
       return false; // another name
     }
-    InetAddress address = new InetSocketAddress(endpoint.host(), endpoint.port()).getAddress();
+    String withoutZone = endpoint.host().replaceFirst("%.*", "");
+    InetAddress address = new InetSocketAddress(withoutZone, endpoint.port()).getAddress();
     return address != null && (address.isLoopbackAddress() || address.isAnyLocalAddress());
   }
 }

@@ -5,7 +5,9 @@ import io.netty.resolver.HostsFileEntriesProvider;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.SocketAddress;
+import java.net.SocketException;
 import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -39,12 +41,31 @@ public final class HostLookup {
       return List.of(UnixDomainSocketAddress.of(endpoint.host()));
     }
     List<InetAddress> found =
-        mayBlock(endpoint)
-            ? addresses(endpoint.host())
-            : List.of(InetAddress.getByName(endpoint.host()));
+        mayBlock(endpoint) ? addresses(endpoint.host()) : List.of(literal(endpoint.host()));
     return found.stream()
         .<SocketAddress>map(address -> new InetSocketAddress(address, endpoint.port()))
         .toList();
+  }
+
+  /**
+   * Parses an IP address. A zone follows "%25", as URLs write it, or a plain "%". So "%251" has two
+   * meanings: interface 251 if there is one, and otherwise interface 1.
+   */
+  private static InetAddress literal(String host) throws UnknownHostException {
+    String zone = host.substring(host.indexOf('%') + 1);
+    boolean isEscaped = host.contains("%25") && !zone.equals("25") && !isInterface(zone);
+    return InetAddress.getByName(isEscaped ? host.replace("%25", "%") : host);
+  }
+
+  private static boolean isInterface(String zone) {
+    try {
+      return NetworkInterface.networkInterfaces()
+          .anyMatch(
+              each ->
+                  zone.equals(each.getName()) || zone.equals(Integer.toString(each.getIndex())));
+    } catch (SocketException e) {
+      return false; // this machine has no interfaces
+    }
   }
 
   private List<InetAddress> addresses(String host) throws UnknownHostException {

@@ -4,6 +4,8 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -13,13 +15,17 @@ import java.util.stream.Collectors;
  * https://[2001:db8::1]:2379}, {@code unix:///run/etcd.sock}, or {@code unixs:} for TLS over a Unix
  * domain socket. The default port is 2379. This class never resolves host names.
  *
+ * <p>An IPv6 address may have a zone, which is the name or the index of a network interface: {@code
+ * http://[fe80::1%25eth0]:2379} as etcd writes it, or {@code http://[fe80::1%eth0]:2379}.
+ *
  * @param scheme the transport
- * @param host the host from the URL, in lower case, without the brackets of an IPv6 address; the
- *     path of the socket file for a Unix domain socket
+ * @param host the host from the URL, in lower case, without the brackets of an IPv6 address, whose
+ *     zone stays as it was written; the path of the socket file for a Unix domain socket
  * @param port 1 to 65535; 0 for a Unix domain socket
  */
 public record Endpoint(Scheme scheme, String host, int port) {
   private static final int DEFAULT_PORT = 2379;
+  private static final Pattern ZONE = Pattern.compile("%[\\w.~-]+(?=])");
 
   /** The transport of an endpoint. */
   public enum Scheme {
@@ -96,7 +102,7 @@ public record Endpoint(Scheme scheme, String host, int port) {
   private static Endpoint host(Scheme scheme, String url) {
     URI uri;
     try {
-      uri = new URI(url);
+      uri = new URI(withoutZone(url)); // URI refuses zones such as br-0
     } catch (URISyntaxException e) {
       throw refused("a URL such as https://10.0.0.1:2379", url);
     }
@@ -113,7 +119,12 @@ public record Endpoint(Scheme scheme, String host, int port) {
         || uri.getRawFragment() != null) {
       throw refused("a URL without a path, query or fragment", url);
     }
-    return new Endpoint(scheme, hostOf(authority, url), portOf(authority, url));
+    String zone = ZONE.matcher(url).results().map(MatchResult::group).findFirst().orElse("");
+    return new Endpoint(scheme, hostOf(authority, url) + zone, portOf(authority, url));
+  }
+
+  private static String withoutZone(String text) {
+    return ZONE.matcher(text).replaceFirst("");
   }
 
   /** Extracts the host, because {@link URI} returns none if a name has an underscore. */
@@ -165,12 +176,15 @@ public record Endpoint(Scheme scheme, String host, int port) {
     return scheme.isSecure();
   }
 
-  /** Returns the authority for requests: host and port, or the name of the socket file. */
+  /**
+   * Returns the authority for requests: host and port, or the name of the socket file. It has no
+   * zone, which has a meaning only on this machine.
+   */
   public String authority() {
     if (scheme.isSocketFile()) {
       return host.substring(host.lastIndexOf('/') + 1);
     }
-    return bracketed() + ":" + port;
+    return withoutZone(bracketed()) + ":" + port;
   }
 
   private String bracketed() {
