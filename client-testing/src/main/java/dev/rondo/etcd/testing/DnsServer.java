@@ -112,6 +112,14 @@ public final class DnsServer implements AutoCloseable {
     return logged().lines().filter(line -> line.contains("query[SRV] " + name + " ")).count();
   }
 
+  /** Returns the number of queries for IPv4 and IPv6 addresses of {@code name}. */
+  public long addressesAsked(String name) {
+    return logged()
+        .lines()
+        .filter(line -> line.contains("query[A") && line.contains("] " + name + " "))
+        .count();
+  }
+
   private synchronized boolean isRunning() {
     return process != null && process.isAlive();
   }

@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +61,8 @@ public final class DnsClient implements AutoCloseable {
 
   private final DnsServers servers;
   private final DnsCache cache = new SharedCache();
+  private final FailedLookups failedLookups = new FailedLookups();
+  private final LongSupplier nanoTime;
   private @Nullable EventLoopGroup loops; // guarded by this
   private boolean isClosed; // guarded by this
   private final Set<Future<?>> pendingQueries = ConcurrentHashMap.newKeySet();
@@ -71,15 +74,34 @@ public final class DnsClient implements AutoCloseable {
    *     and the search list of the operating system
    */
   public DnsClient(List<InetSocketAddress> servers) {
+    this(servers, System::nanoTime);
+  }
+
+  DnsClient(List<InetSocketAddress> servers, LongSupplier nanoTime) {
     this.servers = new DnsServers(servers);
+    this.nanoTime = nanoTime;
   }
 
   /**
    * Returns the addresses of a host, at least one.
    *
-   * @throws UnknownHostException if there are none, or if no server responds
+   * @throws UnknownHostException if there are none, or if no server responds; without a query if
+   *     that was so {@linkplain FailedLookups a moment ago}
    */
   List<InetAddress> addresses(String host) throws UnknownHostException {
+    long start = nanoTime.getAsLong();
+    failedLookups.requireDue(host, start);
+    try {
+      List<InetAddress> found = queryAddresses(host);
+      failedLookups.remove(host);
+      return found;
+    } catch (UnknownHostException e) {
+      failedLookups.add(host, start, e);
+      throw e;
+    }
+  }
+
+  private List<InetAddress> queryAddresses(String host) throws UnknownHostException {
     try {
       return await(resolver -> resolver.resolveAll(host), MAX_DURATION.toNanos());
     } catch (UnknownHostException e) {
@@ -107,10 +129,10 @@ public final class DnsClient implements AutoCloseable {
     if (inTurn.isEmpty()) {
       throw new DnsException("this machine knows no DNS server");
     }
-    long end = System.nanoTime() + MAX_DURATION.toNanos();
+    long end = nanoTime.getAsLong() + MAX_DURATION.toNanos();
     List<String> failures = new ArrayList<>();
     for (InetSocketAddress server : inTurn) {
-      long left = end - System.nanoTime();
+      long left = end - nanoTime.getAsLong();
       if (left <= 0) {
         break;
       }
@@ -281,7 +303,7 @@ public final class DnsClient implements AutoCloseable {
    */
   private static final class SharedCache extends DefaultDnsCache {
     SharedCache() {
-      super(0, MAX_TTL_SECONDS, MAX_TTL_SECONDS);
+      super(0, MAX_TTL_SECONDS, 0); // FailedLookups has the failures
     }
 
     @Override

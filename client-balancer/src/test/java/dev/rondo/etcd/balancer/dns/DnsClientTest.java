@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.DnsRecords;
 import dev.rondo.etcd.testing.DnsServer;
+import dev.rondo.etcd.testing.FakeTime;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -14,23 +16,28 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class DnsClientTest {
+  private static final String HOST = "m0.etcd.test";
+
+  private final FakeTime time = new FakeTime();
   @RegisterExtension private final CapturedLog log = new CapturedLog();
 
   /** Netty logs a stack trace if a query is cancelled while its socket is being opened. */
   @Test
   void aCloseAtAnyTimeOfAQueryLogsNothing() {
     Random random = new Random(1);
-    try (DnsServer dns = DnsServer.start(new DnsRecords().host("m0.etcd.test", "127.0.0.1"))) {
+    try (DnsServer dns = DnsServer.start(new DnsRecords().host(HOST, "127.0.0.1"))) {
       dns.pause();
       for (int i = 0; i < 30; i++) {
         DnsClient client = new DnsClient(List.of(dns.address()));
         CompletableFuture<Void> query =
             CompletableFuture.runAsync(
                 () ->
-                    assertThatThrownBy(() -> client.addresses("m0.etcd.test"))
+                    assertThatThrownBy(() -> client.addresses(HOST))
                         .hasMessageContaining("the connection was closed"));
         LockSupport.parkNanos(random.nextLong(Duration.ofMillis(1).toNanos()));
 
@@ -40,5 +47,50 @@ class DnsClientTest {
       }
     }
     assertThat(log.text()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aHostThatStaysUnknownIsLookedUpEveryTenSeconds(boolean isRefused) {
+    try (DnsServer dns = DnsServer.start(isRefused ? DnsRecords.refusingAll() : new DnsRecords());
+        DnsClient client = new DnsClient(List.of(dns.address()), time::nanoTime)) {
+      lookUpInVain(client, 200);
+      long before = dns.addressesAsked(HOST);
+
+      lookUpInVain(client, 60);
+
+      // A lookup takes up to four queries: for IPv4 and IPv6, each twice.
+      assertThat(dns.addressesAsked(HOST) - before).isBetween(6L, 6L * 4);
+    }
+  }
+
+  @Test
+  void aHostIsFoundTheSoonerTheShorterItWasGone() throws UnknownHostException {
+    try (DnsServer dns = DnsServer.start(new DnsRecords());
+        DnsClient client = new DnsClient(List.of(dns.address()), time::nanoTime)) {
+      assertFound(dns, client, 600, Duration.ofSeconds(10));
+      assertFound(dns, client, 2, Duration.ofSeconds(1));
+      assertFound(dns, client, 20, Duration.ofSeconds(1));
+      assertFound(dns, client, 60, Duration.ofSeconds(3));
+    }
+  }
+
+  private void assertFound(DnsServer dns, DnsClient client, int secondsGone, Duration within)
+      throws UnknownHostException {
+    dns.records(new DnsRecords());
+    lookUpInVain(client, secondsGone);
+
+    dns.records(new DnsRecords().host(HOST, "127.0.0.1"));
+    time.advance(within);
+
+    assertThat(client.addresses(HOST)).hasSize(1);
+  }
+
+  /** Looks up the host twice a second, as a disconnected endpoint does. */
+  private void lookUpInVain(DnsClient client, int seconds) {
+    for (int i = 0; i < 2 * seconds; i++) {
+      time.advance(Duration.ofMillis(500));
+      assertThatThrownBy(() -> client.addresses(HOST)).isInstanceOf(UnknownHostException.class);
+    }
   }
 }
