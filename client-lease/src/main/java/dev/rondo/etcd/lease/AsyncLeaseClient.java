@@ -103,6 +103,9 @@ public class AsyncLeaseClient {
 
   /** See {@link LeaseClient#grant(Duration, LeaseId)}. */
   public CompletableFuture<LeaseGrant> grant(Duration ttl, LeaseId id) {
+    if (id.value() < 0) {
+      calls.shared(NegativeIdWarning.class, NegativeIdWarning::new).logOnce(id);
+    }
     return calls.call(
         // Safe to retry, because the id is in the request.
         Rpc.repeatable(GRANT, LeaseGrpc.getLeaseGrantMethod(), answer -> answer.getHeader()),

@@ -73,6 +73,8 @@ public class LeaseClient {
   /**
    * Grants a lease with the given id.
    *
+   * @param id should be positive, because {@linkplain LeaseId old servers forget other leases}. The
+   *     first negative id of a connection is logged as a warning
    * @throws EtcdException with code {@code LEASE_EXIST} if the id is in use. If the {@linkplain
    *     EtcdException#outcome() outcome} is {@code UNKNOWN}, an earlier attempt of this call may
    *     have granted the lease, and its response was lost. With code {@code NO_SPACE} the lease may

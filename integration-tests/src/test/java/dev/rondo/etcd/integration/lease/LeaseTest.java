@@ -23,6 +23,7 @@ import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.lease.LeaseLoss;
 import dev.rondo.etcd.lease.LeaseState;
 import dev.rondo.etcd.lease.LeaseStatus;
+import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.time.Duration;
@@ -31,11 +32,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests leases that are kept, and leases that are lost. */
 class LeaseTest {
+  @RegisterExtension private final CapturedLog log = new CapturedLog();
+
   static List<EtcdBackend> backends() {
     return EtcdBackend.all();
   }
@@ -337,6 +341,30 @@ class LeaseTest {
                   .then(Op.put("guarded", "by nobody")));
       assertThat(lost.succeeded()).isFalse();
       other.close();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("dev.rondo.etcd.integration.Lengths#backends")
+  void negativeIdsWorkAndTheFirstGrantOfOneIsLogged(EtcdBackend backend) {
+    try (var cluster = backend.cluster().start();
+        var granting = connect(cluster);
+        var other = connect(cluster)) {
+      var id = LeaseId.of(-7);
+      var leases = LeaseClient.over(other);
+      leases.grant(ofSeconds(60), LeaseId.of(7));
+
+      LeaseClient.over(granting).grant(ofSeconds(60), id);
+      LeaseClient.over(granting).grant(ofSeconds(60), LeaseId.of(-8));
+
+      assertThat(leases.list()).contains(id);
+      assertThat(leases.timeToLive(id)).isPresent();
+      try (var kept = leases.keep(id)) {
+        assertThat(kept.isAlive()).isTrue();
+      }
+      leases.revoke(id);
+      assertThat(leases.timeToLive(id)).isEmpty();
+      assertThat(log.text()).containsOnlyOnce("has a negative id").contains("lease " + id);
     }
   }
 }
