@@ -194,6 +194,9 @@ final class Contender<H extends HeldLock> {
   private void notJoined(QueueKey own, Throwable failure, boolean onlyIfFree) {
     if (failure instanceof CancellationException) { // by ended()
       own.mayAppearLater();
+    } else if (failure instanceof OutcomeUnknownException known && isFinalAnswer(known.code())) {
+      own.mayExist();
+      fail(failure);
     } else if (failure instanceof OutcomeUnknownException) {
       own.mayAppearLater();
       if (!outcome.isDone()) {
@@ -205,6 +208,11 @@ final class Contender<H extends HeldLock> {
       }
       fail(failure);
     }
+  }
+
+  /** Returns whether the server is done with the request, and would answer the next one alike. */
+  private static boolean isFinalAnswer(Code code) {
+    return code == Code.NO_SPACE || code == Code.RESPONSE_TOO_LARGE;
   }
 
   /** The key exists, put by an earlier attempt of the call, or others hold. */

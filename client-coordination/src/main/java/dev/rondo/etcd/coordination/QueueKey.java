@@ -33,6 +33,7 @@ final class QueueKey {
   private final CompletableFuture<Void> loss = new CompletableFuture<>();
   private volatile Revision created = Revision.NONE;
   private @Nullable Future<?> watchTimer;
+  private boolean mayExist;
   private boolean mayAppearLater;
   private boolean isRemoved;
 
@@ -63,6 +64,12 @@ final class QueueKey {
 
   void created(Revision revision) {
     this.created = revision;
+    mayExist();
+  }
+
+  /** An attempt to put the key may have been applied. */
+  void mayExist() {
+    this.mayExist = true;
   }
 
   /** An attempt to put the key was not answered, and may still be applied. */
@@ -102,7 +109,7 @@ final class QueueKey {
   void remove(CompletableFuture<Void> firstAttempt) {
     isRemoved = true;
     stopWatching();
-    if (created.equals(Revision.NONE) && !mayAppearLater) {
+    if (!mayExist && !mayAppearLater) {
       session.remove(this);
       firstAttempt.complete(null);
       return;

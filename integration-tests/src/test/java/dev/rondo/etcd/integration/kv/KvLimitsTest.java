@@ -122,6 +122,8 @@ class KvLimitsTest {
     try (EtcdCluster cluster = etcd.backend().cluster().quota(4 * MEBIBYTE).start();
         Etcd client = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       KvClient full = client.kv();
+      var lock = client.coordination().lock("lock");
+      lock.acquire(Duration.ofSeconds(10)).close(); // opens the session
       Bytes mebibyte = Bytes.of(new byte[MEBIBYTE]);
 
       EtcdException failure =
@@ -136,6 +138,9 @@ class KvLimitsTest {
       assertThat(failure.code()).isEqualTo(Code.NO_SPACE);
       assertThat(failure.outcome()).isEqualTo(WriteOutcome.UNKNOWN);
       assertThat(failure.attempts()).isEqualTo(1);
+      assertThatThrownBy(() -> lock.acquire(Duration.ofSeconds(10)))
+          .isInstanceOfSatisfying(
+              EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.NO_SPACE));
       assertThatThrownBy(() -> full.put("small", "x"))
           .isInstanceOfSatisfying(
               EtcdException.class, again -> assertThat(again.code()).isEqualTo(Code.NO_SPACE));
