@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * @param name the name of the lock or election
  * @param permits how many contenders may hold at a time
  * @param isReader whether the contender waits only for writers; their keys begin with a hexadecimal
- *     digit, those of readers with {@code r}
+ *     digit or its sign, those of readers with {@code r}
  * @param value the value of the contender's key
  */
 record QueueRole(String operation, String name, int permits, boolean isReader, Bytes value) {
@@ -60,7 +60,7 @@ record QueueRole(String operation, String name, int permits, boolean isReader, B
 
   /** Returns the range of the keys that this contender may have to wait for. */
   KeyRange rivals() {
-    return isReader ? KeyRange.interval(name + "/0", name + "/g") : KeyRange.prefix(name + "/");
+    return isReader ? KeyRange.interval(name + "/-", name + "/g") : KeyRange.prefix(name + "/");
   }
 
   /**

@@ -10,6 +10,7 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Lock;
 import dev.rondo.etcd.coordination.Session;
@@ -85,6 +86,18 @@ class LockTest {
 
     other.close();
     etcd.kv().delete(KeyRange.prefix("lock/a/"));
+  }
+
+  @Test
+  void aHolderOfGosClientWithANegativeLeaseIdExcludesOthers() {
+    LeaseId lease = etcd.leases().grant(LONG, LeaseId.of(-0x7b)).id();
+    etcd.kv().put("lock/a/-7b", "", put -> put.lease(lease));
+
+    assertThat(etcd.coordination().lock("lock/a").tryAcquire()).isEmpty();
+    assertThat(etcd.coordination().readLock("lock/a").tryAcquire()).isEmpty();
+
+    etcd.leases().revoke(lease);
+    await().until(() -> etcd.kv().get(KeyRange.prefix("lock/a/")).count() == 0);
   }
 
   @Test
