@@ -53,6 +53,11 @@ public final class Lengths {
         : EtcdBackend.real().stream().filter(EtcdBackend::isPartitionable).limit(1).toList();
   }
 
+  /** As {@link #processes}, but never the companion: for tests of etcd's flags, tools or quirks. */
+  public static List<EtcdBackend> etcds() {
+    return processes().stream().filter(EtcdBackend::isReal).toList();
+  }
+
   private static List<EtcdBackend> some(List<EtcdBackend> all) {
     Optional<EtcdBackend> first = all.stream().filter(EtcdBackend::isReal).findFirst();
     return all.stream()

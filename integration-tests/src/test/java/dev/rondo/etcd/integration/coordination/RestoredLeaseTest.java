@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * on before the client connects again, so that nothing else reveals the restore.
  */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Guarded#processes")
+@MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
 @Timeout(120)
 class RestoredLeaseTest {
   private static final Duration PATIENCE = ofSeconds(30);

@@ -30,7 +30,7 @@ class LimitedStreamsTest {
   private static final Duration SLOWNESS = Duration.ofSeconds(1);
 
   static List<EtcdBackend> backends() {
-    return Lengths.processes();
+    return Lengths.etcds();
   }
 
   @ParameterizedTest(name = "{0}")

@@ -8,8 +8,11 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.balancer.endpoint.PickPolicy;
+import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Session;
+import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.Pause;
@@ -19,12 +22,19 @@ import dev.rondo.etcd.lease.LeaseState;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdVersion;
 import dev.rondo.etcd.testing.etcd.GrpcProxy;
+import dev.rondo.etcd.wire.LeaseGrpc;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,7 +102,7 @@ class LeaseNeighboursTest {
    * a thousand in a second.
    */
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#processes")
+  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
   void aLeaseThatWaitsForItsRevocationTakesNoOtherWithIt(EtcdBackend backend) {
     try (var cluster = backend.cluster().start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
@@ -113,6 +123,47 @@ class LeaseNeighboursTest {
     }
   }
 
+  /** A follower passes renewals on to its leader, and waits for it until the election timeout. */
+  @ParameterizedTest
+  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+  void existingLeasesAreTakenUpOverSharedStreamsBesideAMemberThatCannotRenew(EtcdBackend backend) {
+    AtomicInteger streams = new AtomicInteger();
+    try (var cluster =
+            backend.cluster().members(3).partitionable().electionTimeout(ofSeconds(3)).start();
+        Etcd etcd =
+            Etcd.builder()
+                .endpoints(cluster.endpoints())
+                .policy(PickPolicy.ROUND_ROBIN)
+                .grpc(countingRenewalStreams(streams))
+                .build()) {
+      await().until(() -> AllConnected.of(etcd.connection()));
+      List<LeaseId> ids =
+          IntStream.range(0, 60).mapToObj(i -> etcd.leases().grant(TTL).id()).toList();
+      cluster.followers().get(0).isolate();
+
+      List<CompletableFuture<KeptLease>> kept =
+          ids.stream().map(etcd.leases().async()::keep).toList();
+
+      assertThat(kept).allMatch(lease -> lease.join().isAlive());
+      assertThat(streams).hasValueLessThan(10);
+    }
+  }
+
+  private static GrpcTuning countingRenewalStreams(AtomicInteger streams) {
+    ClientInterceptor counting =
+        new ClientInterceptor() {
+          @Override
+          public <Q, R> ClientCall<Q, R> interceptCall(
+              MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            if (method.equals(LeaseGrpc.getLeaseKeepAliveMethod())) {
+              streams.incrementAndGet();
+            }
+            return next.newCall(method, options);
+          }
+        };
+    return GrpcTuning.builder().interceptor(counting).build();
+  }
+
   private static List<LeaseId> grant(Etcd etcd, int count, Duration ttl) {
     List<LeaseId> granted = new ArrayList<>();
     for (int i = 0; i < count; i += 1_000) {
@@ -125,7 +176,7 @@ class LeaseNeighboursTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#processes")
+  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
   void noLeaseIsAtRiskThroughAProxyThatAnswersLate(EtcdBackend backend) {
     try (var cluster = backend.cluster().members(1).start();
         GrpcProxy proxy = GrpcProxy.start(cluster);

@@ -1,0 +1,162 @@
+package dev.rondo.etcd.integration.failover;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.coordination.HeldLock;
+import dev.rondo.etcd.integration.BackgroundLoad;
+import dev.rondo.etcd.integration.FaultSchedule;
+import dev.rondo.etcd.integration.Guarded;
+import dev.rondo.etcd.integration.Lengths;
+import dev.rondo.etcd.integration.Pause;
+import dev.rondo.etcd.integration.QuietMachine;
+import dev.rondo.etcd.integration.RecordedEvents;
+import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.kv.watch.WatchEvent;
+import dev.rondo.etcd.lease.KeptLease;
+import dev.rondo.etcd.lease.LeaseClient;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.etcd.GrpcProxy;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Some leases, watches and calls of a connection make trouble while members fail, and the others
+ * must not notice. Only in a full run, because the faults must outlast the leases.
+ */
+@QuietMachine
+@Timeout(300)
+class NeighboursUnderFaultsTest {
+  private static final Duration TTL = ofSeconds(20);
+  private static final Duration PATIENCE = ofSeconds(40);
+  private static final int STREAMS = 20;
+  private static final int WRITERS = 3;
+
+  private volatile boolean isStopping;
+
+  static List<EtcdBackend> backends() {
+    return Lengths.areFull() ? Guarded.processes() : List.of();
+  }
+
+  private static KvClient patient(Etcd etcd) {
+    return etcd.kv().with(call -> call.timeout(PATIENCE));
+  }
+
+  private static KeyRange busyKey(int writer) {
+    return KeyRange.key("a/writer-" + writer);
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("backends")
+  void besideSpoiltLeasesDeniedWatchesTooManyCallsAndALearner(EtcdBackend backend) {
+    var limited =
+        backend.cluster().members(3).partitionable().flag("--max-concurrent-streams=" + STREAMS);
+    try (Guarded guarded = Guarded.start(limited);
+        Etcd root = guarded.root()) {
+      String peerUrl = guarded.cluster.newPeerUrl();
+      root.cluster().addLearner(URI.create(peerUrl));
+      guarded.cluster.join("learner", peerUrl).awaitReady();
+      try (Etcd alice = guarded.alice()) {
+        requireUndisturbed(guarded.cluster, alice, () -> makeTrouble(alice, root));
+      }
+    }
+  }
+
+  private static void makeTrouble(Etcd alice, Etcd root) {
+    LeaseClient leases = alice.leases().with(call -> call.timeout(PATIENCE));
+    LeaseId spoilt = leases.keep(leases.grant(TTL).id()).id();
+    patient(root)
+        .with(call -> call.idempotent(true))
+        .put("b/" + spoilt, "", put -> put.lease(spoilt));
+
+    KvClient kv = patient(alice);
+    assertThatThrownBy(() -> kv.watch(KeyRange.prefix("b/"), batch -> {}))
+        .hasMessageContaining("permission denied");
+    kv.watch(busyKey(0), batch -> {}).close();
+
+    IntStream.range(0, 5 * STREAMS)
+        .mapToObj(i -> kv.async().with(call -> call.idempotent(true)).put("a/burst/" + i, ""))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("backends")
+  void besideNewWatchesThroughAProxy(EtcdBackend backend) {
+    try (EtcdCluster cluster = backend.cluster().members(3).partitionable().start();
+        GrpcProxy proxy = GrpcProxy.start(cluster);
+        Etcd etcd = Etcd.builder().endpoints(proxy.endpoint()).build()) {
+      requireUndisturbed(
+          cluster,
+          etcd,
+          () ->
+              IntStream.range(0, 2 * WRITERS) // half of these keys are watched already
+                  .mapToObj(i -> patient(etcd).async().watch(busyKey(i), batch -> {}))
+                  .toList()
+                  .forEach(watch -> watch.join().close()));
+    }
+  }
+
+  private void requireUndisturbed(EtcdCluster cluster, Etcd etcd, Runnable trouble) {
+    KeptLease lease = etcd.leases().keep(etcd.leases().grant(TTL).id());
+    HeldLock lock = etcd.coordination().withTtl(TTL).lock("a/lock").acquire(PATIENCE);
+    List<RecordedEvents> watches = new ArrayList<>();
+    for (int i = 0; i < WRITERS; i++) {
+      watches.add(new RecordedEvents());
+      etcd.kv().watch(busyKey(i), watches.get(i));
+    }
+
+    try (BackgroundLoad load = BackgroundLoad.start(patient(etcd), "a/", 2, WRITERS)) {
+      CompletableFuture<Void> troubling = CompletableFuture.runAsync(() -> repeat(trouble));
+      new FaultSchedule(cluster, new Random(1)).run(TTL.multipliedBy(2));
+      isStopping = true;
+      troubling.join();
+
+      BackgroundLoad.assertNoReadFailed(load.stop());
+      BackgroundLoad.unknownWrites(load.calls());
+      load.assertAppliedAtMostOnce(load.calls());
+    }
+    assertThat(lease.isAlive()).isTrue();
+    assertThat(lock.confirm()).isTrue();
+    for (int i = 0; i < WRITERS; i++) {
+      requireEachVersionOnce(watches.get(i), etcd.kv(), busyKey(i));
+    }
+  }
+
+  private void repeat(Runnable trouble) {
+    while (!isStopping) {
+      trouble.run();
+      Pause.of(ofMillis(500));
+    }
+  }
+
+  private static void requireEachVersionOnce(RecordedEvents watch, KvClient kv, KeyRange key) {
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () ->
+                assertThat(watch.changes())
+                    .extracting(change -> ((WatchEvent.Put) change).kv().version())
+                    .isEqualTo(
+                        LongStream.rangeClosed(1, kv.get(key).kvs().get(0).version())
+                            .boxed()
+                            .toList()));
+    assertThat(watch.ends).isEmpty();
+  }
+}
