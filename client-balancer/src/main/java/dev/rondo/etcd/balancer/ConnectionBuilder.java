@@ -337,7 +337,9 @@ public final class ConnectionBuilder<T> {
    * count, so that a busy machine does not take its endpoints for unresponsive.
    *
    * <p>The defaults are 100 ms and 500 ms. Shorter times disconnect a frozen member sooner, but
-   * also a healthy one that has no CPU time or network for that long.
+   * also a healthy one that has no CPU time or network for that long. On a network that loses
+   * packets, a {@code probe} of 3 s lets writes outlast a stall instead of ending with an unknown
+   * outcome.
    *
    * @param threshold 100 ms to one hour
    * @param probe 100 ms to one hour
