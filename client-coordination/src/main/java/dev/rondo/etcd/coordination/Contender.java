@@ -212,7 +212,9 @@ final class Contender<H extends HeldLock> {
 
   /** Returns whether the server is done with the request, and would answer the next one alike. */
   private static boolean isFinalAnswer(Code code) {
-    return code == Code.NO_SPACE || code == Code.RESPONSE_TOO_LARGE;
+    return code == Code.NO_SPACE
+        || code == Code.RESPONSE_TOO_LARGE
+        || code == Code.PERMISSION_DENIED;
   }
 
   /** The key exists, put by an earlier attempt of the call, or others hold. */

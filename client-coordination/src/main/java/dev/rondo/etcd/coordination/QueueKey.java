@@ -3,6 +3,8 @@ package dev.rondo.etcd.coordination;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
@@ -121,7 +123,7 @@ final class QueueKey {
             .whenComplete(
                 (deleted, failure) -> {
                   firstAttempt.complete(null);
-                  removed(client, deleted);
+                  removed(client, deleted, failure);
                 });
   }
 
@@ -130,11 +132,16 @@ final class QueueKey {
     remove(new CompletableFuture<>());
   }
 
-  private void removed(AsyncKvClient client, @Nullable DeleteResult deleted) {
+  private void removed(
+      AsyncKvClient client, @Nullable DeleteResult deleted, @Nullable Throwable failure) {
     if (!session.isAlive()) {
       return; // the key is deleted with the lease
     }
-    if (deleted == null) {
+    if (created.equals(Revision.NONE)
+        && failure instanceof EtcdException known
+        && known.code() == Code.PERMISSION_DENIED) {
+      session.remove(this); // who may not delete the key cannot have put it
+    } else if (deleted == null) {
       later(this::remove);
     } else if (mayAppearLater) {
       Revision next = deleted.header().revision().next();

@@ -42,8 +42,18 @@ final class AmbiguousErrors {
   private static boolean mayBeAboutGet(Code code, TxnRequest txn) {
     return switch (code) {
       case COMPACTED, FUTURE_REVISION -> gets(txn).anyMatch(get -> get.getRevision() != 0);
+      case PERMISSION_DENIED -> gets(txn).anyMatch(get -> !isCompared(get, txn));
       default -> false;
     };
+  }
+
+  /** A comparison needs the same permission as a get, and all members check that. */
+  private static boolean isCompared(RangeRequest get, TxnRequest txn) {
+    return txn.getCompareList().stream()
+        .anyMatch(
+            compare ->
+                compare.getKey().equals(get.getKey())
+                    && compare.getRangeEnd().equals(get.getRangeEnd()));
   }
 
   private static Stream<RangeRequest> gets(TxnRequest txn) {

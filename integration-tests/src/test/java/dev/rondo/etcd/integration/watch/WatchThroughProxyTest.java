@@ -17,7 +17,6 @@ import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.kv.cache.CacheState;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.testing.TcpProxy;
-import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.etcd.GrpcProxy;
@@ -52,8 +51,7 @@ class WatchThroughProxyTest {
 
   /** Returns a cluster of each etcd that runs as a process, because only these have a proxy. */
   static Stream<SharedCluster> clusters() {
-    return Lengths.processes().stream()
-        .filter(EtcdBackend::isReal)
+    return Lengths.etcds().stream()
         .map(backend -> new SharedCluster(backend, backend.cluster().members(3).start()));
   }
 
