@@ -150,6 +150,14 @@ class CompatibilityTest {
         .isEmpty();
   }
 
+  @Test
+  void whatNoProgramCanUseMayChange() throws IOException {
+    Path before = compile("before", "int field; Api(int count) {} void method() {} class Inner {}");
+    Path after = compile("after", "Api(long count) {}");
+
+    assertThat(Incompatibilities.between(List.of(before), List.of(after), Set.of())).isEmpty();
+  }
+
   /**
    * Compiles a module whose exported package has the class {@code Api} with these members. Another
    * package has a class that is in no other version.

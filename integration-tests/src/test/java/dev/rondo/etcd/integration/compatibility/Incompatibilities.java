@@ -7,6 +7,7 @@ import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.cmp.JarArchiveComparatorOptions.ClassPathMode;
+import japicmp.model.AccessModifier;
 import japicmp.model.JApiBehavior;
 import japicmp.model.JApiChangeStatus;
 import japicmp.model.JApiClass;
@@ -14,6 +15,7 @@ import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiCompatibilityChange;
 import japicmp.model.JApiCompatibilityChangeType;
 import japicmp.model.JApiField;
+import japicmp.model.JApiHasAccessModifier;
 import japicmp.model.JApiMethod;
 import java.io.File;
 import java.io.IOException;
@@ -92,7 +94,7 @@ final class Incompatibilities {
   }
 
   private void addAll(JApiClass type) {
-    if (type.getChangeStatus() == JApiChangeStatus.NEW) {
+    if (type.getChangeStatus() == JApiChangeStatus.NEW || wasHidden(type)) {
       return;
     }
     add("", type);
@@ -102,18 +104,34 @@ final class Incompatibilities {
     add("", type.getSuperclass());
     type.getInterfaces().forEach(parent -> add("", parent));
     type.getGenericTemplates().forEach(parameter -> add("", parameter));
-    type.getFields().forEach(field -> add("." + field.getName(), field));
+    type.getFields().stream()
+        .filter(field -> !wasHidden(field))
+        .forEach(field -> add("." + field.getName(), field));
     type.getConstructors().forEach(constructor -> addWithParameters("", constructor));
     for (JApiMethod method : type.getMethods()) {
       addWithParameters("." + method.getName(), method);
-      add("." + method.getName() + parameters(method), method.getReturnType());
     }
     addNewCases(type);
   }
 
+  /** Returns whether something existed before, but no program could use it. */
+  private static boolean wasHidden(JApiHasAccessModifier element) {
+    return element
+        .getAccessModifier()
+        .getOldModifier()
+        .filter(access -> access.getLevel() < AccessModifier.PROTECTED.getLevel())
+        .isPresent();
+  }
+
   private void addWithParameters(String member, JApiBehavior behavior) {
+    if (wasHidden(behavior)) {
+      return;
+    }
     String signature = member + parameters(behavior);
     add(signature, behavior);
+    if (behavior instanceof JApiMethod method) {
+      add(signature, method.getReturnType());
+    }
     behavior.getGenericTemplates().forEach(parameter -> add(signature, parameter));
     behavior.getParameters().forEach(parameter -> add(signature, parameter));
   }
