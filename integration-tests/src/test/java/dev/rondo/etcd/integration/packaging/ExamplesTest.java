@@ -132,7 +132,11 @@ class ExamplesTest {
                         .formatted(example.name(), statements(example.code(), endpoints)))
             .collect(joining("\n"));
     Path source = folder.resolve("Examples.java");
-    Files.writeString(source, CLASS.formatted(members, entries));
+    Path password = Files.writeString(folder.resolve("password"), "secret\n");
+    Files.writeString(
+        source,
+        CLASS.formatted(
+            members, entries.replace("/run/secrets/etcd-password", password.toString())));
     Path errors = folder.resolve("errors");
     try (var log = Files.newOutputStream(errors)) {
       int code =
@@ -169,6 +173,7 @@ class ExamplesTest {
       import dev.rondo.etcd.kv.cache.*;
       import dev.rondo.etcd.kv.watch.*;
       import dev.rondo.etcd.lease.*;
+      import java.nio.file.Path;
       import java.time.*;
       import java.util.*;
       import java.util.concurrent.*;
