@@ -78,8 +78,8 @@
           <execution>
             <id>default-compile</id>
             <configuration>
-              <!-- Nobody steps through generated code: an eighth of the jar would be names of variables. -->
-              <debuglevel>source,lines</debuglevel>
+              <!-- Nobody steps through generated code: a fifth of the jar would be line numbers and names of variables. -->
+              <debuglevel>source</debuglevel>
               <parameters>false</parameters>
               <!-- Nor does anybody correct it. -->
               <compilerArgs combine.self="override"/>
