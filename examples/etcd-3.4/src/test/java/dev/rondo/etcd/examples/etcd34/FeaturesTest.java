@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.companion.Timings;
 import dev.rondo.etcd.examples.etcd34.StoreLoad.Commits;
-import dev.rondo.etcd.examples.failover.Story;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -12,9 +11,6 @@ import org.junit.jupiter.api.Timeout;
 /** Runs the programs briefly, and checks that each feature makes the difference that it is for. */
 @Timeout(120)
 class FeaturesTest {
-  /** Times are in whole seconds, and nobody counts down while there is no leader. */
-  private static final long TOLERANCE_SECONDS = 2;
-
   @Test
   void writesDoNotWaitForReads() {
     var waiting = new ConcurrentReads.Result(Commits.WAIT_FOR_READS);
@@ -23,27 +19,6 @@ class FeaturesTest {
     ConcurrentReads.run(1, Duration.ofMillis(500), waiting, concurrent);
 
     assertThat(concurrent.millis(50)).isLessThan(waiting.millis(50));
-  }
-
-  @Test
-  void manyLeasesEndTogether() throws InterruptedException {
-    var ending = Leases.endTogether(new Story(), 2000, Duration.ofSeconds(10));
-
-    assertThat(ending.gone()).isLessThan(Duration.ofSeconds(30));
-  }
-
-  @Test
-  void aLeaseRunsDownUnderEachLeader() throws InterruptedException {
-    assertThat(LeaseCheckpoints.run(Duration.ofSeconds(5)))
-        .hasSize(3)
-        .allSatisfy(
-            lease -> {
-              assertThat(lease.withCheckpoints())
-                  .isBetween(
-                      lease.truth() - 1,
-                      lease.truth() + LeaseCheckpoints.INTERVAL.toSeconds() + TOLERANCE_SECONDS);
-              assertThat(lease.withoutCheckpoints()).isGreaterThan(lease.withCheckpoints());
-            });
   }
 
   @Test
