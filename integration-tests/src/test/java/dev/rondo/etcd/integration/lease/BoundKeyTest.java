@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests keys that are bound to a living lease, and that others change. */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Guarded#processes")
+@MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
 @Timeout(120)
 class BoundKeyTest {
   private static final Duration TTL = ofSeconds(60);
