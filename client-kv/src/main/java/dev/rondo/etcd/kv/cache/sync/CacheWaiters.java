@@ -46,6 +46,7 @@ final class CacheWaiters {
   private final Queue<Waiter> waiting =
       new PriorityQueue<>(Comparator.comparing((Waiter waiter) -> waiter.revision));
   private final AtomicInteger unfinished = new AtomicInteger(); // waiters, queued or not
+  private volatile int loadedEpoch; // of the store, when the contents were last loaded
   private @Nullable Timer progressTimer; // for the next request
   private boolean isReadNext; // instead of a progress request
   private @Nullable CompletableFuture<Revision> read; // in flight
@@ -68,7 +69,7 @@ final class CacheWaiters {
    * @param completion the executor on which the future completes
    */
   CompletableFuture<CacheSnapshot> whenAtLeast(Revision revision, Executor completion) {
-    HeldSnapshot now = contents.current();
+    HeldSnapshot now = current();
     if (now != null && now.revision().compareTo(revision) >= 0) {
       return CompletableFuture.completedFuture(now);
     }
@@ -77,6 +78,19 @@ final class CacheWaiters {
     var unused = waiter.whenComplete((reached, failure) -> unfinished.decrementAndGet());
     tasks.execute(() -> add(waiter));
     return waiter;
+  }
+
+  /**
+   * Returns the latest snapshot, unless its store was replaced. The response to the caller's own
+   * write may show that before the watch hears of it.
+   */
+  private @Nullable HeldSnapshot current() {
+    return loadedEpoch == calls.history().latest().epoch() ? contents.current() : null;
+  }
+
+  /** Called when the whole range was loaded. */
+  void loaded() {
+    loadedEpoch = calls.history().latest().epoch();
   }
 
   /** Called when the contents may have advanced. Cheap if no caller is waiting. */
@@ -108,7 +122,7 @@ final class CacheWaiters {
   }
 
   private void advanced() {
-    HeldSnapshot now = contents.current();
+    HeldSnapshot now = current();
     for (Waiter first = waiting.peek();
         now != null && first != null && first.revision.compareTo(now.revision()) <= 0;
         first = waiting.peek()) {
@@ -139,7 +153,7 @@ final class CacheWaiters {
 
   private void requestProgress() {
     progressTimer = null;
-    HeldSnapshot now = contents.current();
+    HeldSnapshot now = current();
     if (isReadNext && now != null) {
       read(now);
     } else {

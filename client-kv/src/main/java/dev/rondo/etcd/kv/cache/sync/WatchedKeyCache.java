@@ -228,6 +228,7 @@ public final class WatchedKeyCache implements KeyCache {
       }
       if (requireWithinLimits(loaded.size() + page.remaining(), bytes) && page.isLast()) {
         contents.load(new HeldSnapshot(TreePMap.fromSortedMap(loaded), bytes, page.revision()));
+        waiters.loaded();
         loaded = new TreeMap<>();
       }
     }

@@ -12,6 +12,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.kv.cache.CacheBatch;
 import dev.rondo.etcd.kv.cache.CacheChange;
@@ -26,6 +27,7 @@ import dev.rondo.etcd.kv.watch.stream.FakeWatchServer;
 import dev.rondo.etcd.kv.watch.stream.ModelStore;
 import dev.rondo.etcd.kv.watch.stream.WatchFixture;
 import dev.rondo.etcd.testing.CapturedLog;
+import dev.rondo.etcd.wire.ResponseHeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -740,5 +742,24 @@ class KeyCacheTest {
 
     assertThat(cache.range()).isEqualTo(KeyRange.all());
     assertThat(cache.snapshot().get("none").map(KeyValue::key)).isEmpty();
+  }
+
+  @Test
+  void noRevisionIsReachedBetweenARestoreAndTheNextLoad() {
+    store.put("a");
+    KeyCache cache = cache();
+    RestoreDetector history = server.history();
+    for (long cluster = 1; cluster <= 2; cluster++) { // as the responses to two writes would
+      history.observe(
+          history.latest(),
+          ResponseHeader.newBuilder().setClusterId(cluster).setRevision(2).build(),
+          true);
+    }
+
+    CompletableFuture<CacheSnapshot> reached = cache.whenAtLeast(Revision.of(2));
+
+    assertThat(reached).isNotDone();
+    settle();
+    assertThat(reached).isCompleted();
   }
 }
