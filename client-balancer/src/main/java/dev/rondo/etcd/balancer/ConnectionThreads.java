@@ -1,7 +1,11 @@
 package dev.rondo.etcd.balancer;
 
+import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
@@ -24,6 +28,7 @@ final class ConnectionThreads implements Executor {
   private final ScheduledThreadPoolExecutor scheduler;
   private final ThreadPoolExecutor pool;
   private final ElasticExecutor shared;
+  private final Queue<Runnable> unstarted = new ConcurrentLinkedQueue<>(); // for lack of a thread
 
   /** Creates the threads of a connection, which have its number in their names. */
   ConnectionThreads() {
@@ -63,8 +68,24 @@ final class ConnectionThreads implements Executor {
     try {
       pool.execute(task);
     } catch (OutOfMemoryError e) { // no thread can be made
-      CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, this::executeNow)
-          .execute(task);
+      unstarted.add(task);
+      later(() -> retry(task));
+    }
+  }
+
+  /** Prefers the scheduler, whose thread exists. That of the JDK may not start either. */
+  private void later(Runnable retry) {
+    try {
+      var unused = scheduler.schedule(retry, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+          .execute(retry);
+    }
+  }
+
+  private void retry(Runnable task) {
+    if (unstarted.remove(task)) {
+      executeNow(task);
     }
   }
 
@@ -73,5 +94,6 @@ final class ConnectionThreads implements Executor {
     scheduler.shutdown(); // runs tasks that were submitted without a delay, but no timers
     shared.close();
     pool.setKeepAliveTime(0, TimeUnit.SECONDS);
+    List.copyOf(unstarted).forEach(this::retry); // their timers were cancelled
   }
 }
