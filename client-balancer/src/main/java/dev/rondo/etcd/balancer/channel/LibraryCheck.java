@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.channel;
 
+import dev.rondo.etcd.wire.StatusResponse;
 import io.grpc.LoadBalancer;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 
@@ -10,9 +11,13 @@ import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 public final class LibraryCheck {
   private LibraryCheck() {}
 
-  /** Throws a {@link LinkageError} if gRPC is too old, or Netty's HTTP/2 does not fit its core. */
+  /**
+   * Throws a {@link LinkageError} if gRPC or protobuf is too old, or Netty's HTTP/2 does not fit
+   * its core.
+   */
   public static void run() {
     var unusedKey = LoadBalancer.DISABLE_SUBCHANNEL_RECONNECT_KEY; // the newest API that we need
     var unusedDecoder = new DefaultHttp2HeadersDecoder();
+    var unusedMessage = StatusResponse.getDefaultInstance();
   }
 }

@@ -15,11 +15,13 @@ import java.util.function.Consumer;
  */
 public final class GrpcTuning {
   private final List<ClientInterceptor> interceptors;
-  private final Consumer<NettyChannelBuilder> channel;
+
+  // Not combined into one lambda: that would load gRPC's builder before the libraries are checked.
+  private final List<Consumer<NettyChannelBuilder>> changes;
 
   private GrpcTuning(Builder builder) {
     this.interceptors = List.copyOf(builder.interceptors);
-    this.channel = builder.channel;
+    this.changes = List.copyOf(builder.changes);
   }
 
   /** Returns a builder without interceptors and changes. */
@@ -37,13 +39,13 @@ public final class GrpcTuning {
 
   /** Returns the function that customizes the channel's builder after Rondo has configured it. */
   public Consumer<NettyChannelBuilder> channel() {
-    return channel;
+    return builder -> changes.forEach(change -> change.accept(builder));
   }
 
   /** Builds a {@link GrpcTuning}. Not safe for use by many threads. */
   public static final class Builder {
     private final List<ClientInterceptor> interceptors = new ArrayList<>();
-    private Consumer<NettyChannelBuilder> channel = builder -> {};
+    private final List<Consumer<NettyChannelBuilder>> changes = new ArrayList<>();
 
     private Builder() {}
 
@@ -55,7 +57,7 @@ public final class GrpcTuning {
 
     /** Calls {@code tuning} with the channel's builder after Rondo has configured it. */
     public Builder channel(Consumer<NettyChannelBuilder> tuning) {
-      channel = channel.andThen(tuning);
+      changes.add(tuning);
       return this;
     }
 

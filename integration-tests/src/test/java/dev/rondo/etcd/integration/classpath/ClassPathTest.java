@@ -65,6 +65,8 @@ class ClassPathTest {
       EnumSet.of(
           HostApplication.OLDER,
           HostApplication.OLD_GRPC,
+          HostApplication.OLD_GRPC_API,
+          HostApplication.OLD_PROTOBUF,
           HostApplication.OLD_EPOLL,
           HostApplication.MIXED_NETTY);
 
@@ -228,7 +230,7 @@ class ClassPathTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"OLD_GRPC", "MIXED_NETTY"})
+  @EnumSource(names = {"OLD_GRPC", "OLD_GRPC_API", "OLD_PROTOBUF", "MIXED_NETTY"})
   void aLibraryThatIsTooOldIsCalledSo(HostApplication host) throws Exception {
     List<File> classPath = classPaths.of(host, List.of("rondo-client"), Resolution.MAVEN_LAST);
 

@@ -18,6 +18,9 @@ enum HostApplication {
           "com.google.guava:guava:20.0",
           "org.slf4j:slf4j-api:1.7.36")),
   OLD_GRPC("gRPC older than the range", List.of("io.grpc:grpc-bom:1.65.0"), List.of()),
+  OLD_GRPC_API("an old grpc-api alone", List.of(), List.of("io.grpc:grpc-api:1.58.0")),
+  OLD_PROTOBUF(
+      "an old protobuf alone", List.of(), List.of("com.google.protobuf:protobuf-java:3.19.6")),
   OLD_EPOLL(
       "a native transport older than the rest of Netty",
       List.of("io.netty:netty-bom:4.2.17.Final"),
