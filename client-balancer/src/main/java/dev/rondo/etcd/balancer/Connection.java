@@ -48,7 +48,8 @@ public sealed interface Connection extends AutoCloseable permits GrpcConnection 
    *
    * <p>From then on, neither DNS nor the member list changes the endpoints.
    *
-   * @param urls at least one, under the same rules as in the builder
+   * @param urls at least one, under the same rules as in the builder; without a scheme, they use
+   *     TLS if this connection does
    * @throws IllegalArgumentException if a rule is broken, or if the scheme differs from the one
    *     that the connection was built with; the endpoints are unchanged then
    */
@@ -59,7 +60,8 @@ public sealed interface Connection extends AutoCloseable permits GrpcConnection 
    * listener. It is for members that this connection does not use, such as a learner whose status
    * is of interest. The caller closes it.
    *
-   * @param urls at least one, under the same rules as in the builder
+   * @param urls at least one, under the same rules as in the builder; without a scheme, they use
+   *     TLS if this connection does
    * @throws IllegalArgumentException if a rule is broken
    */
   Connection connectTo(Collection<String> urls);

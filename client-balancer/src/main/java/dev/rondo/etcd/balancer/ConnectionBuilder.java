@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.channel.HttpProxy;
 import dev.rondo.etcd.balancer.channel.LibraryCheck;
 import dev.rondo.etcd.balancer.discovery.EndpointSource;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class ConnectionBuilder<T> {
   private static final Logger log = LoggerFactory.getLogger(Connection.class);
 
-  private List<Endpoint> endpoints = List.of();
+  private List<String> urls = List.of();
   private @Nullable DnsSrv discovery;
   private @Nullable MemberSync memberSync;
   private List<InetSocketAddress> dnsServers = List.of();
@@ -53,6 +54,7 @@ public final class ConnectionBuilder<T> {
   LivenessSettings keepAlive = LivenessSettings.DEFAULT;
   GrpcTuning tuning = GrpcTuning.builder().build();
   @Nullable UserCredentials userCredentials;
+  @Nullable HttpProxy proxy;
 
   ConnectionBuilder(Function<Connection, T> client) {
     this.client = client;
@@ -73,28 +75,40 @@ public final class ConnectionBuilder<T> {
     copy.keepAlive = keepAlive;
     copy.tuning = tuning;
     copy.userCredentials = userCredentials;
+    copy.proxy = proxy;
     return copy;
   }
 
   /** Sets the endpoints of the cluster; see {@link #endpoints(Collection)}. */
   public ConnectionBuilder<T> endpoints(String... urls) {
-    return endpoints(List.of(urls));
+    return endpoints(Arrays.asList(Required.value("endpoints", urls)));
   }
 
   /** Sets the endpoints of the cluster; see {@link #endpoints(Collection)}. */
   public ConnectionBuilder<T> endpoints(URI... urls) {
-    return endpoints(Arrays.stream(urls).map(URI::toString).toList());
+    return endpoints(
+        Arrays.stream(Required.value("endpoints", urls))
+            .map(url -> Required.value("endpoints", url).toString())
+            .toList());
   }
 
   /**
    * Sets the endpoints of the cluster.
    *
-   * @param urls at least one, in the form that {@link Endpoint} describes, without duplicates. All
-   *     must have the same scheme.
+   * <p>An endpoint is a URL as {@link Endpoint} describes it, or {@code host:port}, or a host. If
+   * it has no scheme, it gets that of the others. If none has one, it is {@code https} with {@link
+   * #tls} settings, whether they are set before or after this call, and otherwise {@code http}.
+   *
+   * <p>Each string may be a list, such as {@code "10.0.0.1:2379,10.0.0.2:2379"}, separated by
+   * commas, semicolons, spaces or line ends. Quotes, brackets around the list and a byte order mark
+   * are ignored.
+   *
+   * @param urls at least one endpoint, without duplicates. All must have the same scheme.
    * @throws IllegalArgumentException if a rule is broken; the message names the endpoint
    */
   public ConnectionBuilder<T> endpoints(Collection<String> urls) {
-    endpoints = Endpoints.parse(urls);
+    var unused = Endpoints.parse(urls, tls != null); // fails early; build() knows the scheme
+    this.urls = List.copyOf(urls);
     return this;
   }
 
@@ -139,6 +153,20 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
+   * Connects to all endpoints through an HTTP proxy, with {@code CONNECT}. The proxy resolves their
+   * host names, and TLS runs from this client to etcd. By default no proxy is used, whatever the
+   * system properties and the environment say.
+   *
+   * @param url {@code http://host:port}, or {@code http://user:password@host:port} for Basic
+   *     authentication, which is sent without TLS. The scheme is optional.
+   * @throws IllegalArgumentException if {@code url} has another form
+   */
+  public ConnectionBuilder<T> httpProxy(String url) {
+    proxy = HttpProxy.parse(Required.text("httpProxy", url));
+    return this;
+  }
+
+  /**
    * Allows a connection with a single endpoint to accept another cluster id. The id changes when
    * etcd is restored from a backup as a new cluster.
    *
@@ -165,12 +193,17 @@ public final class ConnectionBuilder<T> {
    * <p>Without TLS, the password is sent in plaintext. If authentication is disabled in the
    * cluster, calls are made without a token.
    *
+   * <p>Name and password may be the whole contents of files. If the server refuses them, they are
+   * tried without line ends after them and a byte order mark before them.
+   *
    * @param user the name, not empty
    * @param password not empty; the connection makes a copy, and erases that copy when it is closed
    * @throws IllegalStateException if a {@link #token} is set
    */
   public ConnectionBuilder<T> user(String user, char[] password) {
-    return credentials(UserCredentials.password(user, password));
+    return credentials(
+        UserCredentials.password(
+            Required.value("user", user), Required.value("password", password)));
   }
 
   /**
@@ -178,23 +211,28 @@ public final class ConnectionBuilder<T> {
    * erased.
    */
   public ConnectionBuilder<T> user(String user, String password) {
-    return user(user, password.toCharArray());
+    return user(user, Required.value("password", password).toCharArray());
   }
 
   /**
    * Logs in as {@code user} with the password in a file, which is read now and for each login; see
    * {@link #userFrom(Supplier)}.
    *
-   * @param passwordFile text in UTF-8, at most 64 KiB; line ends after it are ignored
+   * @param passwordFile text in UTF-8, or in UTF-16 with a byte order mark, at most 64 KiB; line
+   *     ends after it are ignored
    * @throws IllegalArgumentException if the file cannot be read, is empty or is no such text
    */
   public ConnectionBuilder<T> userFrom(String user, Path passwordFile) {
-    return credentials(UserCredentials.passwordFrom(user, passwordFile));
+    return credentials(
+        UserCredentials.passwordFrom(
+            Required.value("user", user), Required.file("passwordFile", passwordFile)));
   }
 
   /** Logs in with the name and the password in two files; see {@link #userFrom(String, Path)}. */
   public ConnectionBuilder<T> userFrom(Path userFile, Path passwordFile) {
-    return credentials(UserCredentials.passwordFrom(userFile, passwordFile));
+    return credentials(
+        UserCredentials.passwordFrom(
+            Required.file("userFile", userFile), Required.file("passwordFile", passwordFile)));
   }
 
   /**
@@ -219,22 +257,22 @@ public final class ConnectionBuilder<T> {
    * Sends this token with every call, for example a JSON Web Token that was issued elsewhere. The
    * token is never renewed: when a server refuses it, calls fail with the server's error code.
    *
-   * @param token not empty, of visible ASCII characters
+   * @param token not empty, of visible ASCII characters; white space around them is ignored
    * @throws IllegalStateException if a {@link #user(String, char[]) user} is set
    */
   public ConnectionBuilder<T> token(String token) {
-    return credentials(UserCredentials.token(token));
+    return credentials(UserCredentials.token(Required.value("token", token)));
   }
 
   /**
    * Sends the token in a file, which is read now and whenever a token is needed; see {@link
    * #tokenFrom(Supplier)}.
    *
-   * @param file visible ASCII characters, at most 64 KiB; line ends after them are ignored
+   * @param file visible ASCII characters, at most 64 KiB; white space around them is ignored
    * @throws IllegalArgumentException if the file cannot be read, is empty or is no such text
    */
   public ConnectionBuilder<T> tokenFrom(Path file) {
-    return credentials(UserCredentials.tokenFrom(file));
+    return credentials(UserCredentials.tokenFrom(Required.file("the token file", file)));
   }
 
   /**
@@ -369,7 +407,7 @@ public final class ConnectionBuilder<T> {
    * in the background.
    *
    * @throws IllegalStateException if there are neither endpoints nor a {@link #discover} setting,
-   *     or both, or if there are TLS settings for plaintext endpoints
+   *     or both, or if there are TLS settings for plaintext endpoints, or a proxy for socket files
    * @throws EtcdException with {@link Code#INCOMPATIBLE_LIBRARY} if a class or method is missing
    */
   public T build() {
@@ -377,23 +415,16 @@ public final class ConnectionBuilder<T> {
   }
 
   private Connection connect() {
+    List<Endpoint> endpoints = urls.isEmpty() ? List.of() : Endpoints.parse(urls, tls != null);
     EndpointSource source =
         new EndpointSource(
-            scheme(),
+            scheme(endpoints),
             endpoints,
             discovery == null ? null : discovery.source(),
             memberSync == null ? null : memberSync.source(),
             dnsServers,
             allowsNewCluster);
-    if (tls != null && !source.scheme().isSecure()) {
-      throw new IllegalStateException(
-          "tls settings need endpoints with https or unixs, was given "
-              + (discovery == null ? endpoints.get(0) : discovery));
-    }
-    if (memberSync != null && source.scheme().isSocketFile()) {
-      throw new IllegalStateException(
-          "followMembers needs endpoints with http or https, was given " + endpoints.get(0));
-    }
+    checkScheme(source.scheme(), endpoints);
     Tls used = usedTls(source.scheme());
     Endpoints.checkNames(endpoints, used);
     warnIfReadable(source.scheme());
@@ -415,6 +446,22 @@ public final class ConnectionBuilder<T> {
     }
   }
 
+  private void checkScheme(Endpoint.Scheme scheme, List<Endpoint> endpoints) {
+    if (tls != null && !scheme.isSecure()) {
+      throw new IllegalStateException(
+          "tls settings need endpoints with https or unixs, was given "
+              + (discovery == null ? endpoints.get(0) : discovery));
+    }
+    if (memberSync != null && scheme.isSocketFile()) {
+      throw new IllegalStateException(
+          "followMembers needs endpoints with http or https, was given " + endpoints.get(0));
+    }
+    if (proxy != null && scheme.isSocketFile()) {
+      throw new IllegalStateException(
+          "httpProxy needs endpoints with http or https, was given " + endpoints.get(0));
+    }
+  }
+
   /**
    * Warns if credentials are sent without TLS. Data on a Unix domain socket does not leave the
    * machine.
@@ -427,7 +474,7 @@ public final class ConnectionBuilder<T> {
     }
   }
 
-  private Endpoint.Scheme scheme() {
+  private Endpoint.Scheme scheme(List<Endpoint> endpoints) {
     if (discovery != null) {
       if (!endpoints.isEmpty()) {
         throw new IllegalStateException(

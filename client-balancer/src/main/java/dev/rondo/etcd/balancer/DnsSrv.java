@@ -83,7 +83,7 @@ public final class DnsSrv {
     private boolean plaintext;
 
     private Builder(String domain) {
-      String name = domain.endsWith(".") ? domain.substring(0, domain.length() - 1) : domain;
+      String name = Required.text("domain", domain).replaceFirst("\\.$", "");
       if (name.length() > LONGEST_NAME || !DOMAIN.matcher(name).matches()) {
         throw new IllegalArgumentException(
             "domain must be a name such as example.com, was \"" + domain + "\"");
@@ -99,11 +99,12 @@ public final class DnsSrv {
      * @param serviceName 1 to 40 letters, digits and hyphens
      */
     public Builder serviceName(String serviceName) {
-      if (!SERVICE_NAME.matcher(serviceName).matches()) {
+      String name = Required.text("serviceName", serviceName);
+      if (!SERVICE_NAME.matcher(name).matches()) {
         throw new IllegalArgumentException(
             "serviceName must be 1 to 40 letters, digits and hyphens, was \"" + serviceName + "\"");
       }
-      this.serviceName = serviceName;
+      this.serviceName = name;
       return this;
     }
 

@@ -4,6 +4,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -11,16 +12,32 @@ import org.jspecify.annotations.Nullable;
 final class Endpoints {
   private static final Pattern BRACKET = Pattern.compile("[\\[\\]]");
 
+  /** A host with an optional port. A number alone is no host, but a port that was split off. */
+  private static final Pattern ADDRESS = Pattern.compile("(?!\\d+$)(\\w[\\w.-]*|\\[.+])(:\\d+)?/?");
+
+  /** What {@link Endpoint#parse} reads, or refuses without showing a password. */
+  private static final Pattern URL = Pattern.compile("(?i)^unixs?:|://|@");
+
   private Endpoints() {}
 
-  /** Returns the endpoints, which have no duplicates and all have the same scheme. */
-  static List<Endpoint> parse(Collection<String> urls) {
+  /**
+   * Returns the endpoints, which have no duplicates and all have the same scheme.
+   *
+   * @param texts each with any number of endpoints
+   * @param isSecure whether the scheme is https if no endpoint has one
+   */
+  static List<Endpoint> parse(Collection<String> texts, boolean isSecure) {
+    List<String> urls = new ArrayList<>();
+    for (String text : Required.value("endpoints", texts)) {
+      urls.addAll(EndpointText.split(Required.value("endpoints", text)));
+    }
     if (urls.isEmpty()) {
       throw new IllegalArgumentException("endpoints must name at least one endpoint, was empty");
     }
+    Endpoint.Scheme scheme = defaultScheme(urls, isSecure);
     List<Endpoint> parsed = new ArrayList<>();
     for (String url : urls) {
-      Endpoint endpoint = Endpoint.parse(url);
+      Endpoint endpoint = Endpoint.parse(withScheme(url, scheme));
       if (parsed.contains(endpoint)) {
         throw new IllegalArgumentException(
             "endpoints must name each endpoint once, was given " + endpoint + " twice");
@@ -35,6 +52,28 @@ final class Endpoints {
       parsed.add(endpoint);
     }
     return List.copyOf(parsed);
+  }
+
+  private static Endpoint.Scheme defaultScheme(List<String> urls, boolean isSecure) {
+    Optional<Endpoint> first =
+        urls.stream().filter(URL.asPredicate()).findFirst().map(Endpoint::parse);
+    return first.map(Endpoint::isSecure).orElse(isSecure)
+        ? Endpoint.Scheme.HTTPS
+        : Endpoint.Scheme.HTTP;
+  }
+
+  private static String withScheme(String url, Endpoint.Scheme scheme) {
+    if (URL.matcher(url).find()) {
+      return url;
+    }
+    if (!ADDRESS.matcher(url).matches()) {
+      throw new IllegalArgumentException(
+          "endpoint must be host:port, [IPv6 address]:port or a URL such as https://10.0.0.1:2379,"
+              + " was \""
+              + url
+              + '"');
+    }
+    return scheme + "://" + url;
   }
 
   /**

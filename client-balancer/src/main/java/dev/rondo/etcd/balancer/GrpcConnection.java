@@ -97,6 +97,7 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
                 builder.maxResponseBytes,
                 this,
                 new HostLookup(dns),
+                builder.proxy,
                 this::block,
                 scheduler,
                 builder.policy,
@@ -192,7 +193,7 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
 
   @Override
   public void replaceEndpoints(Collection<String> urls) {
-    List<Endpoint> given = Endpoints.parse(urls);
+    List<Endpoint> given = Endpoints.parse(urls, scheme.isSecure());
     if (given.get(0).scheme() != scheme) {
       throw new IllegalArgumentException(
           "endpoints must keep the scheme that the connection was built with, "
@@ -213,7 +214,9 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
     if (inFlight.isClosing()) {
       throw InFlightCalls.closed("connectTo");
     }
-    return settings.forOtherEndpoints().endpoints(urls).build();
+    List<String> withScheme =
+        Endpoints.parse(urls, scheme.isSecure()).stream().map(Endpoint::toString).toList();
+    return settings.forOtherEndpoints().endpoints(withScheme).build();
   }
 
   @Override

@@ -1,10 +1,13 @@
 package dev.rondo.etcd.balancer;
 
+import dev.rondo.etcd.balancer.credentials.CertificateFile;
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.credentials.FileBacked;
+import dev.rondo.etcd.balancer.credentials.FilePassword;
 import dev.rondo.etcd.balancer.credentials.Identity;
-import dev.rondo.etcd.balancer.credentials.Pem;
+import dev.rondo.etcd.balancer.credentials.IdentityFiles;
 import dev.rondo.etcd.balancer.credentials.Pkcs12;
+import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -13,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +38,12 @@ import org.jspecify.annotations.Nullable;
  * of the old one, the previous credentials stay in use. This is logged once as a warning, and the
  * files are checked again.
  *
+ * <p>If a password does not open its file, it is tried without line ends after it and a byte order
+ * mark before it. So it may be the whole contents of another file.
+ *
  * <p>The certificate of each endpoint is verified against the host in its URL, unless {@link
- * Builder#serverName} sets one name for all.
+ * Builder#serverName} sets one name for all. A name with an underscore must be in the certificate
+ * exactly, not as a wildcard, and does not work with {@link Builder#sslContext}.
  */
 public final class Tls {
   private static final Tls SYSTEM = builder().build();
@@ -130,19 +138,41 @@ public final class Tls {
       }
     }
 
-    /**
-     * Trusts only the certificates in {@code file}.
-     *
-     * @param file PEM with one or more certificates
-     * @throws IllegalArgumentException if the file cannot be read or has no certificate
-     */
+    /** Trusts only the certificates in {@code file}; see {@link #trust(Path...)}. */
     public Builder trust(Path file) {
-      trusted = FileBacked.read(List.of(file), contents -> Pem.certificates(file, contents.get(0)));
+      return trust(new Path[] {file});
+    }
+
+    /**
+     * Trusts only the certificates in {@code files}. The last call of {@code trust} or {@link
+     * #trustStore} counts; a warning names the files of an earlier one.
+     *
+     * @param files at least one; each with one or more certificates in PEM, DER or PKCS#7 form
+     * @throws IllegalArgumentException if a file cannot be read or has no certificate
+     */
+    public Builder trust(Path... files) {
+      if (files.length == 0) {
+        throw new IllegalArgumentException("trust must name at least one file, was empty");
+      }
+      List<Path> all = Stream.of(files).map(file -> Required.file("trust", file)).toList();
+      return trustOnly(FileBacked.read(all, contents -> CertificateFile.readAll(all, contents)));
+    }
+
+    private Builder trustOnly(FileBacked<List<X509Certificate>> next) {
+      if (trusted != null && !next.files().containsAll(trusted.files())) {
+        ConnectionLog.get()
+            .warn(
+                "{} is trusted instead of {}: to trust both, name all files in one call of trust",
+                next.files(),
+                trusted.files());
+      }
+      trusted = next;
       return this;
     }
 
     /**
-     * Trusts only the certificates that are marked as trusted in {@code file}.
+     * Trusts only the certificates that are marked as trusted in {@code file}, instead of those of
+     * an earlier call or of {@link #trust(Path...)}.
      *
      * @param file a PKCS#12 file, as created by {@code keytool -importcert}
      * @param password the password of the file; copied, and kept to reload the file
@@ -150,16 +180,18 @@ public final class Tls {
      *     in it is marked as trusted
      */
     public Builder trustStore(Path file, char[] password) {
-      char[] own = password.clone();
-      trusted =
-          FileBacked.read(List.of(file), contents -> Pkcs12.trusted(file, contents.get(0), own));
-      return this;
+      var own = new FilePassword(Required.value("the password of trustStore", password));
+      return trustOnly(
+          FileBacked.read(
+              List.of(Required.file("trustStore", file)),
+              contents -> own.open(each -> Pkcs12.trusted(file, contents.get(0), each))));
     }
 
     /**
      * Presents this client certificate to servers.
      *
-     * @param chain PEM with the client certificate first, followed by those that signed it
+     * @param chain the client certificate and those that signed it, in any order, in PEM, DER or
+     *     PKCS#7 form
      * @param key PEM with its private key, not encrypted: {@code BEGIN PRIVATE KEY}, {@code BEGIN
      *     RSA PRIVATE KEY} or {@code BEGIN EC PRIVATE KEY}; may be the same file
      * @throws IllegalArgumentException if a file cannot be read, or if the key does not match the
@@ -172,7 +204,8 @@ public final class Tls {
     /**
      * Presents this client certificate, whose key is encrypted, to servers.
      *
-     * @param chain PEM with the client certificate first, followed by those that signed it
+     * @param chain the client certificate and those that signed it, in any order, in PEM, DER or
+     *     PKCS#7 form
      * @param key PEM with its private key as {@code BEGIN ENCRYPTED PRIVATE KEY}, or in a form that
      *     needs no password
      * @param keyPassword the password of the key, in ASCII; copied, and kept to reload the files
@@ -180,11 +213,11 @@ public final class Tls {
      *     does not match the certificate
      */
     public Builder identity(Path chain, Path key, char @Nullable [] keyPassword) {
-      char[] own = keyPassword == null ? null : keyPassword.clone();
+      FilePassword own = keyPassword == null ? null : new FilePassword(keyPassword);
       identity =
           FileBacked.read(
-              List.of(chain, key),
-              contents -> Pem.identity(chain, contents.get(0), key, contents.get(1), own));
+              List.of(Required.file("chain", chain), Required.file("key", key)),
+              contents -> IdentityFiles.read(chain, contents.get(0), key, contents.get(1), own));
       return this;
     }
 
@@ -197,9 +230,11 @@ public final class Tls {
      *     not have exactly one key
      */
     public Builder keyStore(Path file, char[] password) {
-      char[] own = password.clone();
+      var own = new FilePassword(Required.value("the password of keyStore", password));
       identity =
-          FileBacked.read(List.of(file), contents -> Pkcs12.identity(file, contents.get(0), own));
+          FileBacked.read(
+              List.of(Required.file("keyStore", file)),
+              contents -> own.open(each -> Pkcs12.identity(file, contents.get(0), each)));
       return this;
     }
 
@@ -224,11 +259,12 @@ public final class Tls {
      * @throws IllegalArgumentException if it is neither
      */
     public Builder serverName(String name) {
-      if (!HOST_NAME.matcher(name).matches() && !isIpV6Address(name)) {
+      String host = Required.text("serverName", name);
+      if (!HOST_NAME.matcher(host).matches() && !isIpV6Address(host)) {
         throw new IllegalArgumentException(
             "serverName must be a host name or an IP address without a port, was \"" + name + '"');
       }
-      serverName = name;
+      serverName = host;
       return this;
     }
 

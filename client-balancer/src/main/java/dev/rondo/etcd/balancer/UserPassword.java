@@ -20,12 +20,13 @@ public final class UserPassword {
    * @throws IllegalArgumentException if one of them is empty
    */
   public static UserPassword of(String user, char[] password) {
-    return new UserPassword(Account.of(user, password));
+    return new UserPassword(
+        Account.of(Required.value("user", user), Required.value("password", password)));
   }
 
   /** Returns this name and password; see {@link #of(String, char[])}. */
   public static UserPassword of(String user, String password) {
-    return of(user, password.toCharArray());
+    return of(user, Required.value("password", password).toCharArray());
   }
 
   /** Returns a copy for one login, which erases it. */

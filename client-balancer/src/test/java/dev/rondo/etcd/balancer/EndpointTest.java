@@ -2,12 +2,19 @@ package dev.rondo.etcd.balancer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.testing.Polling;
+import dev.rondo.etcd.testing.ScriptedServer;
+import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class EndpointTest {
@@ -48,6 +55,7 @@ class EndpointTest {
         "http://10.0.0.1:0|port between 1 and 65535",
         "http://10.0.0.1:70000|port between 1 and 65535",
         "http://10.0.0.1:etcd|port between 1 and 65535",
+        "http://a:1,http://b:2|one URL with one scheme",
         "http://:2379|URL with a host",
         "http://[fe80::1%]:2379|must be a URL",
         "http://[fe80::1%25a/b]:2379|must be a URL",
@@ -65,15 +73,118 @@ class EndpointTest {
         .doesNotContain("secret");
   }
 
-  @Test
-  void refusesListsThatCannotStandTogether() {
-    assertThatThrownBy(() -> Endpoints.parse(List.of()))
-        .hasMessage("endpoints must name at least one endpoint, was empty");
-    assertThatThrownBy(() -> Endpoints.parse(List.of("http://a:1", "https://b:1")))
-        .hasMessage(
-            "endpoints must all have the same scheme, was given http://a:1 and https://b:1");
-    assertThatThrownBy(() -> Endpoints.parse(List.of("http://a:2379", "http://A")))
-        .hasMessage("endpoints must name each endpoint once, was given http://a:2379 twice");
+  static Stream<Arguments> lists() {
+    String both = "[http://a:1, http://b:2]";
+    return Stream.of(
+        arguments(
+            "127.0.0.1:2379,127.0.0.1:22379", "[http://127.0.0.1:2379, http://127.0.0.1:22379]"),
+        arguments("localhost:2379", "[http://localhost:2379]"),
+        arguments("LOCALHOST", "[http://localhost:2379]"),
+        arguments("shop_etcd_1:1/", "[http://shop_etcd_1:1]"),
+        arguments("unix-1:1", "[http://unix-1:1]"),
+        arguments("[::1]:2379", "[http://[::1]:2379]"),
+        arguments("[::1],[fe80::1%eth0]", "[http://[::1]:2379, http://[fe80::1%eth0]:2379]"),
+        arguments("[[::1]:1, [::2]]", "[http://[::1]:1, http://[::2]:2379]"),
+        arguments("http://a:1,http://b:2", both),
+        arguments("HTTP://A:1/, Http://B:2/", both),
+        arguments("a:1,https://b:2", "[https://a:1, https://b:2]"),
+        arguments(" a:1 , b:2 ", both),
+        arguments("a:1 b:2", both),
+        arguments("a:1\tb:2", both),
+        arguments("a:1;b:2;;", both),
+        arguments(",a:1,,b:2,", both),
+        arguments("a:1\nb:2\n", both),
+        arguments("a:1\rb:2\r", both),
+        arguments("\uFEFFa:1\r\n\r\nb:2\r\n", both),
+        arguments("\u00A0a:1,\u202Fb:2\u200B", both),
+        arguments("\"a:1,b:2\"", both),
+        arguments("'a:1';'b:2'", both),
+        arguments("\u201Ca:1\u201D, \u2018b:2\u2019", both),
+        arguments("[a:1, b:2]", both),
+        arguments("[\n  \"http://a:1\",\n  \"http://b:2\"\n]\n", both),
+        arguments("unix:///a.sock, UNIX:b.sock,\r\n", "[unix:///a.sock, unix://b.sock]"),
+        arguments("\"unix:///Al's files/a,b;c@d.sock\"", "[unix:///Al's files/a,b;c@d.sock]"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("lists")
+  void readsListsAsPeopleWriteThem(String text, String endpoints) {
+    assertThat(Endpoints.parse(List.of(text), false)).hasToString(endpoints);
+  }
+
+  static Stream<Arguments> wrongLists() {
+    String form = "host:port, [IPv6 address]:port or a URL such as https://10.0.0.1:2379, was ";
+    return Stream.of(
+        arguments("", "endpoints must name at least one endpoint, was empty"),
+        arguments(" ,\r\n", "at least one endpoint"),
+        arguments("[]", "at least one endpoint"),
+        arguments(
+            "http://a:1,https://b:1",
+            "endpoints must all have the same scheme, was given http://a:1 and https://b:1"),
+        arguments("unix:///a,http://b:1", "the same scheme"),
+        arguments(
+            "http://a:2379,A",
+            "endpoints must name each endpoint once, was given http://a:2379 twice"),
+        arguments("a:2379,22379", form + "\"22379\""),
+        arguments("a: 2379", form + "\"a:\""),
+        arguments(":2379", form + "\":2379\""),
+        arguments("::1:2379", form + "\"::1:2379\""),
+        arguments("http:/a:1", form + "\"http:/a:1\""),
+        arguments("${ETCD_ENDPOINTS}", form + "\"${ETCD_ENDPOINTS}\""),
+        arguments("%ETCD%", form + "\"%ETCD%\""),
+        arguments("--endpoints=a:1", form + "\"--endpoints=a:1\""),
+        arguments("# production\na:1", form + "\"#\""),
+        arguments("- a:1", form + "\"-\""),
+        arguments("a:70000", "port between 1 and 65535"),
+        arguments("m1=http://a:2380", "one of the schemes"),
+        arguments("http://http://a:1", "one URL with one scheme"),
+        arguments("root:secret@a:1", "without user info"),
+        arguments("root:secret@http://a:1", "without user info"),
+        arguments("http://root:secret, secret\n@a:1", "without user info"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("wrongLists")
+  void refusesAListWithItsOwnReason(String text, String reason) {
+    assertThatThrownBy(() -> Connection.builder().endpoints(text))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining(reason)
+        .hasMessageNotContaining("secret");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', never, http", "'', before, https", "'', after, https", "https://, never, https"})
+  void anAddressGetsTheSchemeOfItsConnection(String prefix, String tlsIsSet, String scheme) {
+    try (ScriptedServer first = ScriptedServer.start();
+        ScriptedServer second = ScriptedServer.start()) {
+      String one = "127.0.0.1:" + first.port();
+      String two = "127.0.0.1:" + second.port();
+      var builder =
+          switch (tlsIsSet) {
+            case "before" -> Connection.builder().tls(Tls.system()).endpoints(prefix + one);
+            case "after" -> Connection.builder().endpoints(prefix + one).tls(Tls.system());
+            default -> Connection.builder().endpoints(prefix + one);
+          };
+
+      try (Connection connection = builder.build();
+          Connection other = connection.connectTo(List.of(two))) {
+        awaitEndpoints(connection, scheme + "://" + one);
+        awaitEndpoints(other, scheme + "://" + two);
+        connection.replaceEndpoints(List.of(two + "," + one + "\n"));
+        awaitEndpoints(connection, scheme + "://" + two, scheme + "://" + one);
+      }
+    }
+  }
+
+  private static void awaitEndpoints(Connection connection, String... urls) {
+    Polling.await(
+        String.join(", ", urls),
+        Duration.ofSeconds(10),
+        () ->
+            connection.endpoints().stream()
+                .map(status -> status.endpoint().toString())
+                .toList()
+                .equals(List.of(urls)));
   }
 
   @Test
@@ -96,9 +207,19 @@ class EndpointTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"localhost", "etcd_1", "etcd-1.example.", "bücher.example", "::1", "10.0.0.1"})
+      strings = {
+        "localhost",
+        "etcd_1",
+        "etcd-1.example.",
+        "bücher.example",
+        "::1",
+        "10.0.0.1",
+        " etcd\r\n"
+      })
   void acceptsServerNames(String name) {
-    assertThat(Tls.builder().serverName(name).build()).asString().contains(name);
+    assertThat(Tls.builder().serverName(name).build())
+        .asString()
+        .endsWith("=" + name.strip() + "]");
   }
 
   @Test

@@ -73,6 +73,7 @@ final class AddressAttempt {
     Attributes attributes =
         streamLimit
             .addTo(Attributes.newBuilder())
+            .set(ProxyHandshake.TARGET, endpoint)
             .set(
                 EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE,
                 context.settings().credentials().authority(endpoint))

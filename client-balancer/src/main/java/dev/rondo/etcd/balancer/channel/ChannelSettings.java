@@ -10,6 +10,7 @@ import io.grpc.Metadata;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings for the channels of one connection.
@@ -19,6 +20,7 @@ import java.util.function.Consumer;
  * @param maxResponseBytes the maximum size of a response
  * @param listener is notified of changes and events
  * @param hosts resolves host names
+ * @param proxy through which all endpoints are reached; null for none
  * @param lookupExecutor runs host lookups, which block
  * @param scheduler sends probes to members and runs timers
  * @param policy how to choose among the connected endpoints
@@ -33,6 +35,7 @@ public record ChannelSettings(
     int maxResponseBytes,
     ChannelListener listener,
     HostLookup hosts,
+    @Nullable HttpProxy proxy,
     Executor lookupExecutor,
     ScheduledExecutorService scheduler,
     PickPolicy policy,

@@ -31,7 +31,7 @@ final class ConnectAttempt {
       Status.UNAVAILABLE.withDescription("another address of the host was connected first");
 
   private final EndpointConnector connector;
-  private final Endpoint endpoint;
+  private final Endpoint peer; // the endpoint, or the proxy before it
   private final BalancerContext context;
   private final ChannelSettings settings;
   private final Queue<SocketAddress> untried = new ArrayDeque<>();
@@ -42,13 +42,13 @@ final class ConnectAttempt {
 
   ConnectAttempt(EndpointConnector connector, BalancerContext context) {
     this.connector = connector;
-    this.endpoint = connector.endpoint();
     this.context = context;
     this.settings = context.settings();
+    this.peer = settings.proxy() == null ? connector.endpoint() : settings.proxy().address();
   }
 
   void start() {
-    if (HostLookup.mayBlock(endpoint)) {
+    if (HostLookup.mayBlock(peer)) {
       settings.lookupExecutor().execute(this::lookUp);
     } else {
       lookUp();
@@ -57,14 +57,14 @@ final class ConnectAttempt {
 
   private void lookUp() {
     try {
-      List<SocketAddress> found = settings.hosts().addresses(endpoint);
+      List<SocketAddress> found = settings.hosts().addresses(peer);
       inContext(() -> connect(found));
     } catch (UnknownHostException e) {
       inContext(
           () ->
               fail(
                   Status.UNAVAILABLE
-                      .withDescription("cannot resolve host " + endpoint.host())
+                      .withDescription("cannot resolve host " + peer.host())
                       .withCause(e)));
     } catch (LinkageError e) {
       inContext(() -> fail(FailureReason.incompatibleLibrary(e)));
@@ -118,7 +118,7 @@ final class ConnectAttempt {
   private void fail(Status why) {
     if (!isOver) {
       isOver = true;
-      connector.failed(why);
+      connector.failed(settings.proxy() == null ? why : settings.proxy().explain(why));
     }
   }
 

@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.ServerStreamLimit;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ChannelCredentials;
 import io.grpc.ClientCall;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
@@ -168,8 +169,12 @@ public final class EndpointChannel extends Channel {
    */
   @SuppressWarnings("deprecation") // the replacement is missing before gRPC 1.83
   private NettyChannelBuilder builder() {
-    return NettyChannelBuilder.forTarget(
-            "rondo:///etcd", ServerStreamLimit.observedBy(settings.credentials().credentials()))
+    ChannelCredentials credentials =
+        ServerStreamLimit.observedBy(settings.credentials().credentials());
+    if (settings.proxy() != null) {
+      credentials = ProxyHandshake.before(credentials, settings.proxy());
+    }
+    return NettyChannelBuilder.forTarget("rondo:///etcd", credentials)
         .nameResolverFactory(new EndpointResolver.Provider(() -> endpoints));
   }
 

@@ -16,6 +16,9 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
@@ -43,6 +46,8 @@ public final class CredentialBundle {
    */
   private static final Pattern CERTIFICATE_ALERT =
       Pattern.compile("alert.*(certificate|unknown_ca|internal_error)", Pattern.CASE_INSENSITIVE);
+
+  private static final Pattern ILLEGAL_NAME = Pattern.compile("Illegal given domain name");
 
   private final ChannelCredentials credentials;
   private final @Nullable ReloadableSslContext renewable; // null if not reloadable
@@ -123,24 +128,28 @@ public final class CredentialBundle {
   private static SslContext context(List<X509Certificate> trusted, @Nullable Identity identity) {
     SslContextBuilder tls = GrpcSslContexts.forClient();
     try {
-      if (!trusted.isEmpty()) {
-        tls.trustManager(trusted);
-      }
+      tls.trustManager(UnderscoreTrustManager.trusting(trusted));
       if (identity != null) {
         tls.keyManager(identity.key(), identity.chain());
       }
       return tls.build();
-    } catch (SSLException e) {
+    } catch (GeneralSecurityException | IOException e) {
       throw new IllegalArgumentException("the tls settings cannot be used: " + e.getMessage(), e);
     }
   }
 
   /**
    * Adds details of the client certificate to a failure if the server has refused that certificate,
-   * because the TLS alert does not give the reason.
+   * because the TLS alert does not give the reason. Adds advice if the JDK has refused a host name
+   * as such.
    */
   public Status explain(Status failure) {
-    if (renewable == null || !isAboutOurCertificate(failure.getCause())) {
+    if (hasCause(failure, CertificateException.class, ILLEGAL_NAME)) {
+      return failure.withDescription(
+          "the JDK cannot verify a host name of this form, such as one with an underscore: set"
+              + " Tls.Builder.serverName to another name in the server's certificate");
+    }
+    if (renewable == null || !hasCause(failure, SSLException.class, CERTIFICATE_ALERT)) {
       return failure;
     }
     Identity ours = identity;
@@ -150,11 +159,12 @@ public final class CredentialBundle {
             + (ours == null ? "we showed no certificate" : ours.describe(Instant.now())));
   }
 
-  private static boolean isAboutOurCertificate(@Nullable Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof SSLException
+  private static boolean hasCause(
+      Status failure, Class<? extends Exception> type, Pattern message) {
+    for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
+      if (type.isInstance(cause)
           && cause.getMessage() != null
-          && CERTIFICATE_ALERT.matcher(cause.getMessage()).find()) {
+          && message.matcher(cause.getMessage()).find()) {
         return true;
       }
     }

@@ -6,6 +6,7 @@ import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.interfaces.RSAKey;
 import java.util.Map;
 
 /** Checks whether a private key and a public key belong together. */
@@ -18,6 +19,11 @@ final class KeyPairs {
   static boolean belongTogether(PrivateKey key, PublicKey certified) {
     if (!key.getAlgorithm().equals(certified.getAlgorithm())) {
       return false;
+    }
+    if (key instanceof RSAKey ours
+        && certified instanceof RSAKey theirs
+        && !ours.getModulus().equals(theirs.getModulus())) {
+      return false; // also for RSASSA-PSS, which has no signature below
     }
     String algorithm = SIGNATURES.get(key.getAlgorithm());
     if (algorithm == null) {

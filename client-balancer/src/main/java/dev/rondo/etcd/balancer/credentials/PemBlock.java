@@ -1,7 +1,6 @@
 package dev.rondo.etcd.balancer.credentials;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
+import dev.rondo.etcd.balancer.internal.FileText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -32,7 +31,7 @@ record PemBlock(String label, byte[] content, boolean isOldEncryption) {
    */
   static List<PemBlock> all(Path file, byte[] content) {
     List<PemBlock> blocks = new ArrayList<>();
-    Matcher matcher = BLOCK.matcher(new String(content, ISO_8859_1));
+    Matcher matcher = BLOCK.matcher(new String(content, FileText.charset(content)));
     while (matcher.find()) {
       String label = matcher.group(1);
       if (matcher.group(3) == null) {
@@ -43,6 +42,11 @@ record PemBlock(String label, byte[] content, boolean isOldEncryption) {
       blocks.add(new PemBlock(label, decoded(body), body.contains("Proc-Type:")));
     }
     return blocks;
+  }
+
+  /** Returns whether {@code content} starts like DER, the binary form that PEM blocks encode. */
+  static boolean isDer(byte[] content) {
+    return content.length > 0 && content[0] == 0x30; // the tag of a sequence
   }
 
   /** Returns an empty array for invalid Base64, which the parser of the content then reports. */

@@ -5,6 +5,7 @@ import java.net.URISyntaxException;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -25,6 +26,8 @@ import java.util.stream.Collectors;
  */
 public record Endpoint(Scheme scheme, String host, int port) {
   private static final int DEFAULT_PORT = 2379;
+  private static final Pattern SOCKET_FILE = Pattern.compile("(?i)unixs?:");
+  private static final Pattern SCHEME = Pattern.compile("\\w+://");
   private static final Pattern ZONE = Pattern.compile("%[\\w.~-]+(?=])");
 
   /** The transport of an endpoint. */
@@ -76,14 +79,19 @@ public record Endpoint(Scheme scheme, String host, int port) {
   }
 
   /**
-   * Parses an endpoint.
+   * Parses the URL of one endpoint. Lists, and addresses without a scheme, are for {@code
+   * ConnectionBuilder.endpoints}.
    *
    * @throws IllegalArgumentException if {@code url} is not a URL with a supported scheme, or if it
    *     has user info, a path, a query or a fragment; the message has the URL without any password
    */
   public static Endpoint parse(String url) {
     int colon = url.indexOf(':');
-    boolean hasScheme = url.contains("://") || url.startsWith("unix");
+    boolean isSocketFile = SOCKET_FILE.matcher(url).lookingAt();
+    if (!isSocketFile && url.contains("@")) {
+      throw refused("a URL without user info (credentials have a setting of their own)", url);
+    }
+    boolean hasScheme = isSocketFile || url.contains("://");
     Scheme scheme = Scheme.of(hasScheme && colon > 0 ? url.substring(0, colon) : "", url);
     return scheme.isSocketFile()
         ? socketFile(scheme, url.substring(colon + 1), url)
@@ -100,6 +108,9 @@ public record Endpoint(Scheme scheme, String host, int port) {
   }
 
   private static Endpoint host(Scheme scheme, String url) {
+    if (SCHEME.matcher(url).results().count() > 1) {
+      throw refused("one URL with one scheme", url);
+    }
     URI uri;
     try {
       uri = new URI(withoutZone(url)); // URI refuses zones such as br-0
@@ -109,9 +120,6 @@ public record Endpoint(Scheme scheme, String host, int port) {
     String authority = uri.getRawAuthority();
     if (authority == null) {
       throw refused("a URL with a host such as https://10.0.0.1:2379", url);
-    }
-    if (authority.contains("@")) {
-      throw refused("a URL without user info (credentials have a setting of their own)", url);
     }
     String path = uri.getRawPath();
     if (!(path == null || path.isEmpty() || path.equals("/"))
@@ -165,9 +173,9 @@ public record Endpoint(Scheme scheme, String host, int port) {
   /** Returns the URL for a message, without anything that may be a password. */
   private static String quoted(String url) {
     int at = url.lastIndexOf('@');
-    int start = url.indexOf("://");
+    Matcher scheme = SCHEME.matcher(url);
     String shown =
-        at < 0 ? url : url.substring(0, start < 0 ? 0 : start + 3) + "***" + url.substring(at);
+        at < 0 ? url : (scheme.lookingAt() ? scheme.group() : "") + "***" + url.substring(at);
     return '"' + shown + '"';
   }
 

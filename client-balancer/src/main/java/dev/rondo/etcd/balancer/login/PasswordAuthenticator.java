@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.login;
 
+import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.wire.AuthGrpc;
@@ -10,6 +11,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Requests tokens with a user name and a password. Keeps the only copy of the password, and erases
  * it when closed.
+ *
+ * <p>Only the server knows whether a line end belongs to a name or a password. So both readings are
+ * tried, starting with the one that was last accepted, or else with the one that was given.
  */
 final class PasswordAuthenticator implements Login.Authenticator {
   private static final Rpc<AuthenticateRequest, AuthenticateResponse> AUTHENTICATE =
@@ -17,6 +21,7 @@ final class PasswordAuthenticator implements Login.Authenticator {
 
   private final Calls calls;
   private final Account account;
+  private volatile boolean prefersTrimmed;
 
   /**
    * Creates an authenticator.
@@ -31,7 +36,34 @@ final class PasswordAuthenticator implements Login.Authenticator {
 
   @Override
   public CompletableFuture<String> authenticate() {
-    return calls.call(AUTHENTICATE, account.toRequest(), AuthenticateResponse::getToken);
+    Account trimmed = account.trimmed();
+    if (trimmed == null) {
+      return send(account);
+    }
+    boolean isTrimmedFirst = prefersTrimmed;
+    return send(isTrimmedFirst ? trimmed : account)
+        .exceptionallyCompose(
+            failure ->
+                isRefusal(failure)
+                    ? switchTo(isTrimmedFirst ? account : trimmed)
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  private static boolean isRefusal(Throwable failure) {
+    return Login.failure(failure).filter(known -> known.code() == Code.AUTH_FAILED).isPresent();
+  }
+
+  private CompletableFuture<String> switchTo(Account reading) {
+    return send(reading)
+        .thenApply(
+            token -> {
+              prefersTrimmed = !reading.equals(account);
+              return token;
+            });
+  }
+
+  private CompletableFuture<String> send(Account reading) {
+    return calls.call(AUTHENTICATE, reading.toRequest(), AuthenticateResponse::getToken);
   }
 
   @Override

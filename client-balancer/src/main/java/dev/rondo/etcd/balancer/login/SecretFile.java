@@ -1,47 +1,67 @@
 package dev.rondo.etcd.balancer.login;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.google.protobuf.UnsafeByteOperations;
+import dev.rondo.etcd.balancer.internal.FileText;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** Reads files that hold a user name, a password or a token, in UTF-8. */
+/** Reads files that hold a user name, a password or a token. */
 final class SecretFile {
   private static final int MAX_BYTES = 65_536;
 
   private SecretFile() {}
 
-  /** Returns the contents as {@link #bytes} does. */
+  /** Returns the contents as {@link #read} does. */
   static String text(Path file) {
-    return new String(bytes(file), UTF_8);
+    return new String(read(file));
+  }
+
+  /** Returns the account of {@code user} with the password in a file. */
+  static Account account(String user, Path passwordFile) {
+    char[] password = read(passwordFile);
+    try {
+      return Account.of(user, password);
+    } finally {
+      Arrays.fill(password, '\0');
+    }
   }
 
   /**
-   * Returns the contents without the line ends after them. Spaces may be part of a password.
+   * Returns the contents without a byte order mark and the line ends after them.
    *
    * @throws InvalidCredentialsException if the file cannot be read, is empty or is no short text
    */
-  static byte[] bytes(Path file) {
+  private static char[] read(Path file) {
     byte[] buffer = new byte[MAX_BYTES + 1];
     try (InputStream in = Files.newInputStream(file)) {
       int length = in.readNBytes(buffer, 0, buffer.length);
       require(length <= MAX_BYTES, file, "is larger than " + MAX_BYTES + " bytes");
-      while (length > 0 && (buffer[length - 1] == '\n' || buffer[length - 1] == '\r')) {
-        length--;
-      }
-      require(length > 0, file, "is empty");
-      require(
-          UnsafeByteOperations.unsafeWrap(buffer, 0, length).isValidUtf8(), file, "is not UTF-8");
-      return Arrays.copyOf(buffer, length);
+      char[] text = decode(file, ByteBuffer.wrap(buffer, 0, length), FileText.charset(buffer));
+      require(text.length > 0, file, "is empty");
+      return text;
     } catch (IOException e) {
       throw new InvalidCredentialsException(
           file + " cannot be read: " + e.getClass().getSimpleName());
     } finally {
       Arrays.fill(buffer, (byte) 0);
+    }
+  }
+
+  private static char[] decode(Path file, ByteBuffer content, Charset charset) {
+    CharBuffer text = CharBuffer.allocate(content.remaining());
+    try {
+      boolean isValid = !charset.newDecoder().decode(content, text, true).isError();
+      text.flip();
+      // UTF-16 without a byte order mark is valid UTF-8, with a zero beside each letter
+      require(isValid && text.chars().noneMatch(letter -> letter == 0), file, "is not " + charset);
+      return FileText.trim(text);
+    } finally {
+      Arrays.fill(text.array(), '\0');
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.login;
 
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.FileText;
 import java.nio.file.Path;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -29,14 +30,14 @@ public record UserCredentials(String name, BiFunction<Calls, Runnable, TokenSour
 
   /** Returns credentials with a password that is checked now, and read for each login. */
   public static UserCredentials passwordFrom(String user, Path passwordFile) {
-    return checked(() -> new Account(user, SecretFile.bytes(passwordFile)));
+    return checked(() -> SecretFile.account(user, passwordFile));
   }
 
   /**
    * Returns credentials with a name and a password that are checked now, and read for each login.
    */
   public static UserCredentials passwordFrom(Path userFile, Path passwordFile) {
-    return checked(() -> new Account(SecretFile.text(userFile), SecretFile.bytes(passwordFile)));
+    return checked(() -> SecretFile.account(SecretFile.text(userFile), passwordFile));
   }
 
   /**
@@ -61,8 +62,8 @@ public record UserCredentials(String name, BiFunction<Calls, Runnable, TokenSour
 
   /** Returns credentials with a token that was issued elsewhere. */
   public static UserCredentials token(String text) {
-    validToken("token", text);
-    return new UserCredentials(TOKEN, (login, onToken) -> new StaticTokenSource(text));
+    String token = validToken("token", text);
+    return new UserCredentials(TOKEN, (login, onToken) -> new StaticTokenSource(token));
   }
 
   /** Returns credentials with a token that is checked now, and read whenever one is needed. */
@@ -98,7 +99,8 @@ public record UserCredentials(String name, BiFunction<Calls, Runnable, TokenSour
     return value;
   }
 
-  private static String validToken(String name, String text) {
+  private static String validToken(String name, String given) {
+    String text = FileText.trim(given).strip();
     if (text.isEmpty()) {
       throw new InvalidCredentialsException(name + " must have at least one character, was empty");
     }

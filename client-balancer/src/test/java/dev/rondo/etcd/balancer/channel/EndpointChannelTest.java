@@ -51,6 +51,7 @@ class EndpointChannelTest {
               1_000,
               new Listener(),
               new HostLookup(dns),
+              null,
               threads,
               threads,
               PickPolicy.ROUND_ROBIN,

@@ -36,6 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests credentials from files and suppliers, and all that may be wrong with them. */
 @Timeout(30)
@@ -85,6 +87,9 @@ class RotatingCredentialsTest {
     assertRefused(file, "cannot be read: NoSuchFileException");
     assertRefused(Files.writeString(file, "\r\n"), "is empty");
     assertRefused(Files.write(file, new byte[] {-1}), "is not UTF-8");
+    assertRefused(Files.write(file, new byte[] {'a', 0, 'b', 0}), "is not UTF-8");
+    assertRefused(Files.write(file, new byte[] {-1, -2, 'a'}), "is not UTF-16");
+    assertRefused(Files.writeString(file, "\uFEFF"), "is empty");
     assertRefused(Files.write(file, new byte[65_537]), "is larger than 65536 bytes");
   }
 
@@ -100,6 +105,17 @@ class RotatingCredentialsTest {
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessage(file + " " + reason);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"token-1\n", "\uFEFF token-1 \r\n"})
+  void whiteSpaceAroundATokenIsIgnored(String saved) throws IOException {
+    Blocking.await(get(connect(Connection.builder().user(USER, PASSWORD)))); // issues token-1
+    Path file = Files.writeString(folder.resolve("token"), saved);
+
+    Blocking.await(get(connect(Connection.builder().token(saved))));
+    Blocking.await(get(connect(Connection.builder().tokenFrom(() -> saved))));
+    Blocking.await(get(connect(Connection.builder().tokenFrom(file))));
   }
 
   @Test
@@ -149,7 +165,7 @@ class RotatingCredentialsTest {
                         () -> {
                           throw new AssertionError("hunter2");
                         })));
-    var malformed = get(connect(within(2000).tokenFrom(() -> "hunter2\n")));
+    var malformed = get(connect(within(2000).tokenFrom(() -> "hunter2\nhunter2")));
     var expired = get(connect(within(2000).tokenFrom(() -> "hunter2")));
 
     assertFails(refused, Code.AUTH_FAILED, "authentication failed");

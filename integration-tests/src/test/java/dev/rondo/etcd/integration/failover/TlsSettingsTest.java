@@ -57,7 +57,7 @@ class TlsSettingsTest {
 
     assertThatThrownBy(() -> Tls.builder().trust(file))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageStartingWith(file + " must hold certificates in PEM form, but ");
+        .hasMessageStartingWith(file + " must hold certificates in PEM, DER or PKCS#7 form, but ");
   }
 
   @Test
@@ -66,7 +66,7 @@ class TlsSettingsTest {
 
     assertThatThrownBy(() -> Tls.builder().trust(file))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage(file + " must hold certificates in PEM form, but is damaged");
+        .hasMessage(file + " must hold certificates in PEM, DER or PKCS#7 form, but is damaged");
   }
 
   @Test
@@ -86,7 +86,8 @@ class TlsSettingsTest {
   void aKeyIsNoCertificateAndNoCertificateIsAKey() {
     assertThatThrownBy(() -> Tls.builder().identity(client.key(), client.key()))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageStartingWith(client.key() + " must hold certificates in PEM form, but ");
+        .hasMessageStartingWith(
+            client.key() + " must hold certificates in PEM, DER or PKCS#7 form, but ");
     assertThatThrownBy(() -> Tls.builder().identity(client.certificate(), client.certificate()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(client.certificate() + " must hold a private key in PEM form, but has none");

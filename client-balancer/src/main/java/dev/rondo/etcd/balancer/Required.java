@@ -1,0 +1,29 @@
+package dev.rondo.etcd.balancer;
+
+import dev.rondo.etcd.balancer.internal.FileText;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Checks that a setting is present. Most come from variables, which may not be set. */
+final class Required {
+  private static final String HINT = " (is its environment variable or property set?)";
+
+  private Required() {}
+
+  static <T> T value(String name, @Nullable T value) {
+    return Objects.requireNonNull(value, () -> name + " must not be null" + HINT);
+  }
+
+  /** Returns the text without white space around it and a byte order mark before it. */
+  static String text(String name, String text) {
+    return FileText.trim(value(name, text)).strip();
+  }
+
+  static Path file(String name, Path file) {
+    if (value(name, file).toString().isEmpty()) {
+      throw new IllegalArgumentException(name + " must not be an empty path" + HINT);
+    }
+    return file;
+  }
+}

@@ -1,0 +1,55 @@
+package dev.rondo.etcd.balancer.channel;
+
+import io.grpc.ChannelCredentials;
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.InternalNettyChannelCredentials;
+import io.grpc.netty.InternalProtocolNegotiator.ClientFactory;
+import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
+import io.netty.channel.ChannelHandler;
+import io.netty.util.AsciiString;
+
+/** Takes part in setting up each connection of a channel. gRPC allows that only to credentials. */
+interface NegotiationHook {
+  /**
+   * Returns the first handler of a new connection.
+   *
+   * @param next the handler with which gRPC would start
+   */
+  ChannelHandler firstHandler(GrpcHttp2ConnectionHandler grpc, ChannelHandler next);
+
+  /** Returns the same credentials with a hook. */
+  static ChannelCredentials add(ChannelCredentials credentials, NegotiationHook hook) {
+    return InternalNettyChannelCredentials.create(
+        new HookedFactory(InternalNettyChannelCredentials.toNegotiator(credentials), hook));
+  }
+
+  record HookedFactory(ClientFactory factory, NegotiationHook hook) implements ClientFactory {
+    @Override
+    public ProtocolNegotiator newNegotiator() {
+      return new HookedNegotiator(factory.newNegotiator(), hook);
+    }
+
+    @Override
+    public int getDefaultPort() {
+      return factory.getDefaultPort();
+    }
+  }
+
+  record HookedNegotiator(ProtocolNegotiator negotiator, NegotiationHook hook)
+      implements ProtocolNegotiator {
+    @Override
+    public AsciiString scheme() {
+      return negotiator.scheme();
+    }
+
+    @Override
+    public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
+      return hook.firstHandler(grpc, negotiator.newHandler(grpc));
+    }
+
+    @Override
+    public void close() {
+      negotiator.close();
+    }
+  }
+}

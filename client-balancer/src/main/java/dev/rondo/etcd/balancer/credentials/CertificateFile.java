@@ -1,0 +1,68 @@
+package dev.rondo.etcd.balancer.credentials;
+
+import java.io.ByteArrayInputStream;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Reads certificates in PEM, DER and PKCS#7 form. Messages do not show the contents of a file. */
+public final class CertificateFile {
+  private static final Set<String> LABELS =
+      Set.of("CERTIFICATE", "X509 CERTIFICATE", "PKCS7", "CMS");
+
+  private CertificateFile() {}
+
+  /** Returns the certificates of all files. Each must have at least one. */
+  public static List<X509Certificate> readAll(List<Path> files, List<byte[]> contents) {
+    List<X509Certificate> certificates = new ArrayList<>();
+    for (int i = 0; i < files.size(); i++) {
+      certificates.addAll(read(files.get(i), contents.get(i)));
+    }
+    return certificates;
+  }
+
+  /** Returns the certificates in {@code file}, at least one. Ignores other PEM blocks. */
+  static List<X509Certificate> read(Path file, byte[] content) {
+    List<PemBlock> blocks = PemBlock.all(file, content);
+    if (blocks.isEmpty() && PemBlock.isDer(content)) {
+      return decode(
+          file, content, "is damaged or in another form (trustStore and keyStore read PKCS#12)");
+    }
+    List<X509Certificate> certificates = new ArrayList<>();
+    for (PemBlock block : blocks) {
+      if (LABELS.contains(block.label())) {
+        certificates.addAll(decode(file, block.content(), "is damaged"));
+      }
+    }
+    if (certificates.isEmpty()) {
+      String found = blocks.isEmpty() ? "none" : "BEGIN " + blocks.get(0).label();
+      throw refused(file, "has " + found, null);
+    }
+    return certificates;
+  }
+
+  private static List<X509Certificate> decode(Path file, byte[] der, String otherwise) {
+    try {
+      var certificates =
+          CertificateFactory.getInstance("X.509")
+              .generateCertificates(new ByteArrayInputStream(der));
+      if (certificates.isEmpty()) {
+        throw refused(file, otherwise, null);
+      }
+      return certificates.stream().map(X509Certificate.class::cast).toList();
+    } catch (CertificateException e) {
+      throw refused(file, otherwise, e);
+    }
+  }
+
+  private static IllegalArgumentException refused(
+      Path file, String reason, @Nullable Throwable cause) {
+    return new IllegalArgumentException(
+        file + " must hold certificates in PEM, DER or PKCS#7 form, but " + reason, cause);
+  }
+}

@@ -1,0 +1,138 @@
+package dev.rondo.etcd.balancer.credentials;
+
+import java.io.IOException;
+import java.nio.CharBuffer;
+import java.nio.file.Path;
+import java.security.AlgorithmParameters;
+import java.security.GeneralSecurityException;
+import java.security.Key;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.spec.InvalidKeySpecException;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Optional;
+import javax.crypto.Cipher;
+import javax.crypto.EncryptedPrivateKeyInfo;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+import org.jspecify.annotations.Nullable;
+
+/** A private key from a PEM file. Error messages do not show the contents of the file. */
+final class PemKey {
+  private final byte[] encoded;
+  private final @Nullable String algorithm; // null for PKCS#8, which names it itself
+
+  private PemKey(byte[] encoded, @Nullable String algorithm) {
+    this.encoded = encoded;
+    this.algorithm = algorithm;
+  }
+
+  /**
+   * Returns the first key in {@code file}.
+   *
+   * @param password null if the key is not encrypted
+   */
+  static PemKey read(Path file, byte[] content, @Nullable FilePassword password) {
+    for (PemBlock block : PemBlock.all(file, content)) {
+      if (block.isOldEncryption()) {
+        throw new IllegalArgumentException(
+            file
+                + " must hold a key in PKCS#8 form if it is encrypted (BEGIN ENCRYPTED PRIVATE"
+                + " KEY), but has it in OpenSSL's old form (Proc-Type: 4,ENCRYPTED; openssl pkcs8"
+                + " -topk8 -v2 aes-256-cbc converts it)");
+      }
+      switch (block.label()) {
+        case "PRIVATE KEY" -> {
+          return new PemKey(block.content(), null);
+        }
+        case "RSA PRIVATE KEY" -> {
+          return new PemKey(block.content(), "RSA");
+        }
+        case "EC PRIVATE KEY" -> {
+          return new PemKey(block.content(), "EC");
+        }
+        case "ENCRYPTED PRIVATE KEY" -> {
+          return encrypted(file, block.content(), password);
+        }
+        default -> refuseOtherKey(file, block.label());
+      }
+    }
+    String found =
+        PemBlock.isDer(content)
+            ? "is binary (openssl pkey -inform DER converts DER; keyStore reads PKCS#12)"
+            : "has none";
+    throw new IllegalArgumentException(file + " must hold a private key in PEM form, but " + found);
+  }
+
+  private static void refuseOtherKey(Path file, String label) {
+    if (label.endsWith("PRIVATE KEY")) {
+      throw new IllegalArgumentException(
+          file
+              + " must hold a key as PRIVATE KEY, RSA PRIVATE KEY, EC PRIVATE KEY or ENCRYPTED"
+              + " PRIVATE KEY, but has BEGIN "
+              + label
+              + " (openssl pkcs8 -topk8 may convert it)");
+    }
+  }
+
+  /** Returns the key; empty if it is damaged, or of another algorithm than {@code certified}. */
+  Optional<PrivateKey> decodeLike(PublicKey certified) {
+    if (algorithm != null && !algorithm.equals(certified.getAlgorithm())) {
+      return Optional.empty();
+    }
+    byte[] pkcs8 = algorithm == null ? encoded : Pkcs8.wrap(encoded, certified);
+    try {
+      KeyFactory factory = KeyFactory.getInstance(certified.getAlgorithm());
+      return Optional.of(factory.generatePrivate(new PKCS8EncodedKeySpec(pkcs8)));
+    } catch (GeneralSecurityException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static PemKey encrypted(Path file, byte[] content, @Nullable FilePassword password) {
+    if (password == null) {
+      throw new IllegalArgumentException(
+          file + " holds an encrypted key, which needs a password, but none was given");
+    }
+    return new PemKey(password.open(each -> decrypt(file, content, each)), null);
+  }
+
+  private static byte[] decrypt(Path file, byte[] content, char[] password) {
+    // JDK 17 accepts no others, and later versions may encode them differently
+    if (!CharBuffer.wrap(password)
+        .chars()
+        .allMatch(character -> character >= ' ' && character <= '~')) {
+      throw new IllegalArgumentException(
+          "the password of " + file + " must be printable ASCII, but is not");
+    }
+    Cipher cipher;
+    Key key;
+    EncryptedPrivateKeyInfo info;
+    PBEKeySpec opening = new PBEKeySpec(password);
+    try {
+      info = new EncryptedPrivateKeyInfo(content);
+      AlgorithmParameters parameters = info.getAlgParameters();
+      String algorithm =
+          parameters != null && parameters.getAlgorithm().equals("PBES2")
+              ? parameters.toString() // the names of the hash and of the cipher
+              : info.getAlgName();
+      key = SecretKeyFactory.getInstance(algorithm).generateSecret(opening);
+      cipher = Cipher.getInstance(algorithm);
+      cipher.init(Cipher.DECRYPT_MODE, key, parameters);
+    } catch (GeneralSecurityException | IOException e) {
+      throw new IllegalArgumentException(
+          file
+              + " must hold a key that is encrypted in a way the JDK knows, such as PBES2 with AES,"
+              + " but does not (openssl pkcs8 -topk8 -v2 aes-256-cbc converts it)");
+    } finally {
+      opening.clearPassword();
+    }
+    try {
+      return info.getKeySpec(cipher).getEncoded();
+    } catch (InvalidKeySpecException e) {
+      throw new IllegalArgumentException(
+          "the key in " + file + " cannot be opened with the password that was given");
+    }
+  }
+}

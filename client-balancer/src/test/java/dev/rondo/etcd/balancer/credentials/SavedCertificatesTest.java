@@ -1,0 +1,218 @@
+package dev.rondo.etcd.balancer.credentials;
+
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.OpenSsl;
+import dev.rondo.etcd.balancer.Tls;
+import dev.rondo.etcd.testing.CapturedLog;
+import dev.rondo.etcd.testing.CertificateFiles;
+import dev.rondo.etcd.testing.Certificates;
+import dev.rondo.etcd.testing.ScriptedServer;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Connects with certificates and passwords as tools and people save them. */
+@Timeout(60)
+class SavedCertificatesTest {
+  @TempDir private static Path folder;
+  @AutoClose private static final Certificates OTHERS = Certificates.create();
+  @AutoClose private static ScriptedServer server; // requires a chain that leads to root.pem
+
+  @RegisterExtension final CapturedLog log = new CapturedLog();
+
+  @BeforeAll
+  static void start() throws Exception {
+    X509Bundle root = subject("root").rsa2048().setIsCertificateAuthority(true).buildSelfSigned();
+    X509Bundle issuer = subject("issuer").setIsCertificateAuthority(true).buildIssuedBy(root);
+    save("root", root);
+    save("issuer", issuer);
+    save("own", subject("own").buildIssuedBy(issuer));
+    save("server", subject("server").addSanIpAddress("127.0.0.1").buildIssuedBy(root));
+    Files.copy(OTHERS.ca(), file("other.pem"));
+    join("all.pem", "root.pem issuer.pem own.pem");
+    convertWithOpenSsl();
+    saveAsWindowsDoes();
+    saveTrustStore(root);
+    server =
+        ScriptedServer.builder()
+            .tls(new CertificateFiles(file("server.pem"), file("server.key")))
+            .clientAuth(file("root.pem"))
+            .start();
+  }
+
+  private static CertificateBuilder subject(String name) {
+    return new CertificateBuilder().ecp256().subject("CN=" + name);
+  }
+
+  private static Path file(String name) {
+    return folder.resolve(name);
+  }
+
+  private static void save(String name, X509Bundle bundle) throws Exception {
+    Files.writeString(file(name + ".pem"), bundle.getCertificatePEM());
+    Files.write(file(name + ".der"), bundle.getCertificate().getEncoded());
+    Files.writeString(file(name + ".key"), bundle.getPrivateKeyPEM());
+  }
+
+  private static Path join(String name, String parts) throws IOException {
+    try (OutputStream out = Files.newOutputStream(file(name))) {
+      for (String part : parts.split(" ", -1)) {
+        Files.copy(file(part), out);
+      }
+    }
+    return file(name);
+  }
+
+  private static void convertWithOpenSsl() throws IOException {
+    openSsl("text.p7b", "crl2pkcs7 -nocrl -certfile all.pem");
+    openSsl("binary.p7b", "crl2pkcs7 -nocrl -certfile all.pem -outform DER");
+    openSsl("request.pem", "req -new -key own.key -subj /CN=own");
+    openSsl("sec1.key", "ec -in own.key");
+    openSsl("der.key", "pkey -in own.key -outform DER");
+    openSsl("converted.key", "pkey -inform DER -in der.key");
+    openSsl("encrypted.key", "pkcs8 -topk8 -in own.key -passout pass:sesame");
+    openSsl(
+        "own.p12",
+        "pkcs12 -export -inkey own.key -in own.pem -certfile issuer.pem -passout pass:sesame");
+    Files.write(file("cut.der"), Arrays.copyOf(Files.readAllBytes(file("root.der")), 200));
+  }
+
+  private static void openSsl(String name, String command) {
+    new OpenSsl(folder).file(name, command.split(" "));
+  }
+
+  private static void saveAsWindowsDoes() throws IOException {
+    String text =
+        "\uFEFF" + Files.readString(join("joined", "all.pem own.key")).replaceAll("\\R", "\r\n");
+    Files.write(file("utf-8.pem"), text.getBytes(UTF_8));
+    Files.write(file("utf-16le.pem"), text.getBytes(UTF_16LE));
+    Files.write(file("utf-16be.pem"), text.getBytes(UTF_16BE));
+    Files.writeString(
+        file("mislabelled.p7b"),
+        Files.readString(file("text.p7b")).replace(" PKCS7", " CERTIFICATE"));
+  }
+
+  private static void saveTrustStore(X509Bundle root) throws Exception {
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    store.setCertificateEntry("root", root.getCertificate());
+    try (OutputStream out = Files.newOutputStream(file("root.p12"))) {
+      store.store(out, "sesame".toCharArray());
+    }
+  }
+
+  private static void assertConnects(Tls.Builder tls) {
+    try (Connection connection =
+        Connection.builder().endpoints(server.endpoint()).tls(tls.build()).build()) {
+      connection.awaitReady(Duration.ofSeconds(10));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "own.pem issuer.pem, converted.key",
+    "issuer.pem own.pem, own.key",
+    "root.pem issuer.pem own.pem, sec1.key",
+    "root.pem own.pem other.pem issuer.pem root.pem own.pem, own.key",
+    "issuer.der own.der, own.key",
+    "text.p7b, own.key",
+    "binary.p7b, own.key",
+    "mislabelled.p7b, own.key",
+    "utf-8.pem, utf-8.pem",
+    "utf-16le.pem, utf-16be.pem"
+  })
+  void aChainWorksInAnyOrderAndForm(String parts, String key) throws IOException {
+    assertConnects(
+        Tls.builder().trust(file("root.pem")).identity(join("joined", parts), file(key)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "root.der, 1",
+    "text.p7b, 3",
+    "binary.p7b, 3",
+    "utf-16le.pem, 3",
+    "root.pem other.pem, 2",
+    "other.pem root.der, 2"
+  })
+  void allCertificatesOfAllFilesAreTrusted(String names, int count) {
+    Path[] files = Stream.of(names.split(" ")).map(folder::resolve).toArray(Path[]::new);
+
+    Tls.Builder tls = Tls.builder().trust(files).identity(file("all.pem"), file("own.key"));
+
+    assertThat(tls.build()).asString().contains("trust=" + count + " ");
+    assertConnects(tls);
+  }
+
+  @Test
+  void theLastCallOfTrustCountsWithAWarning() {
+    Tls tls = Tls.builder().trust(file("all.pem")).trust(file("other.pem")).build();
+
+    assertThat(tls).asString().contains("trust=1 ");
+    assertThat(log.text()).contains("other.pem] is trusted instead of [" + file("all.pem"));
+  }
+
+  @Test
+  void noFilesDoNotMeanTheTrustStoreOfTheJdk() {
+    assertThatThrownBy(() -> Tls.builder().trust())
+        .hasMessage("trust must name at least one file, was empty");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "root.pem issuer.pem, own.key, does not belong to the certificate",
+    "own.key, own.pem, but has BEGIN PRIVATE KEY",
+    "request.pem, own.key, but has BEGIN CERTIFICATE REQUEST",
+    "cut.der, own.key, but is damaged",
+    "own.der cut.der, own.key, but is damaged",
+    "own.p12, own.key, keyStore read PKCS#12",
+    "own.der, der.key, openssl pkey -inform DER converts"
+  })
+  void aWrongFileIsRefusedWithItsOwnReason(String parts, String key, String reason)
+      throws IOException {
+    Path chain = join("joined", parts);
+
+    assertThatThrownBy(() -> Tls.builder().identity(chain, file(key)))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining(reason);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sesame\n", "\uFEFFsesame\r\n\r\n"})
+  void aPasswordMayBeTheWholeContentsOfAFile(String saved) {
+    char[] password = saved.toCharArray();
+    Tls.Builder tls = Tls.builder().trustStore(file("root.p12"), password);
+
+    assertConnects(tls.keyStore(file("own.p12"), password));
+    assertConnects(tls.identity(file("all.pem"), file("encrypted.key"), password));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sesame \n", "\"sesame\"", "SESAME\n"})
+  void spacesQuotesAndCaseArePartOfAPassword(String saved) {
+    assertThatThrownBy(() -> Tls.builder().keyStore(file("own.p12"), saved.toCharArray()))
+        .hasMessageEndingWith("cannot be opened with the password that was given");
+  }
+}
