@@ -66,6 +66,9 @@ public interface Consensus extends AutoCloseable {
   /** Returns the voters and learners according to this member's log. */
   Configuration configuration();
 
+  /** Returns whether the voters of an earlier configuration may still be needed for a quorum. */
+  boolean isReconfiguring();
+
   /**
    * Replaces the configuration {@code expected} by {@code next}. New members must be running; the
    * change waits until they have caught up. Only the leader can do this, one change at a time.

@@ -143,7 +143,8 @@ final class MembershipRequestHandler {
 
   private <T> void await(
       Predicate<Configuration> followed, long end, T response, CompletableFuture<T> answered) {
-    if (followed.test(consensus.configuration()) || engineExecutors.now() - end >= 0) {
+    boolean isInForce = followed.test(consensus.configuration()) && !consensus.isReconfiguring();
+    if (isInForce || engineExecutors.now() - end >= 0) {
       answered.complete(response);
     } else {
       engineExecutors.after(POLL, () -> await(followed, end, response, answered));

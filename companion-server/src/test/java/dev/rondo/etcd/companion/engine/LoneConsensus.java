@@ -172,6 +172,11 @@ final class LoneConsensus implements Consensus {
   }
 
   @Override
+  public boolean isReconfiguring() {
+    return false;
+  }
+
+  @Override
   public Configuration configuration() {
     return configurations.get(configurations.size() - 1);
   }

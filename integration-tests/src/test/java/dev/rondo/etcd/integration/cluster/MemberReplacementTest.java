@@ -173,6 +173,7 @@ class MemberReplacementTest {
           event -> {
             operator.accept(event);
             if (event instanceof Promoted) {
+              cluster.members().forEach(MemberReplacementTest::awaitApplied);
               staying.kill(); // two of three voters are left, and the next step takes one of them
             } else if (event instanceof Delayed delayed
                 && delayed.reason().getMessage().contains("would lose its quorum")) {
@@ -189,6 +190,13 @@ class MemberReplacementTest {
           .extracting(event -> ((Delayed) event).reason().code())
           .contains(Code.UNHEALTHY);
       assertThat(voters(cluster)).hasSize(2);
+    }
+  }
+
+  /** A member counts on the old quorum until it has applied a change, which a read waits for. */
+  private static void awaitApplied(EtcdMember member) {
+    try (Etcd etcd = Etcd.builder().endpoints(member.endpoint()).build()) {
+      assertThat(etcd.kv().get("missing")).isEmpty();
     }
   }
 

@@ -267,6 +267,13 @@ public final class RatisConsensus implements Consensus {
   }
 
   @Override
+  public boolean isReconfiguring() {
+    var latest = division.getRaftConf();
+    return !latest.getPreviousPeers().isEmpty()
+        || latest.getLogEntryIndex() > division.getRaftLog().getLastCommittedIndex();
+  }
+
+  @Override
   public CompletableFuture<Void> reconfigure(Configuration expected, Configuration next) {
     var arguments =
         SetConfigurationRequest.Arguments.newBuilder()
