@@ -1,20 +1,27 @@
 package dev.rondo.etcd.cluster;
 
+import com.google.protobuf.ByteString;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.ChainedCall;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.wire.ClusterGrpc;
+import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.MemberAddRequest;
 import dev.rondo.etcd.wire.MemberListRequest;
 import dev.rondo.etcd.wire.MemberListResponse;
 import dev.rondo.etcd.wire.MemberPromoteRequest;
 import dev.rondo.etcd.wire.MemberRemoveRequest;
 import dev.rondo.etcd.wire.MemberUpdateRequest;
+import dev.rondo.etcd.wire.RangeRequest;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Lists and changes the members of the cluster without blocking. Has the operations of {@link
@@ -25,6 +32,9 @@ import java.util.function.Consumer;
  * connection. Cancelling a future cancels the call.
  */
 public class AsyncClusterClient {
+  private static final RangeRequest ANY_READ =
+      RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[1])).setCountOnly(true).build();
+  private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
 
   private final Calls calls;
 
@@ -71,7 +81,7 @@ public class AsyncClusterClient {
   }
 
   private CompletableFuture<MemberAdded> add(boolean isLearner, URI... peerUrls) {
-    return calls.call(
+    return change(
         Rpc.write("member add", ClusterGrpc.getMemberAddMethod(), answer -> answer.getHeader()),
         MemberAddRequest.newBuilder()
             .addAllPeerURLs(PeerUrlRules.checked(peerUrls))
@@ -82,7 +92,7 @@ public class AsyncClusterClient {
 
   /** See {@link ClusterClient#promote}. */
   public CompletableFuture<List<Member>> promote(MemberId member) {
-    return calls.call(
+    return change(
         Rpc.write(
             "member promote", ClusterGrpc.getMemberPromoteMethod(), answer -> answer.getHeader()),
         MemberPromoteRequest.newBuilder().setID(checked(member)).build(),
@@ -91,7 +101,7 @@ public class AsyncClusterClient {
 
   /** See {@link ClusterClient#update}. */
   public CompletableFuture<List<Member>> update(MemberId member, URI... peerUrls) {
-    return calls.call(
+    return change(
         Rpc.write(
             "member update", ClusterGrpc.getMemberUpdateMethod(), answer -> answer.getHeader()),
         MemberUpdateRequest.newBuilder()
@@ -103,11 +113,35 @@ public class AsyncClusterClient {
 
   /** See {@link ClusterClient#remove}. */
   public CompletableFuture<List<Member>> remove(MemberId member) {
-    return calls.call(
+    return change(
         Rpc.write(
             "member remove", ClusterGrpc.getMemberRemoveMethod(), answer -> answer.getHeader()),
         MemberRemoveRequest.newBuilder().setID(checked(member)).build(),
         answer -> members(answer.getMembersList()));
+  }
+
+  /**
+   * Changes the members after a linearizable read. Before 3.6, etcd responds to a change a moment
+   * before its leader accepts the next one, and drops that without a response. A read waits for
+   * this moment, even if the user lacks the permission for it. So its result does not matter, and
+   * it gets a quarter of the time.
+   */
+  private <Q, R, T> CompletableFuture<T> change(Rpc<Q, R> rpc, Q request, Function<R, T> result) {
+    long start = System.nanoTime();
+    Duration timeout = calls.settings().timeout();
+    var read = Rpc.read(rpc.operation(), KVGrpc.getRangeMethod(), answer -> answer.getHeader());
+    return ChainedCall.of(
+        rpc.operation(),
+        within(timeout.dividedBy(4)).background().call(read, ANY_READ, Function.identity()),
+        (response, failure) -> {
+          long spent = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+          return within(timeout.minusMillis(spent)).call(rpc, request, result);
+        });
+  }
+
+  private Calls within(Duration timeout) {
+    Duration valid = timeout.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : timeout;
+    return calls.with(calls.settings().with(call -> call.timeout(valid)));
   }
 
   private static long checked(MemberId member) {

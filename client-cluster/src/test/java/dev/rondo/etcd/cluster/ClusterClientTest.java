@@ -8,6 +8,7 @@ import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.wire.ClusterGrpc;
+import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.MemberAddRequest;
 import dev.rondo.etcd.wire.MemberAddResponse;
 import dev.rondo.etcd.wire.MemberListRequest;
@@ -18,10 +19,13 @@ import dev.rondo.etcd.wire.MemberRemoveRequest;
 import dev.rondo.etcd.wire.MemberRemoveResponse;
 import dev.rondo.etcd.wire.MemberUpdateRequest;
 import dev.rondo.etcd.wire.MemberUpdateResponse;
+import dev.rondo.etcd.wire.RangeRequest;
+import dev.rondo.etcd.wire.RangeResponse;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ClusterClientTest {
@@ -45,6 +49,11 @@ class ClusterClientTest {
   private final ClusterClient cluster =
       new ClusterClient(
           calls, () -> Connection.builder().endpoints("http://10.0.0.1:2379").build());
+
+  @BeforeEach
+  void replyToReads() {
+    calls.reply(KVGrpc.getRangeMethod(), RangeResponse.getDefaultInstance());
+  }
 
   @Test
   void listsMembersByTheWordOfTheQuorum() {
@@ -155,6 +164,19 @@ class ClusterClientTest {
     assertThat(members).hasSize(1);
     assertThat(calls.last().request(MemberRemoveRequest.class).getID()).isEqualTo(ID.value());
     assertIsWrite();
+  }
+
+  @Test
+  void aChangeFollowsALinearizableReadEvenIfThatFails() {
+    var read = new CompletableFuture<RangeResponse>();
+    calls.on(KVGrpc.getRangeMethod(), (endpoint, request) -> read);
+    replyToAdd();
+
+    CompletableFuture<MemberAdded> added = cluster.async().add(PEER_URL);
+    assertThat(calls.last().request(RangeRequest.class).getSerializable()).isFalse();
+    read.completeExceptionally(new IllegalStateException("no permission"));
+
+    assertThat(added.join().member().id()).isEqualTo(ID);
   }
 
   private void assertIsWrite() {

@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.cluster.ClusterClient;
 import dev.rondo.etcd.cluster.Member;
 import dev.rondo.etcd.cluster.MemberAdded;
+import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
@@ -154,6 +155,13 @@ class ClusterTest {
             Code.MEMBER_NOT_FOUND);
     cluster.remove(learner);
     assertThat(codeOf(() -> cluster.remove(learner))).isEqualTo(Code.MEMBER_NOT_FOUND);
+  }
+
+  @Test
+  void noChangeIsDroppedThatFollowsAnotherAtOnce() {
+    for (int i = 0; i < Lengths.of(100, 3000); i++) {
+      assertThat(codeOf(() -> cluster.update(UNKNOWN, NOBODY))).isEqualTo(Code.MEMBER_NOT_FOUND);
+    }
   }
 
   private static Code codeOf(Runnable call) {

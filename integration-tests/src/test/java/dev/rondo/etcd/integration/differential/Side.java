@@ -15,6 +15,7 @@ import com.google.protobuf.Message;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.wire.ClusterGrpc;
 import dev.rondo.etcd.wire.CompactionRequest;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
 import dev.rondo.etcd.wire.LeaseLeasesRequest;
@@ -276,6 +277,10 @@ final class Side implements AutoCloseable {
   }
 
   private <Q, R> R call(int member, MethodDescriptor<Q, R> method, Q request) {
+    if (ClusterGrpc.SERVICE_NAME.equals(method.getServiceName())) {
+      // Before 3.6, etcd drops a change of the members that follows another one at once.
+      call(member, getRangeMethod(), EVERY_KEY);
+    }
     var options = CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
     // A stream with one request and one response works as a unary call.
     var unary = method.toBuilder().setType(MethodType.UNARY).build();
