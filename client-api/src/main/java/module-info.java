@@ -4,5 +4,7 @@ module dev.rondo.etcd.api {
 
   exports dev.rondo.etcd.api;
   exports dev.rondo.etcd.api.internal to
-      dev.rondo.etcd.balancer;
+      dev.rondo.etcd.balancer,
+      dev.rondo.etcd.kv,
+      dev.rondo.etcd.lease;
 }
