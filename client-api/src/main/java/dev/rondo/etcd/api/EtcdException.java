@@ -7,8 +7,10 @@ import org.jspecify.annotations.Nullable;
  * Thrown when a call fails. {@link #code} is the reason; {@link #outcome} is whether a write may
  * have been applied nevertheless.
  *
- * <p>The message names the operation, the endpoint and the number of attempts. It never contains a
- * key, a value or a credential. Failures of earlier attempts are attached as suppressed exceptions.
+ * <p>The message is one line with the operation, the {@link #reason}, the endpoint and the number
+ * of attempts. It never contains a value or a credential, and a key only where that is the reason:
+ * a missing permission, or the holder of a lock. Failures of earlier attempts are attached as
+ * suppressed exceptions.
  */
 public class EtcdException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -16,6 +18,7 @@ public class EtcdException extends RuntimeException {
   private final Code code;
   private final WriteOutcome outcome;
   private final String operation;
+  private final String reason;
   private final @Nullable String endpoint;
   private final int attempts;
 
@@ -38,7 +41,8 @@ public class EtcdException extends RuntimeException {
 
   /**
    * Returns the exception for an operation that failed outside of a call. The endpoint and the
-   * number of attempts are those of {@code cause}, if it is the failure of a call.
+   * number of attempts are those of {@code cause}, if it is the failure of a call. A {@link
+   * MisconfigurationException} stays one.
    */
   public static EtcdException of(
       Code code, WriteOutcome outcome, String operation, String detail, @Nullable Throwable cause) {
@@ -46,7 +50,9 @@ public class EtcdException extends RuntimeException {
         cause instanceof EtcdException failed
             ? new Call(operation, failed.endpoint, failed.attempts)
             : new Call(operation, null, 0);
-    return of(code, outcome, call, detail, cause);
+    return cause instanceof MisconfigurationException && outcome == WriteOutcome.NOT_APPLIED
+        ? new MisconfigurationException(code, call, detail, cause)
+        : of(code, outcome, call, detail, cause);
   }
 
   /** Creates an exception for a subclass; see {@link #of}. */
@@ -56,6 +62,7 @@ public class EtcdException extends RuntimeException {
     this.code = code;
     this.outcome = outcome;
     this.operation = call.operation;
+    this.reason = detail;
     this.endpoint = call.endpoint;
     this.attempts = call.attempts;
   }
@@ -76,6 +83,14 @@ public class EtcdException extends RuntimeException {
   /** Returns the operation, such as {@code put}. */
   public String operation() {
     return operation;
+  }
+
+  /**
+   * Returns what happened, and what helps if that is known: the message without the operation, the
+   * endpoint and the attempts. The text is for people, and may change.
+   */
+  public String reason() {
+    return reason;
   }
 
   /** Returns the endpoint of the last attempt, or empty if it reached none. */
@@ -100,6 +115,9 @@ public class EtcdException extends RuntimeException {
    */
   public record Call(String operation, @Nullable String endpoint, int attempts) {
     private String where() {
+      if (endpoint == null && attempts == 0) {
+        return "";
+      }
       String at = endpoint == null ? "no endpoint" : "endpoint " + endpoint;
       return " [" + at + ", attempts " + attempts + "]";
     }

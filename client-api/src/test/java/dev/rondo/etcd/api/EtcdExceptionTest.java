@@ -26,13 +26,21 @@ class EtcdExceptionTest {
 
   @Test
   void saysThatNoEndpointWasReached() {
-    var call = new EtcdException.Call("get", null, 0);
+    var call = new EtcdException.Call("get", null, 1);
 
     var failure =
         EtcdException.of(Code.UNAVAILABLE, WriteOutcome.NOT_APPLIED, call, "no luck", null);
 
-    assertThat(failure).hasMessage("get: no luck [no endpoint, attempts 0]").hasNoCause();
+    assertThat(failure).hasMessage("get: no luck [no endpoint, attempts 1]").hasNoCause();
     assertThat(failure.endpoint()).isEmpty();
+    assertThat(failure.reason()).isEqualTo("no luck");
+  }
+
+  @Test
+  void saysNothingOfEndpointsIfNoAttemptWasMade() {
+    var failure = EtcdException.of(Code.CLOSED, WriteOutcome.NOT_APPLIED, "lock", "no luck", null);
+
+    assertThat(failure).hasMessage("lock: no luck");
   }
 
   @Test

@@ -5,6 +5,7 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
@@ -41,6 +42,13 @@ public sealed interface Connection extends AutoCloseable permits GrpcConnection 
 
   /** Returns the current status of each endpoint, in the order in which they were given. */
   List<EndpointStatus> endpoints();
+
+  /**
+   * Returns why calls cannot succeed now, in one line for people: no endpoint can be reached, the
+   * cluster has no leader, the login is refused, or the connection is closed. Makes no call, so it
+   * knows of the leader and the login only what recent calls have shown.
+   */
+  Optional<String> outageReason();
 
   /**
    * Replaces the list of endpoints. Calls in flight on a removed endpoint finish there; streams

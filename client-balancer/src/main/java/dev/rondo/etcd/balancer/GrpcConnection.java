@@ -186,6 +186,11 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
   }
 
   @Override
+  public Optional<String> outageReason() {
+    return calls.outageReason();
+  }
+
+  @Override
   public List<EndpointStatus> endpoints() {
     return channel.statuses();
   }
@@ -226,10 +231,7 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
           reachability.code(),
           WriteOutcome.NOT_APPLIED,
           new EtcdException.Call("awaitReady", null, 0),
-          "no endpoint could be reached"
-              + (isInTime ? "" : " within " + timeout)
-              + ": "
-              + reachability.description(),
+          reachability.unreachable(isInTime ? "" : " within " + timeout),
           null);
     }
     if (inFlight.isClosing()) {

@@ -107,7 +107,8 @@ class ConnectionTest {
     assertThatThrownBy(() -> get(connection))
         .isInstanceOfSatisfying(
             EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.CLOSED))
-        .hasMessage("get: the client was closed [no endpoint, attempts 0]");
+        .hasMessage(
+            "get: the client was closed. Keep it open for as long as the application uses etcd");
     assertThatThrownBy(() -> connection.awaitReady(Duration.ofSeconds(5)))
         .hasMessageContaining("the client was closed");
   }

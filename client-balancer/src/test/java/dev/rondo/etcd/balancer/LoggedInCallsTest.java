@@ -243,7 +243,7 @@ class LoggedInCallsTest {
               assertThat(failure.code()).isEqualTo(Code.AUTH_FAILED);
               assertThat(failure.attempts()).isZero();
               assertThat(failure)
-                  .hasMessageStartingWith("get: not logged in: login: etcdserver: authentication")
+                  .hasMessageStartingWith("get: not logged in: etcdserver: authentication")
                   .hasCauseInstanceOf(EtcdException.class);
             });
     assertThat(failure(get()).code()).isEqualTo(Code.AUTH_FAILED);
@@ -374,7 +374,7 @@ class LoggedInCallsTest {
 
     EtcdException failure = failure(waiting);
     assertThat(failure.code()).isEqualTo(Code.CLOSED);
-    assertThat(failure).hasMessage("get: the client was closed [no endpoint, attempts 0]");
+    assertThat(failure).hasMessage("get: the client was closed");
   }
 
   @Test

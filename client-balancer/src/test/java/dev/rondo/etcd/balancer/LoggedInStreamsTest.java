@@ -151,7 +151,7 @@ class LoggedInStreamsTest {
 
     EtcdException end = heard.end.join().orElseThrow();
     assertThat(end.code()).isEqualTo(Code.CANCELLED);
-    assertThat(end).hasMessage("keep alive: enough [no endpoint, attempts 0]");
+    assertThat(end).hasMessage("keep alive: enough");
     assertThat(heldLogin().isCancelled()).isFalse();
     releaseLogin();
     working(new Heard());
@@ -168,7 +168,7 @@ class LoggedInStreamsTest {
 
     EtcdException end = heard.end.join().orElseThrow();
     assertThat(end.code()).isEqualTo(Code.AUTH_FAILED);
-    assertThat(end).hasMessageStartingWith("keep alive: not logged in: login: etcdserver: auth");
+    assertThat(end).hasMessageStartingWith("keep alive: not logged in: etcdserver: auth");
   }
 
   @Test

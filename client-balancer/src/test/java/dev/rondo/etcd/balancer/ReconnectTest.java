@@ -211,6 +211,7 @@ class ReconnectTest {
   @ParameterizedTest
   @EnumSource
   void aServerThatIsNotEtcdIsAnErrorWithinTheDeadline(Hostile kind) {
+    boolean responds = kind == Hostile.PLAIN_HTTP || kind == Hostile.RANDOM_BYTES;
     try (HostileServer server = start(kind);
         Connection connection =
             Connection.builder()
@@ -220,13 +221,9 @@ class ReconnectTest {
       assertThatThrownBy(() -> get(connection))
           .isInstanceOfSatisfying(
               EtcdException.class,
-              e ->
-                  assertThat(e.code())
-                      .isEqualTo(
-                          kind == Hostile.PLAIN_HTTP || kind == Hostile.RANDOM_BYTES
-                              ? Code.NOT_ETCD
-                              : Code.UNAVAILABLE))
-          .hasMessageContaining("no endpoint could be reached within PT4S");
+              e -> assertThat(e.code()).isEqualTo(responds ? Code.NOT_ETCD : Code.UNAVAILABLE))
+          .hasMessageContaining(
+              "no endpoint could be reached" + (responds ? ": " : " within PT4S"));
       EndpointStatus status = connection.endpoints().get(0);
       Calls pinned = Calls.over(connection).at(status.endpoint());
       assertThatThrownBy(

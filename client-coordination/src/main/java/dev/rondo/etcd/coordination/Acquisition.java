@@ -71,11 +71,11 @@ record Acquisition<H extends HeldLock>(
 
   private EtcdException failure(Throwable cause) {
     if (cause instanceof TimeoutException) {
-      String reason = cause.getMessage() == null ? "" : ": " + cause.getMessage();
-      return failure(Code.DEADLINE_EXCEEDED, "not acquired within " + timeout + reason, cause);
+      String detail = "not acquired within " + timeout + ": " + cause.getMessage();
+      return failure(Code.DEADLINE_EXCEEDED, detail, cause);
     }
     return cause instanceof EtcdException known
-        ? failure(known.code(), "not acquired", cause)
+        ? failure(known.code(), "not acquired: " + known.reason(), cause)
         : failure(Code.CANCELLED, "the attempt was cancelled", cause);
   }
 

@@ -8,6 +8,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
@@ -108,16 +109,21 @@ final class Contender<H extends HeldLock> {
     openSession();
   }
 
-  /** Says which key the contender waits for, so that its owner can be found. */
+  /** Says what the contender waits for: the cluster, or a key, so that its owner can be found. */
   private TimeoutException timeout() {
-    return awaited.isEmpty()
-        ? new TimeoutException()
-        : new TimeoutException("waited for " + awaited.iterator().next().utf8() + " to be deleted");
+    String reason =
+        awaited.isEmpty()
+            ? "no response from the cluster"
+            : "others hold it; waited for "
+                + awaited.iterator().next().utf8()
+                + " to be deleted. Wait longer, or have them release it";
+    return new TimeoutException(recipes.connection().outageReason().orElse(reason));
   }
 
   private static boolean isRetryable(Throwable failure) {
     return failure instanceof EtcdException known
-        && known.code().category() == Code.Category.RETRY_LATER;
+        && known.code().category() == Code.Category.RETRY_LATER
+        && !(known instanceof MisconfigurationException);
   }
 
   /** Returns the time left, for the timeout of a call. */
@@ -153,7 +159,7 @@ final class Contender<H extends HeldLock> {
   private void join(Session session) {
     QueueKey own = new QueueKey(recipes, session, role);
     key = own;
-    var unused = own.loss().thenRun(() -> fail(Session.ended(role.operation())));
+    var unused = own.loss().thenRun(() -> fail(session.ended(role.operation())));
     if (!outcome.isDone()) {
       join(own, !isWaiting && role.permits() == 1);
     }
@@ -290,7 +296,7 @@ final class Contender<H extends HeldLock> {
         own.watchForLoss();
       }
     } else {
-      fail(Session.ended(role.operation()));
+      fail(own.session().ended(role.operation()));
     }
   }
 

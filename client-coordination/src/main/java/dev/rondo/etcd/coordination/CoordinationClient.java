@@ -44,6 +44,7 @@ public final class CoordinationClient {
     LeaseClient leases = LeaseClient.over(connection);
     Recipes recipes =
         new Recipes(
+            connection,
             kv,
             kv.async().with(settings -> settings.executor(tasks)),
             tasks,

@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +16,7 @@ import java.util.function.Supplier;
 /**
  * What the recipes of one client share.
  *
+ * @param connection the one that all calls use
  * @param kv the client for the application's calls
  * @param background the same client for calls of the recipes, which complete in {@code tasks}
  * @param tasks runs the recipes' own code, one task at a time, and never the application's
@@ -22,6 +24,7 @@ import java.util.function.Supplier;
  * @param sessions returns the current session; the future completes in {@code tasks}
  */
 record Recipes(
+    Connection connection,
     KvClient kv,
     AsyncKvClient background,
     ScheduledExecutorService tasks,
@@ -37,12 +40,12 @@ record Recipes(
   /** Returns the same for the keys with a prefix. */
   Recipes namespace(Bytes prefix) {
     return new Recipes(
-        kv.namespace(prefix), background.namespace(prefix), tasks, callbacks, sessions);
+        connection, kv.namespace(prefix), background.namespace(prefix), tasks, callbacks, sessions);
   }
 
   /** Returns the same with other sessions. */
   Recipes with(Supplier<CompletableFuture<Session>> others) {
-    return new Recipes(kv, background, tasks, callbacks, others);
+    return new Recipes(connection, kv, background, tasks, callbacks, others);
   }
 
   /** Returns a future with the same result that completes on the application's executor. */

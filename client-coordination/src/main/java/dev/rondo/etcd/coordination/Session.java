@@ -145,12 +145,13 @@ public final class Session implements AutoCloseable {
   }
 
   /** Returns the exception for a contender whose session has ended. */
-  static EtcdException ended(String operation) {
+  EtcdException ended(String operation) {
     return EtcdException.of(
         Code.LEASE_NOT_FOUND,
         WriteOutcome.NOT_APPLIED,
         operation,
-        "the session has ended meanwhile",
+        "the session has ended meanwhile"
+            + connection.outageReason().map(reason -> ": " + reason).orElse(""),
         null);
   }
 }

@@ -251,7 +251,7 @@ public class AsyncLeaseClient {
                     Code.DEADLINE_EXCEEDED,
                     WriteOutcome.UNKNOWN,
                     operation,
-                    "no response within " + timeout,
+                    calls.withReason("no response within " + timeout, null),
                     lease.status().reason().orElse(null)));
   }
 

@@ -246,11 +246,12 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
 
   private void timedOut() {
     String reason = lease.isLost() ? ": the lease is lost" : "";
+    Throwable cause = status.failure().orElse(null);
     bindFailed(
         BindingRpcs.failure(
             Code.DEADLINE_EXCEEDED,
-            "not put within " + calls.settings().timeout() + reason,
-            status.failure().orElse(null)));
+            calls.withReason("not put within " + calls.settings().timeout() + reason, cause),
+            cause));
   }
 
   private void cancelled(TaskFuture<Void> cancelled) {

@@ -191,7 +191,7 @@ final class RenewalStreams {
       return;
     }
     log.debug("the stream that renews leases ended at {}; reopening it", over.where(), failure);
-    if (failure != null && TokenRefusal.isFinal(failure.code(), calls)) {
+    if (failure != null && calls.isFinal(failure)) {
       leave(over, failure);
       // ends the wait of callers; leases that were confirmed before are tried until they expire
       List.copyOf(due).forEach(lease -> lease.confirmation().completeExceptionally(failure));

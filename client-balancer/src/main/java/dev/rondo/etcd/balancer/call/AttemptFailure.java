@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
@@ -112,7 +113,7 @@ final class AttemptFailure extends RuntimeException {
     // only this login has timed out: the next one may succeed before the call's deadline
     Code code = login.code() == Code.DEADLINE_EXCEEDED ? Code.UNAVAILABLE : login.code();
     return new AttemptFailure(
-        code, null, true, true, false, "not logged in: " + login.getMessage(), login);
+        code, null, true, true, false, "not logged in: " + login.reason(), login);
   }
 
   /** The call ended before there was a token, so no attempt was made. */
@@ -193,6 +194,11 @@ final class AttemptFailure extends RuntimeException {
   /** Whether no attempt was made because there was no token. */
   boolean isLoginFailure() {
     return isLoginFailure;
+  }
+
+  /** Whether the attempt, or the login before it, ended because all endpoints are misconfigured. */
+  boolean isMisconfigured() {
+    return getCause() instanceof MisconfigurationException;
   }
 
   /** Whether the attempt has waited for a stream until its deadline. */

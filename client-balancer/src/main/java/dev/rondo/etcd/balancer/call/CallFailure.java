@@ -2,15 +2,19 @@ package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.Advice;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The details of a failed call, from which the caller's exception is made.
  *
+ * @param request null for a stream
  * @param outcome the outcome of all attempts together
  * @param last the failure of the last attempt; null if none has ended
  * @param earlierFailures the failures of the attempts before the last one; empty if there was no
@@ -20,11 +24,18 @@ import org.jspecify.annotations.Nullable;
 record CallFailure(
     GrpcCalls calls,
     String operation,
+    @Nullable Object request,
     int attempts,
     WriteOutcome outcome,
     @Nullable AttemptFailure last,
     List<AttemptFailure> earlierFailures,
     boolean wasLastTimedOut) {
+  /** Returns the failure of a stream, or of a wait for one, which has written nothing. */
+  static CallFailure ofStream(GrpcCalls calls, String operation, int attempts) {
+    return new CallFailure(
+        calls, operation, null, attempts, WriteOutcome.NOT_APPLIED, null, List.of(), false);
+  }
+
   /** Returns the exception for a call that ended with {@code ended}. */
   EtcdException of(AttemptFailure ended) {
     return withEarlier(describe(ended), ended);
@@ -45,6 +56,9 @@ record CallFailure(
     Reachability reachability = calls.context().reachability();
     if (calls.context().inFlight().isClosed()) {
       return clientClosed();
+    }
+    if (ended.isMisconfigured()) {
+      return misconfigured(ended);
     }
     if (ended.isLoginFailure() && reachability.isConnected()) {
       return exception(ended, ended.code(), ended.detail());
@@ -71,11 +85,11 @@ record CallFailure(
     }
     return wasLastTimedOut && outcome != WriteOutcome.UNKNOWN
         ? timedOutAfterFailure()
-        : exception(ended, ended.code(), "no response" + timeout);
+        : exception(ended, ended.code(), calls.withReason("no response" + timeout, null));
   }
 
   private EtcdException clientClosed() {
-    return exception(last, Code.CLOSED, "the client was closed", null);
+    return exception(last, Code.CLOSED, InFlightCalls.CLOSED, null);
   }
 
   /** Returns whether an earlier attempt failed before gRPC could look for an endpoint. */
@@ -97,7 +111,7 @@ record CallFailure(
   /** Endpoints were connected, but none could be picked: the policy waited for a leader. */
   private EtcdException noLeader() {
     String detail = "no member named a leader within " + calls.settings().timeout();
-    return exception(last, Code.NO_LEADER, detail, null);
+    return exception(last, Code.NO_LEADER, Advice.addTo(detail, Code.NO_LEADER), null);
   }
 
   /**
@@ -108,12 +122,23 @@ record CallFailure(
    */
   EtcdException unreachable(String within) {
     Reachability reachability = calls.context().reachability();
-    String detail = "no endpoint could be reached" + within + ": " + reachability.description();
-    return exception(last, reachability.code(), detail, null);
+    return exception(last, reachability.code(), reachability.unreachable(within), null);
   }
 
-  private EtcdException exception(AttemptFailure ended, Code code, String detail) {
-    return exception(ended, code, detail, ended.getCause());
+  /** Returns the exception for a call that did not wait because all endpoints are misconfigured. */
+  EtcdException misconfigured(AttemptFailure ended) {
+    var found = (MisconfigurationException) Objects.requireNonNull(ended.getCause());
+    var call = new EtcdException.Call(operation, null, attempts);
+    return new MisconfigurationException(found.code(), call, found.reason(), found.getCause());
+  }
+
+  /** Returns the exception for the failure of an attempt, with advice if it is a server's. */
+  EtcdException exception(AttemptFailure ended, Code code, String detail) {
+    return exception(
+        ended,
+        code,
+        ended.endpoint() == null ? detail : withAdvice(detail, code),
+        ended.getCause());
   }
 
   private EtcdException exception(
@@ -121,7 +146,19 @@ record CallFailure(
     Endpoint reached = ended == null ? null : ended.endpoint();
     Endpoint endpoint = reached == null ? calls.pinned() : reached;
     var call =
-        new EtcdException.Call(operation, endpoint == null ? null : endpoint.toString(), attempts);
+        new EtcdException.Call(
+            operation, endpoint == null ? loginEndpoint(cause) : endpoint.toString(), attempts);
     return EtcdException.of(code, outcome, call, detail, cause);
+  }
+
+  private static @Nullable String loginEndpoint(@Nullable Throwable cause) {
+    return cause instanceof EtcdException login ? login.endpoint().orElse(null) : null;
+  }
+
+  private String withAdvice(String detail, Code code) {
+    // a proxy's refusal has the same code, but not etcd's text
+    return code == Code.PERMISSION_DENIED && request != null && detail.endsWith("permission denied")
+        ? PermissionAdvice.addTo(detail, request, calls.tokens())
+        : Advice.addTo(detail, code);
   }
 }

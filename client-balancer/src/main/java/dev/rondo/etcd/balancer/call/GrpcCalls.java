@@ -1,10 +1,12 @@
 package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.api.CallSettings;
+import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.channel.RequireLeader;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
@@ -161,15 +163,33 @@ public record GrpcCalls(
 
   @Override
   public Optional<EtcdException> outage(String operation, Duration waited) {
-    var failure =
-        new CallFailure(this, operation, 0, WriteOutcome.NOT_APPLIED, null, List.of(), false);
+    var failure = CallFailure.ofStream(this, operation, 0);
     if (!context.reachability().isConnected()) {
       return Optional.of(failure.unreachable(" within " + waited));
     }
+    return refusedLogin().map(failure::of);
+  }
+
+  @Override
+  public Optional<String> outageReason() {
+    Reachability reachability = context.reachability();
+    if (context.inFlight().isClosing()) {
+      return Optional.of(InFlightCalls.CLOSED);
+    }
+    if (!reachability.isConnected()) {
+      return Optional.of(reachability.unreachable(""));
+    }
+    if (reachability.isLeaderless()) {
+      String reason = "the cluster has no leader: " + reachability.description();
+      return Optional.of(Advice.addTo(reason, Code.NO_LEADER));
+    }
+    return refusedLogin().map(AttemptFailure::detail);
+  }
+
+  private Optional<AttemptFailure> refusedLogin() {
     return Optional.ofNullable(tokens)
         .flatMap(TokenSource::refusal)
-        .map(AttemptFailure::loginFailure)
-        .map(failure::of);
+        .map(AttemptFailure::loginFailure);
   }
 
   long timeoutNanos() {

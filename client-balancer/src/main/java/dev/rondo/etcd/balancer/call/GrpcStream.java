@@ -2,7 +2,6 @@ package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
@@ -215,12 +214,15 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R> implements RpcStream
       tokenRefused(); // before the listener is notified, because it may open another stream
     }
     Endpoint endpoint = failure.endpoint();
-    int attempts = failure.isLoginFailure() ? 0 : 1;
-    var at =
-        new EtcdException.Call(
-            rpc.operation(), endpoint == null ? null : endpoint.toString(), attempts);
-    Code code = calls.context().inFlight().isClosed() ? Code.CLOSED : failure.code();
-    return EtcdException.of(
-        code, WriteOutcome.NOT_APPLIED, at, failure.detail(), failure.getCause());
+    if (endpoint != null && failure.code() == Code.NO_LEADER) {
+      calls.context().channel().refused(endpoint, failure.code());
+    }
+    var failed = CallFailure.ofStream(calls, rpc.operation(), failure.isLoginFailure() ? 0 : 1);
+    if (calls.context().inFlight().isClosed()) {
+      return failed.exception(failure, Code.CLOSED, failure.detail());
+    }
+    return failure.isMisconfigured()
+        ? failed.misconfigured(failure)
+        : failed.exception(failure, failure.code(), failure.detail());
   }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * them. Safe for use by many threads.
  */
 public final class InFlightCalls {
-  private static final String CLOSED = "the client was closed";
+  static final String CLOSED = "the client was closed";
 
   private final Runnable onIdle;
   private final AtomicInteger unary = new AtomicInteger();
@@ -116,7 +116,7 @@ public final class InFlightCalls {
         Code.CLOSED,
         WriteOutcome.NOT_APPLIED,
         new EtcdException.Call(operation, null, 0),
-        CLOSED,
+        CLOSED + ". Keep it open for as long as the application uses etcd",
         null);
   }
 }

@@ -18,6 +18,9 @@ final class RetryRules {
   private RetryRules() {}
 
   static boolean mayRetry(AttemptFailure failure, Rpc<?, ?> rpc, CallSettings settings) {
+    if (failure.isMisconfigured()) {
+      return false;
+    }
     if (failure.code() == Code.NOT_ETCD) {
       return rpc.kind() == Rpc.Idempotency.READ; // reads only: this server may have done anything
     }

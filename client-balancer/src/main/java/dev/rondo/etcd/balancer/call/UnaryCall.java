@@ -226,7 +226,8 @@ final class UnaryCall<Q, R, T> extends CompletableFuture<T> implements Blocking.
 
   /** The request was refused now, but an earlier attempt may have been applied. */
   private EtcdException afterUnknownAttempt(EtcdException refusal) {
-    String detail = "was refused, but an earlier attempt may have been applied";
+    String detail =
+        "was refused, but an earlier attempt may have been applied: " + refusal.reason();
     return EtcdException.of(refusal.code(), worstOutcome, rpc.operation(), detail, refusal);
   }
 
@@ -248,6 +249,7 @@ final class UnaryCall<Q, R, T> extends CompletableFuture<T> implements Blocking.
     return new CallFailure(
         calls,
         rpc.operation(),
+        request,
         attempts,
         worstOutcome,
         last,

@@ -10,6 +10,7 @@ import io.grpc.SynchronizationContext;
  *
  * @param probes sends probes to members
  * @param livenessMonitor monitors every connection
+ * @param cluster outlives the balancer
  * @param admission decides which members may be used
  */
 record BalancerContext(
@@ -18,6 +19,7 @@ record BalancerContext(
     ContextTimers timers,
     MemberProbes probes,
     LivenessMonitor livenessMonitor,
+    KnownCluster cluster,
     ClusterAdmission admission) {
   /** Returns the context in which all changes to endpoints run. */
   SynchronizationContext synchronization() {

@@ -113,6 +113,11 @@ final class BalancerProvider extends LoadBalancerProvider {
     return made == null ? List.of() : made.statuses();
   }
 
+  boolean isLeaderless() {
+    EndpointBalancer made = balancer;
+    return made != null && made.isLeaderless();
+  }
+
   void observeTerm(long seen) {
     EndpointBalancer made = balancer;
     if (made != null) {

@@ -105,7 +105,7 @@ final class ConnectAttempt {
   /** Handles a failed attempt at one address. */
   void failed(AddressAttempt attempt, Status why) {
     tried.remove(attempt);
-    if (failure == null || !why.equals(AddressAttempt.NOT_ANSWERED)) {
+    if (failure == null || weight(why) >= weight(failure)) {
       failure = why;
     }
     if (!untried.isEmpty()) {
@@ -113,6 +113,15 @@ final class ConnectAttempt {
     } else if (tried.isEmpty()) {
       fail(failure);
     }
+  }
+
+  /** A server's response at one address says more than that nothing listens at another. */
+  private int weight(Status why) {
+    if (FailureKind.isMisconfiguration(FailureReason.failure(endpoint, why))
+        || FailureReason.isClosedWithoutResponse(why)) {
+      return 2;
+    }
+    return why.equals(AddressAttempt.NOT_ANSWERED) ? 0 : 1;
   }
 
   private void fail(Status why) {

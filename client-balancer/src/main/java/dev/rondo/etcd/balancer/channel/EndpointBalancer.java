@@ -82,7 +82,8 @@ final class EndpointBalancer extends LoadBalancer {
     livenessMonitor = new LivenessMonitor(timers, settings.liveness(), new Liveness(onDeadLoop));
     ClusterAdmission admission =
         new ClusterAdmission(cluster, timers, settings.allowsNewCluster(), this::clusterChanged);
-    context = new BalancerContext(helper, settings, timers, probes, livenessMonitor, admission);
+    context =
+        new BalancerContext(helper, settings, timers, probes, livenessMonitor, cluster, admission);
     for (RequiredMember requiredMember :
         RequiredMember.values()) { // separate cursors, so that calls of each kind are spread evenly
       strategies.put(requiredMember, strategy(settings.policy()));
@@ -155,7 +156,9 @@ final class EndpointBalancer extends LoadBalancer {
     leaderProber.update(
         targets.leader().isEmpty() && !targets.voters().isEmpty()); // then calls wait for a leader
     Map<Endpoint, Status> failures = failures();
-    if (targets.equals(published) && failures.keySet().equals(publishedFailures.keySet())) {
+    if (targets.equals(published)
+        && failures.keySet().equals(publishedFailures.keySet())
+        && !isMisconfigured()) {
       publishedFailures = failures;
       return; // with each new picker, gRPC picks again for all waiting calls
     }
@@ -175,7 +178,16 @@ final class EndpointBalancer extends LoadBalancer {
         }
       }
     }
-    return new EndpointPicker(targets, failures, failures.size() == connectors.size(), strategies);
+    Status misconfiguration = isMisconfigured() ? Reachability.misconfiguration(statuses()) : null;
+    return new EndpointPicker(
+        targets, failures, failures.size() == connectors.size(), misconfiguration, strategies);
+  }
+
+  /** Returns whether no endpoint was ever reached, and waiting will not change that. */
+  private boolean isMisconfigured() {
+    return !context.cluster().wasReached()
+        && !connectors.isEmpty()
+        && connectors.values().stream().allMatch(EndpointConnector::isMisconfigured);
   }
 
   /** Returns a picker that fails all calls, because none of them can succeed. */
@@ -335,6 +347,13 @@ final class EndpointBalancer extends LoadBalancer {
         said.filter(report -> report.memberId() != 0).map(report -> MemberId.of(report.memberId())),
         said.map(MemberReport::isLearner).orElse(false),
         said.map(report -> leader != 0 && report.memberId() == leader).orElse(false));
+  }
+
+  /** Returns whether no connected member sees a leader. Called on any thread. */
+  boolean isLeaderless() {
+    return connectors.values().stream()
+        .filter(connector -> connector.connectorStatus().connection() != null)
+        .allMatch(EndpointConnector::isLeaderless);
   }
 
   /** Returns whether gRPC has shut this balancer down. Called on any thread. */

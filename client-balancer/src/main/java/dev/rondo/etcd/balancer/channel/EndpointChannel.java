@@ -321,6 +321,10 @@ public final class EndpointChannel extends Channel {
     }
   }
 
+  boolean isLeaderless() {
+    return current.balancer().isLeaderless();
+  }
+
   /** Handles the Raft term of a response. */
   public void observeTerm(long seen) {
     current.balancer().observeTerm(seen);

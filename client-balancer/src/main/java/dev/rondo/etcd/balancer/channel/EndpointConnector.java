@@ -45,6 +45,9 @@ final class EndpointConnector {
    */
   private static final Duration REPLACEMENT_RETRY_DELAY = Duration.ofSeconds(5);
 
+  /** How long it counts that a member saw no leader. Calls that wait for one ask more often. */
+  private static final long LEADERLESS_NANOS = Duration.ofSeconds(3).toNanos();
+
   private static final Status REPLACED =
       Status.UNAVAILABLE.withDescription("the connection was replaced by one with new credentials");
   private static final Status UNRESPONSIVE =
@@ -61,6 +64,7 @@ final class EndpointConnector {
   private final Endpoint endpoint;
   private final BalancerContext context;
   private final EndpointBalancer balancer;
+  private final SchemeProbe schemeProbe;
   private final Backoff backoff =
       new Backoff(MAX_BACKOFF, () -> ThreadLocalRandom.current().nextDouble());
   private @Nullable EndpointConnection connection; // null while the endpoint is not connected
@@ -71,6 +75,7 @@ final class EndpointConnector {
   private Runnable onReplaced = () -> {};
   private boolean isPromotionWatched;
   private boolean isProbedWithToken; // such a probe is in flight
+  private volatile long leaderlessUntil = System.nanoTime();
   private volatile ConnectorStatus connectorStatus =
       new ConnectorStatus(State.CONNECTING, Instant.now(), Optional.empty(), null, null);
 
@@ -78,6 +83,7 @@ final class EndpointConnector {
     this.endpoint = endpoint;
     this.context = context;
     this.balancer = balancer;
+    this.schemeProbe = new SchemeProbe(endpoint, context.settings());
   }
 
   Endpoint endpoint() {
@@ -109,6 +115,27 @@ final class EndpointConnector {
    */
   @Nullable Status failure() {
     return connectorStatus.state() == State.DISCONNECTED ? lastFailure : null;
+  }
+
+  /** Returns whether the last attempt has failed for a reason that waiting does not mend. */
+  boolean isMisconfigured() {
+    return connectorStatus.lastFailure().filter(FailureKind::isMisconfiguration).isPresent();
+  }
+
+  /** Returns whether the member has lately said that it sees no leader. Called on any thread. */
+  boolean isLeaderless() {
+    return System.nanoTime() - leaderlessUntil < 0;
+  }
+
+  private void setLeaderless(boolean isLeaderless) {
+    leaderlessUntil = System.nanoTime() + (isLeaderless ? LEADERLESS_NANOS : 0);
+  }
+
+  private void setReport(@Nullable MemberReport said) {
+    report = said;
+    if (said != null && said.hasLeaderInfo()) {
+      setLeaderless(said.leaderId() == 0);
+    }
   }
 
   /** Returns the connection for attempts. Only called while the endpoint is connected. */
@@ -155,8 +182,9 @@ final class EndpointConnector {
   void connected(EndpointConnection made, @Nullable MemberReport said) {
     EndpointConnection before = connection;
     attemptEnded();
+    context.cluster().reached();
     connection = made;
-    report = said;
+    setReport(said);
     lastFailure = null;
     backoff.reset();
     setState(State.CONNECTED);
@@ -185,7 +213,7 @@ final class EndpointConnector {
       keepCurrent(why);
       return;
     }
-    disconnected(why, false);
+    disconnected(context.cluster().wasReached() ? why : schemeProbe.explain(why), false);
     setState(State.DISCONNECTED);
     retry = context.timers().schedule(this::connect, backoff.next());
     balancer.changed();
@@ -358,7 +386,7 @@ final class EndpointConnector {
       return;
     }
     boolean isNews = !said.equals(report);
-    report = said;
+    setReport(said);
     setState(State.CONNECTED);
     balancer.reportReceived(said);
     watchPromotion();
@@ -373,6 +401,9 @@ final class EndpointConnector {
    * that.
    */
   void refused(Code code) {
+    if (code == Code.NO_LEADER) {
+      setLeaderless(true);
+    }
     MemberReport said = report;
     if (said != null && contradicts(code, said)) {
       probe();

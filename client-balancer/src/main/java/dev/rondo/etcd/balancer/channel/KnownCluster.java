@@ -11,6 +11,7 @@ import java.util.Set;
 final class KnownCluster {
   private long id;
   private boolean isChosen;
+  private boolean wasReached;
   private Set<Endpoint> endpoints = Set.of();
 
   /** Returns the ID of the cluster that was chosen last; 0 before the first choice. */
@@ -21,6 +22,15 @@ final class KnownCluster {
   /** Returns whether a cluster was chosen for the current endpoints. */
   synchronized boolean isChosen() {
     return isChosen;
+  }
+
+  /** Returns whether any endpoint has ever been connected. */
+  synchronized boolean wasReached() {
+    return wasReached;
+  }
+
+  synchronized void reached() {
+    wasReached = true;
   }
 
   synchronized void choose(long clusterId) {

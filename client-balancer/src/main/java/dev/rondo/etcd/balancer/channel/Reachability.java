@@ -1,10 +1,13 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
+import io.grpc.Status;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -52,11 +55,12 @@ public final class Reachability {
    * as {@link Code#NOT_ETCD}, or {@link Code#UNAVAILABLE}.
    */
   public Code code() {
-    if (channel.isIncompatible()) {
-      return Code.INCOMPATIBLE_LIBRARY;
-    }
+    return channel.isIncompatible() ? Code.INCOMPATIBLE_LIBRARY : code(channel.statuses());
+  }
+
+  private static Code code(List<EndpointStatus> statuses) {
     List<Code> codes =
-        channel.statuses().stream()
+        statuses.stream()
             .flatMap(status -> status.lastFailure().stream())
             .map(EndpointFailure::code)
             .distinct()
@@ -64,11 +68,53 @@ public final class Reachability {
     return codes.size() == 1 ? codes.get(0) : Code.UNAVAILABLE;
   }
 
+  /** Returns whether members are connected, and all have lately said that they see no leader. */
+  public boolean isLeaderless() {
+    return isConnected() && channel.isLeaderless();
+  }
+
+  /**
+   * Says that no endpoint could be reached, why, and what helps.
+   *
+   * @param within how long the caller waited, such as {@code " within PT5S"}, or empty
+   */
+  public String unreachable(String within) {
+    return unreachable(within, channel.statuses(), discoveryFailure.get());
+  }
+
+  private static String unreachable(
+      String within, List<EndpointStatus> statuses, Optional<String> discoveryFailure) {
+    String advice =
+        statuses.stream()
+            .flatMap(status -> status.lastFailure().flatMap(FailureKind::advice).stream())
+            .distinct()
+            .map(sentence -> ". " + sentence)
+            .collect(Collectors.joining());
+    return "no endpoint could be reached"
+        + within
+        + ": "
+        + description(statuses, discoveryFailure)
+        + advice;
+  }
+
+  /** Returns the status that ends calls because all of these endpoints are misconfigured. */
+  static Status misconfiguration(List<EndpointStatus> statuses) {
+    return Status.UNAVAILABLE.withCause(
+        new MisconfigurationException(
+            code(statuses),
+            new EtcdException.Call("connect", null, 0),
+            unreachable("", statuses, Optional.empty()),
+            statuses.get(0).lastFailure().flatMap(EndpointFailure::cause).orElse(null)));
+  }
+
   /** Describes the state of each endpoint, and why no others were found. */
   public String description() {
-    return Stream.concat(
-            channel.statuses().stream().map(Reachability::describe),
-            discoveryFailure.get().stream())
+    return description(channel.statuses(), discoveryFailure.get());
+  }
+
+  private static String description(
+      List<EndpointStatus> statuses, Optional<String> discoveryFailure) {
+    return Stream.concat(statuses.stream().map(Reachability::describe), discoveryFailure.stream())
         .collect(Collectors.joining("; "));
   }
 

@@ -150,7 +150,8 @@ public final class CredentialBundle {
             + (ours == null ? "we showed no certificate" : ours.describe(Instant.now())));
   }
 
-  private static boolean isAboutOurCertificate(@Nullable Throwable failure) {
+  /** Returns whether a server has refused the client certificate, or that there was none. */
+  public static boolean isAboutOurCertificate(@Nullable Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof SSLException
           && cause.getMessage() != null

@@ -1,7 +1,9 @@
 package dev.rondo.etcd.balancer.dns;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import io.netty.handler.codec.dns.DnsResponseCode;
 import io.netty.resolver.HostsFileEntriesProvider;
+import io.netty.resolver.dns.DnsErrorCauseException;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,6 +15,7 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * Resolves the host of an endpoint: with the hosts file, then with DNS, and finally with the JDK,
@@ -33,6 +36,15 @@ public final class HostLookup {
     return !endpoint.scheme().isSocketFile()
         && !NetUtil.isValidIpV4Address(endpoint.host())
         && !NetUtil.isValidIpV6Address(endpoint.host());
+  }
+
+  /** Returns whether a lookup failed because DNS says that the name does not exist. */
+  public static boolean isNoSuchName(Throwable failure) {
+    return Stream.of(failure.getSuppressed())
+        .anyMatch(
+            dns ->
+                dns.getCause() instanceof DnsErrorCauseException error
+                    && error.getCode().equals(DnsResponseCode.NXDOMAIN));
   }
 
   /** Returns at least one address, in the order in which they should be tried. */

@@ -1,7 +1,9 @@
 package dev.rondo.etcd.balancer.internal;
 
 import dev.rondo.etcd.api.CallSettings;
+import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import java.time.Duration;
 import java.util.Optional;
@@ -11,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes calls and opens streams over a connection, with the settings of one client. Immutable.
@@ -116,5 +119,25 @@ public interface Calls {
    */
   default Optional<EtcdException> outage(String operation, Duration waited) {
     return Optional.empty();
+  }
+
+  /** See {@code Connection.outageReason}. */
+  default Optional<String> outageReason() {
+    return Optional.empty();
+  }
+
+  /** Returns the description of a timeout, followed by the outage or else the failure behind it. */
+  default String withReason(String timeout, @Nullable Throwable lastFailure) {
+    String last = lastFailure instanceof EtcdException known ? ": " + known.reason() : "";
+    return timeout + outageReason().map(reason -> ": " + reason).orElse(last);
+  }
+
+  /** Returns whether a caller that waits for a stream gains nothing by opening another one. */
+  default boolean isFinal(EtcdException failure) {
+    Code code = failure.code();
+    return failure instanceof MisconfigurationException
+        || code == Code.INCOMPATIBLE_LIBRARY
+        || code == Code.AUTH_FAILED
+        || (TokenRefusal.isTokenRefused(code) && maxTokenRenewals() == 0);
   }
 }

@@ -23,9 +23,4 @@ public final class TokenRefusal {
       default -> false;
     };
   }
-
-  /** Whether {@code code} means that the user is not logged in, and another login cannot help. */
-  public static boolean isFinal(Code code, Calls calls) {
-    return code == Code.AUTH_FAILED || (isTokenRefused(code) && calls.maxTokenRenewals() == 0);
-  }
 }

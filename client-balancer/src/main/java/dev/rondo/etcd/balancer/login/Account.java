@@ -36,6 +36,10 @@ public final class Account {
         .build();
   }
 
+  String user() {
+    return user;
+  }
+
   void erase() {
     Arrays.fill(password, (byte) 0);
   }

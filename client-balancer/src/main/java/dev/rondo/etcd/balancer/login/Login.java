@@ -75,6 +75,11 @@ public final class Login implements TokenSource {
     /** Requests a token; fails with an {@link EtcdException}. */
     CompletableFuture<String> authenticate();
 
+    /** See {@link TokenSource#user}. */
+    default Optional<String> user() {
+      return Optional.empty();
+    }
+
     /** Erases all secrets. */
     void close();
   }
@@ -128,6 +133,11 @@ public final class Login implements TokenSource {
         log.debug("a server refused the token");
       }
     }
+  }
+
+  @Override
+  public Optional<String> user() {
+    return authenticator.user();
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.wire.AuthGrpc;
 import dev.rondo.etcd.wire.AuthenticateRequest;
 import dev.rondo.etcd.wire.AuthenticateResponse;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -32,6 +33,11 @@ final class PasswordAuthenticator implements Login.Authenticator {
   @Override
   public CompletableFuture<String> authenticate() {
     return calls.call(AUTHENTICATE, account.toRequest(), AuthenticateResponse::getToken);
+  }
+
+  @Override
+  public Optional<String> user() {
+    return Optional.of(account.user());
   }
 
   @Override

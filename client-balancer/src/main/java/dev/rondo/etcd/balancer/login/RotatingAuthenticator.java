@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.login;
 
 import dev.rondo.etcd.balancer.internal.Calls;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -9,6 +10,7 @@ import java.util.function.Supplier;
 final class RotatingAuthenticator<T> implements Login.Authenticator {
   private final CredentialsReader<T> reader;
   private final Function<T, CompletableFuture<String>> toToken;
+  private volatile Optional<String> user = Optional.empty();
 
   private RotatingAuthenticator(
       Calls calls, Supplier<T> supplier, Function<T, CompletableFuture<String>> toToken) {
@@ -36,7 +38,19 @@ final class RotatingAuthenticator<T> implements Login.Authenticator {
 
   @Override
   public CompletableFuture<String> authenticate() {
-    return reader.read().thenCompose(toToken);
+    return reader.read().thenCompose(this::logIn);
+  }
+
+  private CompletableFuture<String> logIn(T credentials) {
+    if (credentials instanceof Account account) {
+      user = Optional.of(account.user());
+    }
+    return toToken.apply(credentials);
+  }
+
+  @Override
+  public Optional<String> user() {
+    return user;
   }
 
   @Override

@@ -35,6 +35,11 @@ final class StaticTokenSource implements TokenSource {
     return Optional.empty();
   }
 
+  @Override
+  public Optional<String> user() {
+    return Optional.empty();
+  }
+
   /** Does nothing, because a string cannot be erased. */
   @Override
   public void close() {}

@@ -25,6 +25,9 @@ public sealed interface TokenSource permits StaticTokenSource, Login {
   /** Returns why the last login was refused, for callers whose wait for a token has timed out. */
   Optional<EtcdException> refusal();
 
+  /** Returns the name with which the client has last logged in; empty if it is given tokens. */
+  Optional<String> user();
+
   /** Erases all secrets. Futures that wait for a token fail. */
   void close();
 }

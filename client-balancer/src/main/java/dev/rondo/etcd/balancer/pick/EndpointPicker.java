@@ -30,6 +30,7 @@ public final class EndpointPicker extends SubchannelPicker {
   private final PickTargets targets;
   private final Map<Endpoint, Status> failures;
   private final @Nullable Status outageStatus;
+  private final @Nullable Status misconfiguration;
   private final Map<RequiredMember, PickStrategy> strategies;
 
   /**
@@ -39,16 +40,19 @@ public final class EndpointPicker extends SubchannelPicker {
    * @param failures why the other endpoints cannot be reached, for those where an attempt has
    *     failed
    * @param isOutage whether no endpoint can be reached
+   * @param misconfiguration why waiting for an endpoint is in vain; null if it is not
    * @param strategies how to choose among the connections; shared by all pickers of one channel
    */
   public EndpointPicker(
       PickTargets targets,
       Map<Endpoint, Status> failures,
       boolean isOutage,
+      @Nullable Status misconfiguration,
       Map<RequiredMember, PickStrategy> strategies) {
     this.targets = targets;
     this.failures = Map.copyOf(failures);
     this.outageStatus = isOutage ? failures.values().stream().findAny().orElse(null) : null;
+    this.misconfiguration = misconfiguration;
     this.strategies = strategies;
   }
 
@@ -85,9 +89,7 @@ public final class EndpointPicker extends SubchannelPicker {
       }
       attempt.leaveStreamSource();
     }
-    return connections.isEmpty()
-        ? none(attempt.request().pinned())
-        : choose(attempt, connections).pick(attempt);
+    return connections.isEmpty() ? none(attempt) : choose(attempt, connections).pick(attempt);
   }
 
   private EndpointConnection choose(CallAttempt attempt, List<EndpointConnection> connections) {
@@ -150,12 +152,21 @@ public final class EndpointPicker extends SubchannelPicker {
    * Returns the pick result for a call that no connection can take. It waits for the next picker,
    * or for its deadline. But a call that may only use one endpoint fails immediately if an attempt
    * to connect there has failed.
+   *
+   * <p>While the endpoints are misconfigured, each failure to connect brings a new picker. A call
+   * waits for one of them, so that it does not fail for an outdated reason, and a caller that
+   * retries does not spin.
    */
-  private PickResult none(@Nullable Endpoint pinned) {
+  private PickResult none(CallAttempt attempt) {
+    Endpoint pinned = attempt.request().pinned();
     Status failure = pinned == null ? null : failures.get(pinned);
-    return pinned == null || failure == null
-        ? PickResult.withNoResult()
-        : PickResult.withDrop(UnreachableEndpointException.status(pinned, failure));
+    if (pinned != null && failure != null) {
+      return PickResult.withDrop(UnreachableEndpointException.status(pinned, failure));
+    }
+    boolean hasWaited = attempt.markWaiting();
+    return hasWaited && misconfiguration != null
+        ? PickResult.withDrop(misconfiguration)
+        : PickResult.withNoResult();
   }
 
   @Override

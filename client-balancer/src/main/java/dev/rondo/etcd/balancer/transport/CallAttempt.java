@@ -40,6 +40,7 @@ public final class CallAttempt extends ClientStreamTracer {
   private @Nullable GuardedCall<?, ?> call; // set before the attempt starts
   private volatile @Nullable EndpointConnection connection;
   private volatile @Nullable EndpointConnection streamSource;
+  private volatile boolean hasWaited;
   private volatile boolean isEnded;
   private volatile @Nullable Status evictionReason;
   private volatile boolean isStarted;
@@ -75,6 +76,13 @@ public final class CallAttempt extends ClientStreamTracer {
 
   public static @Nullable CallAttempt of(CallOptions options) {
     return options.getOption(KEY);
+  }
+
+  /** Records that no endpoint could take the attempt, and returns whether that was so before. */
+  public boolean markWaiting() {
+    boolean before = hasWaited;
+    hasWaited = true;
+    return before;
   }
 
   /** Returns the endpoint that was used last; null if there was none. */

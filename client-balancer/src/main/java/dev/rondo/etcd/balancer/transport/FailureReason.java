@@ -104,7 +104,9 @@ public final class FailureReason {
     Code code = Code.of(status.getCode().value(), status.getDescription());
     return new EndpointFailure(
         code.text() == null ? Code.UNAVAILABLE : code,
-        isClosedWithoutResponse(reason) ? reason + tlsHint(endpoint) : reason,
+        isClosedWithoutResponse(status)
+            ? reason + " (it may expect " + otherScheme(endpoint) + ")"
+            : reason,
         cause);
   }
 
@@ -112,21 +114,22 @@ public final class FailureReason {
    * Returns whether the server accepted the connection and closed it without a response. Servers do
    * so if they expect TLS and the client uses plaintext, or the other way round.
    */
-  private static boolean isClosedWithoutResponse(String reason) {
+  public static boolean isClosedWithoutResponse(Status status) {
+    String reason = of(status);
     return reason.startsWith("Network closed for unknown reason")
-        || reason.startsWith("Connection reset")
+        || reason.contains("Connection reset")
+        || reason.contains("Broken pipe")
         || reason.startsWith("Connection closed while performing TLS negotiation");
   }
 
-  private static String tlsHint(Endpoint endpoint) {
-    String other =
-        switch (endpoint.scheme()) {
-          case HTTP -> "https";
-          case HTTPS -> "http";
-          case UNIX -> "unixs";
-          case UNIXS -> "unix";
-        };
-    return " (it may expect " + other + ")";
+  /** Returns the scheme with TLS for an endpoint without, and the other way round. */
+  public static String otherScheme(Endpoint endpoint) {
+    return switch (endpoint.scheme()) {
+      case HTTP -> "https";
+      case HTTPS -> "http";
+      case UNIX -> "unixs";
+      case UNIXS -> "unix";
+    };
   }
 
   /**

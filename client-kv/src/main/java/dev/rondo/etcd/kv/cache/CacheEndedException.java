@@ -37,9 +37,10 @@ public final class CacheEndedException extends EtcdException {
     if (end instanceof CacheEnd.Refused refused) {
       EtcdException failure = refused.failure();
       String where = failure.endpoint().orElse(null);
-      return new CacheEndedException(end, failure.code(), where, "it was refused", failure);
+      return new CacheEndedException(
+          end, failure.code(), where, "it was refused: " + failure.reason(), failure);
     }
-    return new CacheEndedException(end, Code.CLOSED, null, "the connection was closed", null);
+    return new CacheEndedException(end, Code.CLOSED, null, "the client was closed", null);
   }
 
   /** Returns why the cache ended. */

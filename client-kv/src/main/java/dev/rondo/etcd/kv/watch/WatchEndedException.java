@@ -46,9 +46,10 @@ public final class WatchEndedException extends EtcdException {
     if (end instanceof WatchEnd.Refused refused) {
       EtcdException failure = refused.failure();
       String where = failure.endpoint().orElse(null);
-      return new WatchEndedException(end, failure.code(), where, "it was refused", failure);
+      return new WatchEndedException(
+          end, failure.code(), where, "it was refused: " + failure.reason(), failure);
     }
-    return new WatchEndedException(end, Code.CLOSED, null, "the connection was closed", null);
+    return new WatchEndedException(end, Code.CLOSED, null, "the client was closed", null);
   }
 
   /** Returns why the watch ended. */

@@ -420,13 +420,14 @@ class TlsTest {
   void plaintextToATlsMemberIsReported() {
     String url = cluster.endpoints().get(0).replace("https:", "http:");
     try (Etcd client = Etcd.builder().endpoints(url).build()) {
-      EtcdException refusal = refusedCall(client);
+      EtcdException refusal =
+          catchThrowableOfType(EtcdException.class, () -> client.kv().put("k", "v"));
 
       assertThat(refusal.code()).isEqualTo(Code.UNAVAILABLE);
       assertThat(refusal.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
       assertThat(refusal)
-          .hasMessageStartingWith("put: no endpoint could be reached within PT1S: " + url + ": ")
-          .hasMessageContaining("(it may expect https)");
+          .hasMessageStartingWith("put: no endpoint could be reached: " + url + ": ")
+          .hasMessageContaining("the server expects https.");
     }
   }
 
@@ -435,13 +436,14 @@ class TlsTest {
     try (EtcdCluster clear = backend.cluster().start()) {
       String url = clear.endpoints().get(0).replace("http:", "https:");
       try (Etcd client = Etcd.builder().endpoints(url).tls(trusting()).build()) {
-        EtcdException refusal = refusedCall(client);
+        EtcdException refusal =
+            catchThrowableOfType(EtcdException.class, () -> client.kv().put("k", "v"));
 
         assertThat(refusal.code()).isEqualTo(Code.UNAVAILABLE);
         assertThat(refusal.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
         assertThat(refusal)
-            .hasMessageStartingWith("put: no endpoint could be reached within PT1S: " + url + ": ")
-            .hasMessageContaining("(it may expect http)");
+            .hasMessageStartingWith("put: no endpoint could be reached: " + url + ": ")
+            .hasMessageContaining("the server expects http.");
       }
     }
   }

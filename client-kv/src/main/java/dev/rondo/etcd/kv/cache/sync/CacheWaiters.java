@@ -213,7 +213,8 @@ final class CacheWaiters {
     String detail =
         "revision %s was not reached within %s; the cache is at %s"
             .formatted(waiter.revision, timeout, contents.revision());
-    EtcdException failure = failure(Code.DEADLINE_EXCEEDED, detail, lastFailure);
+    EtcdException failure =
+        failure(Code.DEADLINE_EXCEEDED, calls.withReason(detail, lastFailure), lastFailure);
     remove(waiter);
     finish(waiter, null, failure);
   }

@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Blocking;
@@ -81,18 +82,22 @@ public final class WatchedKeyCache implements KeyCache {
     if (reason != null) {
       return CacheEndedException.of(reason, options);
     }
-    Code code = failure instanceof EtcdException known ? known.code() : Code.UNKNOWN;
+    if (!(failure instanceof EtcdException known)) {
+      return failure;
+    }
+    Code code = known.code();
     if (code == Code.CLOSED) {
       return CacheEndedException.of(new CacheEnd.ConnectionClosed(), options);
     }
-    if (code == Code.DEADLINE_EXCEEDED || code == Code.UNAVAILABLE) {
-      boolean isOutage = code == Code.UNAVAILABLE; // no endpoint is connected
-      return failure(
-          Code.DEADLINE_EXCEEDED,
-          "the cache was not loaded and watched within " + calls.settings().timeout(),
-          isOutage ? failure : failure.getCause());
+    boolean isOutage = code == Code.UNAVAILABLE && !(known instanceof MisconfigurationException);
+    if (code == Code.DEADLINE_EXCEEDED || isOutage) {
+      Throwable cause = isOutage ? failure : failure.getCause();
+      String late = "the cache was not loaded and watched within " + calls.settings().timeout();
+      return failure(Code.DEADLINE_EXCEEDED, calls.withReason(late, cause), cause);
     }
-    return failure;
+    return known instanceof WatchEndedException
+        ? known
+        : EtcdException.of(code, WriteOutcome.NOT_APPLIED, "cache", known.reason(), known);
   }
 
   private static EtcdException failure(Code code, String detail, @Nullable Throwable cause) {

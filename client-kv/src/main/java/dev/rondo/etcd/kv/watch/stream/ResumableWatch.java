@@ -324,7 +324,7 @@ public final class ResumableWatch implements Watch, WatchBuffer.BufferListener {
   /** Called when the stream ended or could not be opened. */
   void streamEnded(@Nullable EtcdException failure) {
     lastFailure = failure;
-    if (failure != null && preventsCreation(failure.code())) {
+    if (failure != null && preventsCreation(failure)) {
       end(new WatchEnd.Refused(failure));
       return;
     }
@@ -357,14 +357,9 @@ public final class ResumableWatch implements Watch, WatchBuffer.BufferListener {
     }
   }
 
-  /** Returns whether retries cannot succeed after this error, if the watch was never created. */
-  static boolean isPermanent(Code code) {
-    return code == Code.AUTH_FAILED || code == Code.INCOMPATIBLE_LIBRARY;
-  }
-
   /** Returns whether this error ends the wait for the creation of this watch. */
-  private boolean preventsCreation(Code code) {
-    return !isCreated && (isPermanent(code) || TokenRefusal.isFinal(code, calls));
+  boolean preventsCreation(EtcdException failure) {
+    return !isCreated && calls.isFinal(failure);
   }
 
   /** Returns whether this watch was created, and outlasts an error that a rotation may cause. */
@@ -407,14 +402,10 @@ public final class ResumableWatch implements Watch, WatchBuffer.BufferListener {
     CompletableFuture<?> read = reader.readAnyKey(range);
     check = read;
     var unused =
-        read.whenComplete((done, failure) -> manager.run(() -> checked(read, by, denial, failure)));
+        read.whenComplete((done, failure) -> manager.run(() -> checked(read, by, failure)));
   }
 
-  private void checked(
-      CompletableFuture<?> read,
-      WatchStream by,
-      EtcdException denial,
-      @Nullable Throwable failure) {
+  private void checked(CompletableFuture<?> read, WatchStream by, @Nullable Throwable failure) {
     if (check != read) {
       return;
     }
@@ -424,8 +415,8 @@ public final class ResumableWatch implements Watch, WatchBuffer.BufferListener {
       by.becomeStale();
       manager.retryLater(this);
     } else if (failure instanceof EtcdException found && found.code() == Code.PERMISSION_DENIED) {
-      end(new WatchEnd.Refused(denial));
-    } else if (failure instanceof EtcdException found && preventsCreation(found.code())) {
+      end(new WatchEnd.Refused(found)); // which names the user and the range
+    } else if (failure instanceof EtcdException found && preventsCreation(found)) {
       end(new WatchEnd.Refused(found));
     } else {
       manager.retryLater(this);
@@ -518,7 +509,7 @@ public final class ResumableWatch implements Watch, WatchBuffer.BufferListener {
   private void creationTimedOut(Duration timeout) {
     if (!isCreated && !isOver) {
       String operation = WatchStream.WATCH.operation();
-      String detail = "the watch was not created within " + timeout;
+      String detail = calls.withReason("the watch was not created within " + timeout, lastFailure);
       // the first refusal is only the end of an old token
       Code code = refusals > 1 && lastFailure != null ? lastFailure.code() : Code.DEADLINE_EXCEEDED;
       EtcdException failure =

@@ -85,7 +85,8 @@ final class Resync {
       rest = watch.range();
       revision = Revision.NONE;
       startLater();
-    } else if (code.text() != null && !code.isTransient() && !watch.waitsForCredentials(code)) {
+    } else if (watch.preventsCreation(known)
+        || (code.text() != null && !code.isTransient() && !watch.waitsForCredentials(code))) {
       watch.end(new WatchEnd.Refused(known));
     } else {
       startLater();

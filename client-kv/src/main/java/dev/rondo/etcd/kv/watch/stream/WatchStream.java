@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
@@ -349,7 +350,9 @@ final class WatchStream implements StreamListener<WatchResponse> {
     }
     String reason = response.getCancelReason();
     Code code = reason.isEmpty() ? Code.CANCELLED : Code.of(2, reason);
-    watch.refused(this, failure(code, reason.isEmpty() ? "the server cancelled it" : reason));
+    watch.refused(
+        this,
+        failure(code, reason.isEmpty() ? "the server cancelled it" : Advice.addTo(reason, code)));
   }
 
   private void scheduleRefreshProgress() {

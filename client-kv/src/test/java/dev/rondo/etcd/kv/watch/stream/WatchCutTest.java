@@ -42,7 +42,7 @@ class WatchCutTest {
         Stream.concat(
             Stream.of(Optional.empty()),
             Arrays.stream(Code.values())
-                .filter(code -> !ResumableWatch.isPermanent(code))
+                .filter(code -> code != Code.AUTH_FAILED && code != Code.INCOMPATIBLE_LIBRARY)
                 .map(Optional::of));
     return ends.flatMap(
         end ->

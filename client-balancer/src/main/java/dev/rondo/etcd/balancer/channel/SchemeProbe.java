@@ -1,0 +1,86 @@
+package dev.rondo.etcd.balancer.channel;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.transport.FailureReason;
+import io.grpc.Status;
+import java.io.IOException;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+
+/**
+ * Finds out whether a server that closes connections without a response expects the other scheme.
+ * It may also be a port forwarder, such as Docker's, in front of a member that is still starting.
+ * So the probe sends the first bytes of the other protocol, and nothing else.
+ *
+ * <p>Runs in gRPC's synchronization context, except for the probe itself.
+ */
+final class SchemeProbe {
+  /** Begins the description of a failure that the probe has explained. */
+  static final String EXPECTS = "the server expects ";
+
+  private static final long INTERVAL = Duration.ofSeconds(5).toNanos();
+  private static final int TIMEOUT_MILLIS = 3_000;
+
+  /** An empty ClientHello, to which a TLS server responds with an alert. */
+  private static final byte[] TLS_HELLO = {22, 3, 1, 0, 4, 1, 0, 0, 0};
+
+  private static final int TLS_ALERT = 21; // the first byte of a record
+
+  /** The preface with empty settings, to which an HTTP/2 server responds with its own. */
+  private static final byte[] HTTP2_PREFACE =
+      "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0".getBytes(US_ASCII);
+
+  private static final int HTTP2_SETTINGS = 4; // the fourth byte of a frame
+
+  private final Endpoint endpoint;
+  private final ChannelSettings settings;
+  private long nextProbe = System.nanoTime();
+  private volatile boolean isSchemeWrong;
+
+  SchemeProbe(Endpoint endpoint, ChannelSettings settings) {
+    this.endpoint = endpoint;
+    this.settings = settings;
+  }
+
+  /** Returns a failure with what the last probe has found, and starts another one if it is due. */
+  Status explain(Status failure) {
+    if (!FailureReason.isClosedWithoutResponse(failure) || endpoint.scheme().isSocketFile()) {
+      return failure;
+    }
+    long now = System.nanoTime();
+    if (now - nextProbe >= 0) {
+      nextProbe = now + INTERVAL;
+      settings.lookupExecutor().execute(() -> isSchemeWrong = speaksOtherScheme());
+    }
+    return isSchemeWrong
+        ? Status.UNAVAILABLE.withDescription(EXPECTS + FailureReason.otherScheme(endpoint))
+        : failure;
+  }
+
+  private boolean speaksOtherScheme() {
+    try {
+      return settings.hosts().addresses(endpoint).stream().anyMatch(this::speaksOtherScheme);
+    } catch (UnknownHostException e) {
+      return false; // the next attempt to connect reports it
+    }
+  }
+
+  private boolean speaksOtherScheme(SocketAddress address) {
+    boolean triesTls = !endpoint.scheme().isSecure();
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      socket.setSoTimeout(TIMEOUT_MILLIS);
+      socket.connect(address, TIMEOUT_MILLIS);
+      socket.getOutputStream().write(triesTls ? TLS_HELLO : HTTP2_PREFACE);
+      byte[] response = socket.getInputStream().readNBytes(4);
+      return response.length == 4
+          && (triesTls ? response[0] == TLS_ALERT : response[3] == HTTP2_SETTINGS);
+    } catch (IOException e) {
+      return false; // it speaks neither
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package dev.rondo.etcd.balancer.internal;
+
+import dev.rondo.etcd.api.Code;
+
+/** Adds what to do to the errors that programs meet first, because etcd's texts do not say it. */
+public final class Advice {
+  private Advice() {}
+
+  /** Returns {@code reason}, followed by a sentence of advice if there is one for this code. */
+  public static String addTo(String reason, Code code) {
+    String advice =
+        switch (code) {
+          case USER_EMPTY ->
+              "The cluster requires a login: set user(name, password) on the builder";
+          case AUTH_FAILED -> "Correct the name or the password of user(...)";
+          case NO_LEADER -> "Check that a majority of the members run and reach each other";
+          case REQUEST_TOO_LARGE ->
+              "Send less at once, or raise etcd's --max-request-bytes (1.5 MiB by default)";
+          case RESPONSE_TOO_LARGE ->
+              "Read less at once with limit(...) or scan(...), or raise the maximum";
+          case TOO_MANY_OPS ->
+              "Split the transaction, or raise etcd's --max-txn-ops (128 by default)";
+          case DUPLICATE_KEY -> "Write each key only once in a transaction";
+          case LEASE_NOT_FOUND ->
+              "It has expired or was revoked; keep(ttl) renews a lease, grant(ttl) does not";
+          case COMPACTED -> "Use a newer revision";
+          case FUTURE_REVISION -> "Use a revision from a result of this cluster";
+          case NO_SPACE -> "Compact, defragment each member, and disarm the alarm";
+          default -> "";
+        };
+    return advice.isEmpty() ? reason : reason + ". " + advice;
+  }
+}
