@@ -140,16 +140,15 @@ public final class CredentialBundle {
 
   /**
    * Adds details of the client certificate to a failure if the server has refused that certificate,
-   * because the TLS alert does not give the reason. Adds advice if the JDK has refused a host name
-   * as such.
+   * because the TLS alert does not give the reason. Also says if the JDK has refused a host name as
+   * such.
    */
   public Status explain(Status failure) {
-    if (hasCause(failure, CertificateException.class, ILLEGAL_NAME)) {
+    if (hasCause(failure.getCause(), CertificateException.class, ILLEGAL_NAME)) {
       return failure.withDescription(
-          "the JDK cannot verify a host name of this form, such as one with an underscore: set"
-              + " Tls.Builder.serverName to another name in the server's certificate");
+          "No name matching this host is valid for the JDK, which refuses underscores, for example");
     }
-    if (renewable == null || !hasCause(failure, SSLException.class, CERTIFICATE_ALERT)) {
+    if (renewable == null || !isAboutOurCertificate(failure.getCause())) {
       return failure;
     }
     Identity ours = identity;
@@ -159,9 +158,14 @@ public final class CredentialBundle {
             + (ours == null ? "we showed no certificate" : ours.describe(Instant.now())));
   }
 
+  /** Returns whether a server has refused the client certificate, or that there was none. */
+  public static boolean isAboutOurCertificate(@Nullable Throwable failure) {
+    return hasCause(failure, SSLException.class, CERTIFICATE_ALERT);
+  }
+
   private static boolean hasCause(
-      Status failure, Class<? extends Exception> type, Pattern message) {
-    for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
+      @Nullable Throwable failure, Class<? extends Exception> type, Pattern message) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (type.isInstance(cause)
           && cause.getMessage() != null
           && message.matcher(cause.getMessage()).find()) {

@@ -58,11 +58,7 @@ final class UnderscoreTrustManager extends X509ExtendedTrustManager {
     List<String> names = dnsNames(certificate);
     if (names.stream().noneMatch(host::equalsIgnoreCase)) {
       throw new CertificateException(
-          "the server's certificate has the DNS names "
-              + names
-              + ", but not "
-              + host
-              + ": add exactly this name to it, or set Tls.Builder.serverName to one that it has");
+          "No subject alternative DNS name is exactly " + host + "; the certificate has " + names);
     }
   }
 

@@ -61,6 +61,11 @@ public final class Account {
         .build();
   }
 
+  /** Returns the name for messages, without a line end. */
+  String user() {
+    return FileText.trim(user);
+  }
+
   void erase() {
     Arrays.fill(password, (byte) 0);
     if (trimmed != null) {

@@ -6,6 +6,7 @@ import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.wire.AuthGrpc;
 import dev.rondo.etcd.wire.AuthenticateRequest;
 import dev.rondo.etcd.wire.AuthenticateResponse;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -64,6 +65,11 @@ final class PasswordAuthenticator implements Login.Authenticator {
 
   private CompletableFuture<String> send(Account reading) {
     return calls.call(AUTHENTICATE, reading.toRequest(), AuthenticateResponse::getToken);
+  }
+
+  @Override
+  public Optional<String> user() {
+    return Optional.of(account.user());
   }
 
   @Override

@@ -6,6 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.OpenSsl;
 import dev.rondo.etcd.balancer.Tls;
+import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.DnsRecords;
@@ -88,15 +89,12 @@ class UnderscoreHostTest {
             HOST,
             dns("shop_etcd_10"),
             trusting(),
-            "[shop_etcd_10], but not shop_etcd_1: add exactly this name"),
-        arguments(HOST, dns("shop-etcd-1"), trusting(), "[shop-etcd-1], but not"),
-        arguments("etcd_1.shop.test", dns("*.shop.test"), trusting(), "[*.shop.test], but not"),
+            "exactly shop_etcd_1; the certificate has [shop_etcd_10]"),
+        arguments(HOST, dns("shop-etcd-1"), trusting(), "Use a host that the certificate names"),
+        arguments("etcd_1.shop.test", dns("*.shop.test"), trusting(), "has [*.shop.test]"),
         arguments(
-            HOST,
-            issue("subjectKeyIdentifier=hash"),
-            trusting(),
-            "[], but not"), // only the common name
-        arguments(HOST, issue("subjectAltName=IP:127.0.0.1"), trusting(), "[], but not"),
+            HOST, issue("subjectKeyIdentifier=hash"), trusting(), "has []"), // only the common name
+        arguments(HOST, issue("subjectAltName=IP:127.0.0.1"), trusting(), "has []"),
         arguments(HOST, OTHERS.expiredMember(0), Tls.builder().trust(OTHERS.ca()), "NotAfter"),
         arguments(HOST, dns(HOST), Tls.builder().trust(OTHERS.ca()), untrusted),
         arguments(
@@ -106,10 +104,7 @@ class UnderscoreHostTest {
             "Extended key usage"),
         arguments(HOST, dns(HOST), Tls.builder(), untrusted),
         arguments(
-            HOST,
-            dns(HOST),
-            Tls.builder().sslContext(jdkContext()),
-            "set Tls.Builder.serverName to another name"));
+            HOST, dns(HOST), Tls.builder().sslContext(jdkContext()), "set Tls.Builder.serverName"));
   }
 
   private static SSLContext jdkContext() throws Exception {
@@ -147,18 +142,12 @@ class UnderscoreHostTest {
       String host, CertificateFiles certificate, Tls.Builder tls, String reason) {
     try (ScriptedServer server = ScriptedServer.builder().tls(certificate).start();
         Connection connection = connect(host, server, tls)) {
-      var failure =
-          Polling.find(
-              "a failure",
-              LIMIT,
-              () ->
-                  connection
-                      .endpoints()
-                      .get(0)
-                      .lastFailure()
-                      .filter(last -> last.cause().isPresent()));
+      Polling.find(
+          "a failure",
+          LIMIT,
+          () -> connection.endpoints().get(0).lastFailure().flatMap(EndpointFailure::cause));
 
-      assertThat(failure.reason()).contains(reason);
+      assertThat(connection.outageReason().orElseThrow()).contains(reason);
     }
   }
 }
