@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.channel;
 
+import dev.rondo.etcd.balancer.transport.NegotiationHook;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;

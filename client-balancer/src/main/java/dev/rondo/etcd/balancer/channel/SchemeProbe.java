@@ -49,7 +49,8 @@ final class SchemeProbe {
 
   /** Returns a failure with what the last probe has found, and starts another one if it is due. */
   Status explain(Status failure) {
-    if (!FailureReason.isClosedWithoutResponse(failure) || endpoint.scheme().isSocketFile()) {
+    boolean isDirectTcp = !endpoint.scheme().isSocketFile() && settings.proxy() == null;
+    if (!isDirectTcp || !FailureReason.isClosedWithoutResponse(failure)) {
       return failure;
     }
     long now = System.nanoTime();

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.transport;
 
+import java.util.regex.Pattern;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
@@ -12,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Describes a failure in one line, with gRPC's description and the root cause. */
 public final class FailureReason {
-  /** The start of the text that gRPC adds about Netty's handlers, which does not help users. */
-  private static final String PIPELINE = "\nChannel Pipeline: [";
+  /** The text that gRPC adds about Netty's handlers, which does not help users. */
+  private static final Pattern PIPELINE = Pattern.compile("\nChannel Pipeline: \\[[^]]*]");
 
   private FailureReason() {}
 
@@ -76,8 +77,7 @@ public final class FailureReason {
     if (said == null) {
       return null;
     }
-    int pipeline = said.indexOf(PIPELINE);
-    return oneLine(pipeline < 0 ? said : said.substring(0, pipeline));
+return oneLine(PIPELINE.matcher(said).replaceAll(""));
   }
 
   private static @Nullable String cause(Status status) {

@@ -26,8 +26,7 @@ public final class ServerStreamLimit {
    */
   public static ChannelCredentials observedBy(ChannelCredentials credentials) {
     try {
-      return InternalNettyChannelCredentials.create(
-          new ObservedFactory(InternalNettyChannelCredentials.toNegotiator(credentials)));
+return NegotiationHook.add(credentials, ServerStreamLimit::observe);
     } catch (LinkageError e) {
       return credentials;
     }
@@ -47,38 +46,11 @@ public final class ServerStreamLimit {
     return made == null ? Integer.MAX_VALUE : made.local().maxActiveStreams();
   }
 
-  private record ObservedFactory(InternalProtocolNegotiator.ClientFactory factory)
-      implements InternalProtocolNegotiator.ClientFactory {
-    @Override
-    public InternalProtocolNegotiator.ProtocolNegotiator newNegotiator() {
-      return new Observed(factory.newNegotiator());
+  private static ChannelHandler observe(GrpcHttp2ConnectionHandler grpc, ChannelHandler next) {
+    ServerStreamLimit limit = grpc.getEagAttributes().get(KEY);
+    if (limit != null) {
+      limit.connection = grpc.connection();
     }
-
-    @Override
-    public int getDefaultPort() {
-      return factory.getDefaultPort();
-    }
-  }
-
-  private record Observed(InternalProtocolNegotiator.ProtocolNegotiator negotiator)
-      implements InternalProtocolNegotiator.ProtocolNegotiator {
-    @Override
-    public AsciiString scheme() {
-      return negotiator.scheme();
-    }
-
-    @Override
-    public ChannelHandler newHandler(GrpcHttp2ConnectionHandler handler) {
-      ServerStreamLimit limit = handler.getEagAttributes().get(KEY);
-      if (limit != null) {
-        limit.connection = handler.connection();
-      }
-      return negotiator.newHandler(handler);
-    }
-
-    @Override
-    public void close() {
-      negotiator.close();
-    }
+    return next;
   }
 }

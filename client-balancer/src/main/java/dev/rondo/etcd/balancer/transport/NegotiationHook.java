@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.transport;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -9,7 +9,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.util.AsciiString;
 
 /** Takes part in setting up each connection of a channel. gRPC allows that only to credentials. */
-interface NegotiationHook {
+public interface NegotiationHook {
   /**
    * Returns the first handler of a new connection.
    *
