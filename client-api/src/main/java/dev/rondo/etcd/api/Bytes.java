@@ -14,7 +14,8 @@ import java.util.HexFormat;
  * sends them. The order is that of keys in etcd: lexicographic by unsigned bytes; a prefix comes
  * before longer sequences.
  *
- * <p>{@link #toString} returns only the size, because values may be secrets.
+ * <p>{@link #utf8()} returns the content as text. {@link #toString} does not, because values may be
+ * secrets.
  */
 public final class Bytes implements Comparable<Bytes> {
   static {
@@ -150,9 +151,9 @@ public final class Bytes implements Comparable<Bytes> {
     return Arrays.hashCode(array);
   }
 
-  /** Returns the size, never the content. */
+  /** Returns the size, never the content: for that, call {@link #utf8()} or {@link #hex}. */
   @Override
   public String toString() {
-    return "Bytes[" + array.length + "]";
+    return "Bytes[size=" + array.length + ", read with utf8() or hex()]";
   }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.api;
 
+import dev.rondo.etcd.api.internal.KeyText;
 import java.util.Arrays;
 
 /**
@@ -106,6 +107,25 @@ public record KeyRange(Bytes start, Bytes end) {
       return key.equals(start);
     }
     return key.compareTo(start) >= 0 && (isOpenEnded() || key.compareTo(end) < 0);
+  }
+
+  /** Returns the kind of range and its keys as text, such as {@code KeyRange[prefix="orders/"]}. */
+  @Override
+  public String toString() {
+    return "KeyRange[" + describe() + "]";
+  }
+
+  private String describe() {
+    String first = KeyText.of(start);
+    if (isSingleKey()) {
+      return "key=" + first;
+    }
+    if (isOpenEnded()) {
+      return equals(ALL) ? "all" : "from=" + first;
+    }
+    return end.equals(endOfPrefix(start))
+        ? "prefix=" + first
+        : "start=" + first + ", end=" + KeyText.of(end);
   }
 
   /** Increments the last byte that is not 0xff and drops the bytes after it. */

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.api;
 
+import dev.rondo.etcd.api.internal.KeyText;
+
 /**
  * A key and its value at some revision.
  *
@@ -24,5 +26,15 @@ public record KeyValue(
    */
   public <T> T value(Codec<T> codec) {
     return DecodingException.decode(codec, value, this);
+  }
+
+  /**
+   * Returns all components, with the key as text and only the size of the value, which may be a
+   * secret. {@code value().utf8()} returns the value as text.
+   */
+  @Override
+  public String toString() {
+    return "KeyValue[key=%s, value=%s, createRevision=%s, modRevision=%s, version=%s, lease=%s]"
+        .formatted(KeyText.of(key), value, createRevision, modRevision, version, lease);
   }
 }

@@ -94,7 +94,7 @@ class BytesTest {
   void tellsItsSizeAndNeverWhatIsInside() {
     Bytes secret = Bytes.utf8("hunter2");
 
-    assertThat(secret).hasToString("Bytes[7]");
+    assertThat(secret).hasToString("Bytes[size=7, read with utf8() or hex()]");
   }
 
   @Test

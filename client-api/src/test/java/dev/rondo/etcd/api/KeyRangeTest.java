@@ -108,8 +108,12 @@ class KeyRangeTest {
   }
 
   @Test
-  void neverShowsKeys() {
-    assertThat(KeyRange.prefix("secret")).hasToString("KeyRange[start=Bytes[6], end=Bytes[6]]");
+  void showsItsKindAndItsKeys() {
+    assertThat(KeyRange.key("a\n")).hasToString("KeyRange[key=\"a\\n\"]");
+    assertThat(KeyRange.prefix("a/")).hasToString("KeyRange[prefix=\"a/\"]");
+    assertThat(KeyRange.interval("a", "c\n")).hasToString("KeyRange[start=\"a\", end=\"c\\n\"]");
+    assertThat(KeyRange.from("a")).hasToString("KeyRange[from=\"a\"]");
+    assertThat(KeyRange.all()).hasToString("KeyRange[all]");
   }
 
   private static Bytes bytes(int... values) {

@@ -87,4 +87,9 @@ public final class ScanPage {
     }
     return read(reader, rest, page.revision(), page.nextSize(), options);
   }
+
+  @Override
+  public String toString() {
+    return "ScanPage[revision=%s, kvs=%s, isLast=%s]".formatted(revision(), kvs(), isLast());
+  }
 }

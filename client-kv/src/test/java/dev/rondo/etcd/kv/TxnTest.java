@@ -287,10 +287,10 @@ class TxnTest {
   }
 
   @Test
-  void neverShowsKeysOrValues() {
+  void neverShowsValues() {
     Txn txn = Txn.when(value("secret").isEqualTo("hunter2")).then(put("secret", "hunter3"));
 
-    assertThat(txn.toString()).doesNotContain("secret", "hunter2", "hunter3");
+    assertThat(txn.toString()).doesNotContain("hunter2", "hunter3");
   }
 
   @Test

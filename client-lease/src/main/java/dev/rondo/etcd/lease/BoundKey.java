@@ -2,6 +2,7 @@ package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.internal.KeyText;
 import java.util.Optional;
 
 /**
@@ -23,5 +24,11 @@ public record BoundKey(Bytes key, State state, Optional<EtcdException> failure) 
      * as it is deleted. Another {@link SelfHealingLease#bind bind} overwrites it.
      */
     TAKEN
+  }
+
+  /** Returns all components, with the key as text. */
+  @Override
+  public String toString() {
+    return "BoundKey[key=%s, state=%s, failure=%s]".formatted(KeyText.of(key), state, failure);
   }
 }

@@ -3,6 +3,7 @@ package dev.rondo.etcd.lease;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.ResponseHeader;
+import dev.rondo.etcd.api.internal.KeyText;
 import java.time.Duration;
 import java.util.List;
 
@@ -21,5 +22,12 @@ public record LeaseTimeToLive(
   /** Copies the keys. */
   public LeaseTimeToLive {
     keys = List.copyOf(keys);
+  }
+
+  /** Returns all components, with the keys as text. */
+  @Override
+  public String toString() {
+    return "LeaseTimeToLive[header=%s, id=%s, remaining=%s, granted=%s, keys=%s]"
+        .formatted(header, id, remaining, granted, keys.stream().map(KeyText::of).toList());
   }
 }

@@ -3,6 +3,7 @@ package dev.rondo.etcd.kv.watch;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.api.internal.KeyText;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,7 +51,13 @@ public interface WatchEvent {
    * @param revision the revision of the deletion
    * @param prevKv the previous key-value pair, if it was requested and is not compacted
    */
-  record Delete(Bytes key, Revision revision, Optional<KeyValue> prevKv) implements Change {}
+  record Delete(Bytes key, Revision revision, Optional<KeyValue> prevKv) implements Change {
+    /** Returns all components, with the key as text. */
+    @Override
+    public String toString() {
+      return "Delete[key=%s, revision=%s, prevKv=%s]".formatted(KeyText.of(key), revision, prevKv);
+    }
+  }
 
   /**
    * All changes up to a revision were delivered; see {@link WatchOptions#progressNotify}.

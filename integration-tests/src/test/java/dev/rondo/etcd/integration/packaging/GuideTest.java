@@ -76,7 +76,7 @@ class GuideTest {
     try {
       kv.put("orders/17", "paid");
     } catch (OutcomeUnknownException e) { // the server may have applied it: read the key
-      show(kv.get("orders/17"));
+      show(kv.get("orders/17").map(found -> found.value().utf8()).orElse("missing"));
     }
 
     assertThat(kv.get("orders/17")).isPresent();

@@ -725,7 +725,6 @@ class KeyCacheTest {
 
     assertThat(cache.snapshot()).hasToString("CacheSnapshot[revision=2, keys=1]");
     assertThat(cache.toString()).doesNotContain("secret");
-    assertThat(cache.snapshot().map().toString()).doesNotContain("secret");
   }
 
   @Test
