@@ -44,7 +44,11 @@ public final class EtcdNamespace {
     return coordination;
   }
 
-  /** Returns the nested namespace with the additional {@code prefix}, encoded in UTF-8. */
+  /**
+   * Returns the nested namespace with the additional {@code prefix}, encoded in UTF-8. End the
+   * prefix with a separator, such as {@code /}: the namespace {@code tenant-7} also reads and
+   * deletes the keys of {@code tenant-70}.
+   */
   public EtcdNamespace namespace(String prefix) {
     return namespace(Bytes.utf8(prefix));
   }
@@ -52,7 +56,7 @@ public final class EtcdNamespace {
   /**
    * Returns the nested namespace with the additional {@code prefix}.
    *
-   * @param prefix at least one byte
+   * @param prefix at least one byte; no separator is added, so the prefix should end with one
    */
   public EtcdNamespace namespace(Bytes prefix) {
     return new EtcdNamespace(

@@ -77,7 +77,7 @@ public class AsyncKvClient {
     this.calls = calls;
     this.namespace = namespace;
     this.guards = guards;
-    this.requests = new Requests(namespace);
+    this.requests = new Requests(calls, namespace);
     this.results = new Results(namespace);
   }
 

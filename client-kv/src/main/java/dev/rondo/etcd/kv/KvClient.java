@@ -281,7 +281,7 @@ public class KvClient {
    * delivers each change exactly once; see {@link Watch}.
    *
    * <p>Blocks until a server has created the watch. The listener may be called before this method
-   * returns.
+   * returns. The watch does not keep the JVM running: all threads of the client are daemon threads.
    *
    * @throws EtcdException with code {@code DEADLINE_EXCEEDED} if that takes longer than the timeout
    *     of this client, or with another code if the server refuses the watch
@@ -308,6 +308,8 @@ public class KvClient {
 
   /**
    * Returns a client for the keys under a prefix, encoded in UTF-8; see {@link #namespace(Bytes)}.
+   * End the prefix with a separator, such as {@code /}: the namespace {@code tenant-7} also reads
+   * and deletes the keys of {@code tenant-70}.
    */
   public KvClient namespace(String prefix) {
     return namespace(Bytes.utf8(prefix));
@@ -322,7 +324,9 @@ public class KvClient {
    * <p>The key that equals the prefix is not part of the namespace, because its name would be
    * empty. {@link #compact} still affects the whole cluster.
    *
-   * @param prefix at least one byte; no separator is added, so the prefix should end with one
+   * @param prefix at least one byte; no separator is added, so the prefix should end with one. If
+   *     it ends with a letter or digit, the first delete of a range that may include keys of a
+   *     longer prefix logs a warning
    */
   public KvClient namespace(Bytes prefix) {
     return new KvClient(calls, namespace.nested(prefix), guards);
@@ -348,7 +352,8 @@ public class KvClient {
    * {@code then}, and with the comparisons.
    */
   public KvClient guardedBy(Compare... conditions) {
-    return new KvClient(calls, namespace, guards.and(new Requests(namespace).compares(conditions)));
+    return new KvClient(
+        calls, namespace, guards.and(new Requests(calls, namespace).compares(conditions)));
   }
 
   /**

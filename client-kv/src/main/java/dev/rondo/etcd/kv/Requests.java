@@ -2,6 +2,7 @@ package dev.rondo.etcd.kv;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.kv.range.RangeReader;
@@ -19,9 +20,11 @@ import java.util.stream.Stream;
  * namespace to their keys. Options come as a message that has only them.
  */
 final class Requests {
+  private final Calls calls;
   private final Namespace namespace;
 
-  Requests(Namespace namespace) {
+  Requests(Calls calls, Namespace namespace) {
+    this.calls = calls;
     this.namespace = namespace;
   }
 
@@ -46,6 +49,9 @@ final class Requests {
   }
 
   DeleteRangeRequest delete(KeyRange range, DeleteRangeRequest options) {
+    if (namespace.mayIncludeNeighbours(range)) {
+      calls.shared(MissingSeparatorWarning.class, MissingSeparatorWarning::new).logOnce();
+    }
     KeyRange keys = namespace.addPrefix(range);
     return DeleteRangeRequest.newBuilder()
         .setKey(Wire.bytes(keys.start()))

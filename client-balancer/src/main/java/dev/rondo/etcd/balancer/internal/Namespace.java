@@ -56,6 +56,34 @@ public final class Namespace {
     return new KeyRange(start, names.isOpenEnded() ? end : prefix.append(names.end()));
   }
 
+  /**
+   * Returns whether a range of names may include keys of a namespace with a longer prefix, as all
+   * names of {@code tenant-7} include the keys of {@code tenant-70}. A separator prevents that, at
+   * the end of the prefix or at the start of all names.
+   */
+  public boolean mayIncludeNeighbours(KeyRange names) {
+    return !isRoot()
+        && !names.isSingleKey()
+        && !endsWithSeparator(prefix)
+        && !allStartWithSeparator(names);
+  }
+
+  private static boolean endsWithSeparator(Bytes prefix) {
+    String text = prefix.utf8();
+    return isSeparator(text.codePointBefore(text.length()));
+  }
+
+  private static boolean allStartWithSeparator(KeyRange names) {
+    KeyRange sameStart = KeyRange.prefix(Bytes.of(names.start().at(0)));
+    return isSeparator(names.start().utf8().codePointAt(0))
+        && !names.isOpenEnded()
+        && (sameStart.contains(names.end()) || sameStart.end().equals(names.end()));
+  }
+
+  private static boolean isSeparator(int character) {
+    return !Character.isLetterOrDigit(character);
+  }
+
   /** Whether {@code key} belongs to this namespace. */
   public boolean contains(Bytes key) {
     return isRoot() || (key.size() > prefix.size() && key.startsWith(prefix));

@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
@@ -10,6 +11,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Revision;
+import java.util.List;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
@@ -17,6 +19,9 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple.Tuple2;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class NamespaceTest {
   @Property
@@ -151,5 +156,37 @@ class NamespaceTest {
     assertThatThrownBy(() -> Namespace.ROOT.nested(Bytes.EMPTY))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("the prefix of a namespace must have at least one byte, was empty");
+  }
+
+  static List<Arguments> rangesOfNames() {
+    return List.of(
+        arguments("tenant-7", KeyRange.all(), true),
+        arguments("tenant", KeyRange.all(), true),
+        arguments("a/b", KeyRange.all(), true),
+        arguments("café", KeyRange.all(), true),
+        arguments("注文", KeyRange.all(), true),
+        arguments("tenant-7/", KeyRange.all(), false),
+        arguments("tenant-7:", KeyRange.all(), false),
+        arguments("tenant-7.", KeyRange.all(), false),
+        arguments("tenant-7_", KeyRange.all(), false),
+        arguments("tenant-7\0", KeyRange.all(), false),
+        arguments("注文／", KeyRange.all(), false),
+        arguments("C:\\", KeyRange.all(), false),
+        arguments("tenant-7", KeyRange.key("0"), false),
+        arguments("tenant-7", KeyRange.prefix("0"), true),
+        arguments("tenant-7", KeyRange.prefix("/"), false),
+        arguments("tenant-7", KeyRange.prefix("/orders/"), false),
+        arguments("tenant-7", KeyRange.interval("/a", "/b"), false),
+        arguments("tenant-7", KeyRange.interval("/", "1"), true),
+        arguments("tenant-7", KeyRange.from("/"), true));
+  }
+
+  @ParameterizedTest
+  @MethodSource("rangesOfNames")
+  void includesNeighboursUnlessThereIsASeparator(String prefix, KeyRange names, boolean expected) {
+    Namespace namespace = Namespace.ROOT.nested(Bytes.utf8(prefix));
+
+    assertThat(namespace.mayIncludeNeighbours(names)).isEqualTo(expected);
+    assertThat(Namespace.ROOT.mayIncludeNeighbours(names)).isFalse();
   }
 }

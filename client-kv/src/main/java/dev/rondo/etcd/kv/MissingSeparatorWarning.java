@@ -1,0 +1,37 @@
+package dev.rondo.etcd.kv;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warns of the first delete over a connection that may reach into other namespaces. Such a delete
+ * is not refused, because prefixes of equal length need no separator.
+ */
+final class MissingSeparatorWarning {
+  private static final Logger log = LoggerFactory.getLogger(MissingSeparatorWarning.class);
+
+  private final AtomicBoolean isLogged = new AtomicBoolean();
+
+  void logOnce() {
+    if (isLogged.compareAndSet(false, true)) {
+      log.warn(
+          "a range is deleted in a namespace whose prefix ends without a separator, at {}: such a"
+              + " namespace includes those with longer prefixes, as \"app1\" includes \"app10\";"
+              + " end the prefix with \"/\"",
+          caller());
+    }
+  }
+
+  /** Returns the line of the application. The prefix is part of a key, so it is not logged. */
+  private static String caller() {
+    return StackWalker.getInstance()
+        .walk(frames -> frames.filter(frame -> isOfApplication(frame.getClassName())).findFirst())
+        .map(Object::toString)
+        .orElse("an unknown line");
+  }
+
+  private static boolean isOfApplication(String className) {
+    return !className.startsWith(KvClient.class.getPackageName()) && !className.startsWith("java.");
+  }
+}
