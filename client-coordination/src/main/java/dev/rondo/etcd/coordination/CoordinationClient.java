@@ -3,6 +3,7 @@ package dev.rondo.etcd.coordination;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
@@ -26,6 +27,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class CoordinationClient {
   private static final Duration TTL = Duration.ofSeconds(10);
+  private static final Duration MIN_TTL = Duration.ofSeconds(1);
+  private static final Duration MAX_TTL = Duration.ofHours(2_500_000); // the limit of etcd
 
   private final Connection connection;
   private final Recipes recipes;
@@ -71,8 +74,11 @@ public final class CoordinationClient {
   /**
    * Returns a client whose locks and elections share another session, with this time to live. It is
    * how long others wait for a process that has ended without releasing its locks.
+   *
+   * @param ttl at least one second; rounded up to whole seconds, and the server may grant more
    */
   public CoordinationClient withTtl(Duration ttl) {
+    checkTtl(ttl);
     return new CoordinationClient(
         connection,
         recipes.with(new SharedSession(connection, leases, ttl, recipes.tasks())),
@@ -99,11 +105,23 @@ public final class CoordinationClient {
   /**
    * Opens a session.
    *
+   * @param ttl at least one second; rounded up to whole seconds, and the server may grant more
    * @param margin how long before its lease can expire the session ends, so that its holder has
    *     time to stop; at most a third of the time to live
    */
   public Session session(Duration ttl, Duration margin) {
-    return new Session(connection, leases.keep(ttl), margin, recipes.tasks());
+    checkTtl(ttl);
+    if (margin.isNegative()) {
+      throw new IllegalArgumentException("margin must be at least PT0S, was " + margin);
+    }
+    KeptLease lease = leases.keep(ttl);
+    Duration most = lease.ttl().dividedBy(3); // known only now: the server may have granted more
+    if (margin.compareTo(most) > 0) {
+      lease.close();
+      throw new IllegalArgumentException(
+          "margin must be at most a third of the time to live, " + most + ", was " + margin);
+    }
+    return new Session(connection, lease, margin, recipes.tasks());
   }
 
   /** Returns a client for the keys under {@code prefix}; see {@link KvClient#namespace(String)}. */
@@ -156,13 +174,26 @@ public final class CoordinationClient {
     return group(name, TTL);
   }
 
-  /** Does the same as {@link #group(String)} with another time to live for members. */
+  /**
+   * Does the same as {@link #group(String)} with another time to live for members.
+   *
+   * @param ttl at least one second; rounded up to whole seconds, and the server may grant more
+   */
   public Group group(String name, Duration ttl) {
+    checkTtl(ttl);
     return new Group(recipes.kv(), leases, name, ttl);
   }
 
   /** Returns a counter. Keep it: it remembers the ids that it has reserved. */
   public Counter counter(String name) {
     return new Counter(recipes, name);
+  }
+
+  /** Refuses now what the lease client would refuse when the first lease is needed. */
+  private static void checkTtl(Duration ttl) {
+    if (ttl.compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0) {
+      throw new IllegalArgumentException(
+          "ttl must be between " + MIN_TTL + " and " + MAX_TTL + ", was " + ttl);
+    }
   }
 }
