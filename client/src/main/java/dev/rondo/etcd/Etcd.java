@@ -22,6 +22,9 @@ import java.time.Duration;
  * }</pre>
  *
  * <p>The clients need not be closed. They work until this object is closed.
+ *
+ * <p>All threads of the client are daemon threads. Watches, leases and calls in flight do not keep
+ * the JVM running, so a {@code main} method that only starts them has to wait.
  */
 public final class Etcd implements AutoCloseable {
   private final Connection connection;
@@ -57,7 +60,11 @@ public final class Etcd implements AutoCloseable {
     return leases;
   }
 
-  /** Returns clients for the keys that begin with {@code prefix}, encoded in UTF-8. */
+  /**
+   * Returns clients for the keys that begin with {@code prefix}, encoded in UTF-8. End the prefix
+   * with a separator, such as {@code /}: the namespace {@code tenant-7} also reads and deletes the
+   * keys of {@code tenant-70}.
+   */
   public EtcdNamespace namespace(String prefix) {
     return namespace(Bytes.utf8(prefix));
   }
@@ -66,7 +73,7 @@ public final class Etcd implements AutoCloseable {
    * Returns clients for the keys that begin with {@code prefix}; see {@link
    * KvClient#namespace(Bytes)}.
    *
-   * @param prefix at least one byte
+   * @param prefix at least one byte; no separator is added, so the prefix should end with one
    */
   public EtcdNamespace namespace(Bytes prefix) {
     return new EtcdNamespace(kv, leases, coordination).namespace(prefix);
@@ -109,7 +116,10 @@ public final class Etcd implements AutoCloseable {
     connection.awaitReady(timeout);
   }
 
-  /** Closes the connection immediately. Calls in flight fail. Closing it again has no effect. */
+  /**
+   * Closes the connection immediately. Calls in flight fail. Leases and locks that are still open
+   * expire after their time to live, so close them first. Closing it again has no effect.
+   */
   @Override
   public void close() {
     connection.close();

@@ -106,30 +106,27 @@ final class QueueKey {
    * frozen member continues. Everybody would wait for that key, so it is watched for until the
    * session ends.
    *
-   * @param firstAttempt completes when the first attempt to delete the key has succeeded or failed
+   * @param wait completes when the first attempt to delete the key has ended, or earlier during an
+   *     outage
    */
-  void remove(CompletableFuture<Void> firstAttempt) {
-    isRemoved = true;
-    stopWatching();
-    if (!mayExist && !mayAppearLater) {
-      session.remove(this);
-      firstAttempt.complete(null);
-      return;
-    }
-    AsyncKvClient client = recipes.background().with(settings -> settings.idempotent(true));
-    var unused =
-        client
-            .delete(key)
-            .whenComplete(
-                (deleted, failure) -> {
-                  firstAttempt.complete(null);
-                  removed(client, deleted, failure);
-                });
+  void remove(CompletableFuture<Void> wait) {
+    session.releaseWait().start(delete(), wait);
   }
 
   /** Deletes the key as {@link #remove(CompletableFuture)} does. */
   void remove() {
-    remove(new CompletableFuture<>());
+    var unused = delete();
+  }
+
+  private CompletableFuture<?> delete() {
+    isRemoved = true;
+    stopWatching();
+    if (!mayExist && !mayAppearLater) {
+      session.remove(this);
+      return CompletableFuture.completedFuture(null);
+    }
+    AsyncKvClient client = recipes.background().with(settings -> settings.idempotent(true));
+    return client.delete(key).whenComplete((deleted, failure) -> removed(client, deleted, failure));
   }
 
   private void removed(

@@ -36,6 +36,7 @@ public final class Session implements AutoCloseable {
   private final Duration margin;
   private final Executor tasks;
   private final LeftoverKeys leftovers;
+  private final ReleaseWait releaseWait;
 
   /** Random, so that no key of the application looks like one of a lock. */
   private final long firstNumber = ThreadLocalRandom.current().nextLong(100_000_000, 900_000_000);
@@ -56,6 +57,7 @@ public final class Session implements AutoCloseable {
     this.margin = margin;
     this.tasks = tasks;
     this.leftovers = new LeftoverKeys(connection, lease, tasks, this::isReleased);
+    this.releaseWait = new ReleaseWait(connection, tasks);
     lease.onExpiring(margin, this::end);
     var unused = lease.whenLost().whenComplete((loss, closed) -> end());
   }
@@ -77,8 +79,8 @@ public final class Session implements AutoCloseable {
   }
 
   /**
-   * Ends the session: revokes its lease, which releases everything that is held with it. Closing it
-   * again has no effect.
+   * Ends the session: revokes its lease, which releases everything that is held with it. Waits as
+   * {@link KeptLease#close()} does. Closing it again has no effect.
    */
   @Override
   public void close() {
@@ -97,6 +99,10 @@ public final class Session implements AutoCloseable {
           List.copyOf(queueKeys.values()).forEach(QueueKey::sessionEnded);
           queueKeys.clear();
         });
+  }
+
+  ReleaseWait releaseWait() {
+    return releaseWait;
   }
 
   boolean isOf(Connection other) {

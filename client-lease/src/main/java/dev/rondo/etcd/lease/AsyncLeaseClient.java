@@ -316,7 +316,7 @@ public class AsyncLeaseClient {
         renewer(), grant.id(), grant.ttl(), start, () -> revoke.apply(grant), calls.executor());
   }
 
-  private LeaseRenewer renewer() {
+  LeaseRenewer renewer() {
     return calls.shared(
         LeaseRenewer.class,
         () ->

@@ -53,6 +53,10 @@ public interface LeaseHandle extends AutoCloseable {
    * the lease expires by itself, and nothing is thrown. An interrupt ends the wait but not the
    * revocation. Closing again has no effect.
    *
+   * <p>While no endpoint can be reached, this waits for two seconds only, and handles that are
+   * closed right afterwards do not wait again. The revocation continues until its call times out or
+   * the connection is closed.
+   *
    * <p>A lease that was kept by {@link LeaseClient#keep(LeaseId)} is not revoked, because this
    * handle did not grant it.
    */
@@ -62,8 +66,8 @@ public interface LeaseHandle extends AutoCloseable {
   }
 
   /**
-   * Closes as {@link #close()} does, but waits no longer than {@code timeout}. The revocation
-   * continues after that.
+   * Closes as {@link #close()} does, but waits up to {@code timeout}, even while no endpoint can be
+   * reached. The revocation continues after that.
    */
   void close(Duration timeout);
 

@@ -41,6 +41,7 @@ final class LeaseRenewer implements AutoCloseable {
   private final LongSupplier nanoTime;
   private final DoubleSupplier random; // from 0 to 1
   private final SerialExecutor tasks;
+  private final RevocationWait revocationWait;
   private volatile boolean isClosed;
 
   // Used by tasks only.
@@ -54,6 +55,7 @@ final class LeaseRenewer implements AutoCloseable {
     this.nanoTime = nanoTime;
     this.random = random;
     this.tasks = new SerialExecutor(calls.scheduler());
+    this.revocationWait = new RevocationWait(this, calls);
     AvoidedEndpoints avoided = new AvoidedEndpoints();
     this.sharedStreams = new RenewalStreams(this, calls, avoided, random);
     this.separateStreams = new RenewalStreams(this, calls, avoided, random);
@@ -72,6 +74,10 @@ final class LeaseRenewer implements AutoCloseable {
   /** Returns an executor of the connection itself, whose tasks may block. */
   Executor background() {
     return calls.background().executor();
+  }
+
+  RevocationWait revocationWait() {
+    return revocationWait;
   }
 
   long now() {

@@ -48,6 +48,11 @@ final class PendingRevocation {
         executor);
   }
 
+  /** Returns this revocation for a caller that does not wait through an outage. */
+  PendingRevocation limitedBy(RevocationWait wait) {
+    return new PendingRevocation(id, wait.start(call));
+  }
+
   /** Waits for the revocation, but no longer than {@code timeout}. Preserves an interrupt. */
   void await(Duration timeout) {
     long end = System.nanoTime() + Timer.nanos(timeout);

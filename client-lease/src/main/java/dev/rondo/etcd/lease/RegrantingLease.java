@@ -261,6 +261,11 @@ final class RegrantingLease implements SelfHealingLease {
   }
 
   @Override
+  public void close() {
+    revocation().limitedBy(leases.renewer().revocationWait()).await(ttl());
+  }
+
+  @Override
   public void close(Duration timeout) {
     revocation().await(timeout);
   }

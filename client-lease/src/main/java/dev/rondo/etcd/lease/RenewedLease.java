@@ -221,6 +221,11 @@ final class RenewedLease implements KeptLease {
   }
 
   @Override
+  public void close() {
+    end().limitedBy(renewer.revocationWait()).await(ttl());
+  }
+
+  @Override
   public void close(Duration timeout) {
     end().await(timeout);
   }

@@ -61,6 +61,7 @@ final class FakeLeaseServer implements Calls {
 
   boolean isConnected = true;
   boolean isReady = true;
+  boolean reportsOutage;
   long ttl = 12;
   private final FakeTime time;
   private final List<Runnable> forUsers = new ArrayList<>();
@@ -258,6 +259,11 @@ final class FakeLeaseServer implements Calls {
   @Override
   public RestoreDetector history() {
     return new RestoreDetector();
+  }
+
+  @Override
+  public Optional<EtcdException> outage(String operation, Duration waited) {
+    return reportsOutage ? Optional.of(failure(Code.UNAVAILABLE)) : Optional.empty();
   }
 
   @Override
