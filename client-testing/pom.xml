@@ -14,6 +14,10 @@
   <name>Rondo client testing</name>
   <description>Fake time, scripted servers, etcd processes and faults, for the tests of all modules.</description>
 
+  <properties>
+    <documentation.phase>none</documentation.phase>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>

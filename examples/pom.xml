@@ -24,6 +24,7 @@
   </modules>
 
   <properties>
+    <documentation.phase>none</documentation.phase>
     <!-- java -cp 'target/lib/*' …: a program and all that it needs in one folder. -->
     <example.folder>lib</example.folder>
   </properties>

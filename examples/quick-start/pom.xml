@@ -12,7 +12,7 @@
 
   <artifactId>rondo-example-quick-start</artifactId>
   <name>Rondo example: quick start</name>
-  <description>The quick start of the README.</description>
+  <description>The README's first program, continued.</description>
 
   <properties>
     <!-- java -p target/modules -m dev.rondo.etcd.examples/… -->
