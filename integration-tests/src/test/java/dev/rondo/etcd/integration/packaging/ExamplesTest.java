@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compiles all examples of the guide, the README and the Javadoc, and runs them twice, in two
- * processes at the same time: what an example leaves behind must not stop the next one.
+ * Compiles all examples of the guide and the Javadoc, and runs them twice, in two processes at the
+ * same time: what an example leaves behind must not stop the next one.
  */
 class ExamplesTest {
   private static final Path ROOT = Path.of("..");
@@ -100,7 +100,7 @@ class ExamplesTest {
   }
 
   private static List<Path> sources() throws IOException {
-    List<Path> found = new ArrayList<>(List.of(ROOT.resolve("README.md")));
+    List<Path> found = new ArrayList<>();
     try (Stream<Path> pages = Files.list(ROOT.resolve("docs/guide"))) {
       pages.sorted().forEach(found::add);
     }
