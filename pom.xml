@@ -81,7 +81,7 @@
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>1.28.0</google-java-format.version>
 
-    <!-- When the jars with sources and Javadoc are made; "none" in modules that no application depends on. -->
+    <!-- When the jars with sources and Javadoc are made; "none" in modules that have no sources for users. -->
     <documentation.phase>install</documentation.phase>
 
     <!-- Whether tests run that load the machine or measure times; see the profile "ci". -->
@@ -530,6 +530,10 @@
         <configuration>
           <showWarnings>true</showWarnings>
           <parameters>true</parameters>
+          <compilerArgs>
+            <!-- Modules export to those that are built after them, and gRPC has automatic modules only. -->
+            <arg>-Xlint:-module,-requires-transitive-automatic</arg>
+          </compilerArgs>
         </configuration>
         <executions>
           <execution>

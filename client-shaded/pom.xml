@@ -14,6 +14,10 @@
   <name>Rondo client, shaded</name>
   <description>The client in one jar, with gRPC, Netty, protobuf, Guava, Failsafe and PCollections under names of its own.</description>
 
+  <properties>
+    <documentation.phase>none</documentation.phase>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>

@@ -44,6 +44,7 @@
   </dependencies>
 
   <properties>
+    <documentation.phase>none</documentation.phase>
     <lint.arguments>-Xlint:none</lint.arguments>
   </properties>
 
@@ -82,7 +83,9 @@
               <debuglevel>source</debuglevel>
               <parameters>false</parameters>
               <!-- Nor does anybody correct it. -->
-              <compilerArgs combine.self="override"/>
+              <compilerArgs combine.self="override">
+                <arg>-Xlint:-module,-requires-transitive-automatic</arg>
+              </compilerArgs>
               <proc>none</proc>
             </configuration>
           </execution>
