@@ -62,6 +62,11 @@ public class ClusterClient {
     return new ClusterClient(calls.with(calls.settings().with(changes)), connector);
   }
 
+  /** Returns a client with the same call settings that uses another connection. */
+  ClusterClient on(Connection other) {
+    return new ClusterClient(Calls.over(other).with(calls.settings()), connector);
+  }
+
   /**
    * Returns a client that does not block. It has the same operations, except for {@link
    * #promoteWhenInSync} and {@link #replace}, which take minutes.

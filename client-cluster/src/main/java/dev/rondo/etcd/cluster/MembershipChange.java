@@ -39,9 +39,9 @@ final class MembershipChange implements AutoCloseable {
   /** After this time without a response, a member counts as down. */
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
-  private final ClusterClient cluster;
   private final Supplier<Connection> connector;
   private final Consumer<? super MembershipEvent> listener;
+  private ClusterClient cluster;
   private @Nullable Connection everyone; // null until the first member list is known
   private @Nullable EtcdException listenerFailure;
   private String lastDelay = "";
@@ -179,6 +179,7 @@ final class MembershipChange implements AutoCloseable {
     if (own != null && own.isLeader() && successor.isPresent()) {
       MaintenanceClient.over(connectTo(members)).moveLeader(successor.get().id());
     }
+    cluster = cluster.on(connectTo(members)); // the client may have no other endpoint than this one
     cluster.remove(leaving.id());
     notify(new MembershipEvent.Removed(leaving));
   }

@@ -118,6 +118,30 @@ class MemberReplacementTest {
   }
 
   @Test
+  void theOnlyEndpointOfTheClientIsReplaced() {
+    try (EtcdCluster cluster = backend.cluster().flag(LAX).start();
+        Etcd etcd = connect(cluster)) {
+      EtcdMember old = cluster.member(0);
+      Consumer<MembershipEvent> stopsOld =
+          event -> {
+            if (event instanceof MembershipEvent.Removed) {
+              old.kill(); // it would stop by itself a moment later
+            }
+          };
+
+      Member joined =
+          etcd.cluster()
+              .replace(
+                  id(old),
+                  URI.create(cluster.newPeerUrl()),
+                  PATIENCE,
+                  operator(cluster).andThen(stopsOld));
+
+      assertThat(voters(cluster)).containsExactly(joined);
+    }
+  }
+
+  @Test
   void aDeadMemberIsReplaced() {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         Etcd etcd = connect(cluster)) {
