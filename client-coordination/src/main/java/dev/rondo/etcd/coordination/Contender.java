@@ -111,13 +111,17 @@ final class Contender<H extends HeldLock> {
 
   /** Says what the contender waits for: the cluster, or a key, so that its owner can be found. */
   private TimeoutException timeout() {
-    String reason =
-        awaited.isEmpty()
-            ? "no response from the cluster"
-            : "others hold it; waited for "
-                + awaited.iterator().next().utf8()
-                + " to be deleted. Wait longer, or have them release it";
-    return new TimeoutException(recipes.connection().outageReason().orElse(reason));
+    return new TimeoutException(recipes.connection().outageReason().orElseGet(this::awaitedKey));
+  }
+
+  private String awaitedKey() {
+    if (awaited.isEmpty()) {
+      return "no response from the cluster. Give it a longer timeout";
+    }
+    String line = awaited.iterator().next().utf8().replaceAll("\\R|\\p{Cc}", "?");
+    return "others hold it; waited for "
+        + line
+        + " to be deleted. Wait longer, or have them release it";
   }
 
   private static boolean isRetryable(Throwable failure) {

@@ -181,7 +181,6 @@ public final class CoordinationClient {
    * @param ttl at least one second; rounded up to whole seconds, and the server may grant more
    */
   public Group group(String name, Duration ttl) {
-    checkTtl(ttl);
     return new Group(recipes.kv(), leases, name, ttl);
   }
 

@@ -134,7 +134,8 @@ public class HeldLock implements AutoCloseable {
 
   /**
    * Releases the lock. Waits until etcd has confirmed that, but no longer than a call of the client
-   * may take, and continues in the background if necessary. An interrupt ends the wait only. Throws
+   * may take, and continues in the background if necessary. While no endpoint can be reached, it
+   * waits two seconds, once for all locks of a session. An interrupt ends the wait only. Throws
    * nothing, and closing again has no effect.
    */
   @Override

@@ -32,6 +32,7 @@ public final class Lock {
   /**
    * Waits until the lock is free, and acquires it.
    *
+   * @param timeout includes the calls to etcd, so zero is never enough; see {@link #tryAcquire}
    * @throws EtcdException with code {@code DEADLINE_EXCEEDED} if that takes longer than the
    *     timeout, {@code LEASE_NOT_FOUND} if the session ends meanwhile, or {@code CANCELLED} if the
    *     thread is interrupted. The attempt leaves nothing behind

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The well-known reasons why an endpoint cannot be reached, and what helps against each. The first that matches counts. */
+/**
+ * The well-known reasons why an endpoint cannot be reached, and what helps against each. The first
+ * that matches counts.
+ */
 enum FailureKind {
   PROXY_DOWN(false, "Check that the proxy runs there"),
   PROXY_DENIES(true, "Correct httpProxy(...) or the rules of the proxy"),
@@ -70,8 +73,7 @@ enum FailureKind {
           isCausedBy(CertificateExpiredException.class, failure)
               || isCausedBy(CertificateNotYetValidException.class, failure);
       case WRONG_NAME -> NAME_MISMATCH.matcher(reason).find();
-      case UNTRUSTED ->
-          isCausedBy(CertificateException.class, failure);
+      case UNTRUSTED -> isCausedBy(CertificateException.class, failure);
       case CLIENT_REFUSED ->
           failure.cause().filter(CredentialBundle::isAboutOurCertificate).isPresent();
     };

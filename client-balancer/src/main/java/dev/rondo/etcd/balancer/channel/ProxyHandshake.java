@@ -1,9 +1,9 @@
 package dev.rondo.etcd.balancer.channel;
 
-import dev.rondo.etcd.balancer.transport.NegotiationHook;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.transport.NegotiationHook;
 import io.grpc.Attributes;
 import io.grpc.ChannelCredentials;
 import io.grpc.Status;

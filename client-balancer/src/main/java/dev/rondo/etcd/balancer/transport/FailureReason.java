@@ -1,6 +1,5 @@
 package dev.rondo.etcd.balancer.transport;
 
-import java.util.regex.Pattern;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
@@ -9,6 +8,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.nio.channels.ClosedChannelException;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Describes a failure in one line, with gRPC's description and the root cause. */
@@ -77,7 +77,7 @@ public final class FailureReason {
     if (said == null) {
       return null;
     }
-return oneLine(PIPELINE.matcher(said).replaceAll(""));
+    return oneLine(PIPELINE.matcher(said).replaceAll(""));
   }
 
   private static @Nullable String cause(Status status) {

@@ -3,11 +3,8 @@ package dev.rondo.etcd.balancer.transport;
 import io.grpc.Attributes;
 import io.grpc.ChannelCredentials;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
-import io.grpc.netty.InternalNettyChannelCredentials;
-import io.grpc.netty.InternalProtocolNegotiator;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.http2.Http2Connection;
-import io.netty.util.AsciiString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +23,7 @@ public final class ServerStreamLimit {
    */
   public static ChannelCredentials observedBy(ChannelCredentials credentials) {
     try {
-return NegotiationHook.add(credentials, ServerStreamLimit::observe);
+      return NegotiationHook.add(credentials, ServerStreamLimit::observe);
     } catch (LinkageError e) {
       return credentials;
     }

@@ -43,7 +43,7 @@ class TimeToLiveTest {
     List<ThrowingCallable> methods =
         List.of(
             () -> etcd.coordination().withTtl(ttl),
-            () -> etcd.coordination().group("a", ttl),
+            () -> etcd.coordination().group("a", ttl).join("me", ""),
             () -> etcd.coordination().session(ttl),
             () -> etcd.leases().grant(ttl),
             () -> etcd.leases().keep(ttl),

@@ -1,10 +1,12 @@
 package dev.rondo.etcd.integration.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.Tls;
@@ -161,6 +163,15 @@ class HttpProxyTest {
 
       assertThat(failure.reason()).contains(reason, "through the HTTP proxy");
       assertThat(failure + log.text()).doesNotContain("sesame");
+    }
+  }
+
+  @Test
+  void callsEndEarlyIfTheProxyDeniesAccess() {
+    try (Etcd etcd = proxied(plain).httpProxy("127.0.0.1:" + proxyPort).build()) {
+      assertThatThrownBy(() -> etcd.kv().get("k"))
+          .isInstanceOf(MisconfigurationException.class)
+          .hasMessageContaining("Correct httpProxy(...)");
     }
   }
 
