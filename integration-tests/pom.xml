@@ -16,7 +16,7 @@
 
   <properties>
     <!-- Each starts whole clusters. -->
-    <test.forks>3</test.forks>
+    <test.forks>4</test.forks>
   </properties>
 
   <dependencies>
