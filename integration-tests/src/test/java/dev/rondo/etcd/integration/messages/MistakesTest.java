@@ -39,7 +39,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("dev.rondo.etcd.integration.messages.MistakeServers#all")
 class MistakesTest {
   private static final Duration LOCK_TIMEOUT = ofSeconds(5);
-  private static final Consumer<Etcd> PUT = etcd -> etcd.kv().put("orders/17", "paid");
 
   /** A call that had waited for its timeout would say "within" in place of the colon. */
   private static final String EARLY = "no endpoint could be reached: ";
@@ -70,7 +69,7 @@ class MistakesTest {
         mistake(
             "TLS settings for http",
             plain().tls(trusting().build()),
-            PUT,
+            this::put,
             "tls settings need endpoints with https",
             "http://127.0.0.1"),
         mistake(
@@ -94,77 +93,77 @@ class MistakesTest {
         mistake(
             "a wrong port",
             wrongPort(),
-            PUT,
+            this::put,
             "Connection refused",
             ":" + servers.unusedPort,
             "Check that etcd runs there"),
         mistake(
             "a server that does not respond",
             at(servers.silent.endpoint()),
-            PUT,
+            this::put,
             "no response from the server within 3 s",
             servers.silent.endpoint(),
             "firewall"),
         mistake(
             "the port of a web server",
             at(servers.web.endpoint()),
-            PUT,
+            this::put,
             "the server is not etcd, or does not use this scheme",
             EARLY + servers.web.endpoint(),
             "--advertise-client-urls"),
         mistake(
             "a misspelled host",
             at("http://ectd.test:2379").dnsServers(servers.dns.address()),
-            PUT,
+            this::put,
             "cannot resolve host ectd.test",
             EARLY,
             "Correct the host name"),
         mistake(
             "http for https",
             at(https.replace("https", "http")),
-            PUT,
+            this::put,
             "the server expects https",
             EARLY,
             "Change the scheme"),
         mistake(
             "https for http",
             at(http.replace("http", "https")),
-            PUT,
+            this::put,
             "the server expects http.",
             EARLY,
             "Change the scheme"),
         mistake(
             "no CA",
             at(https),
-            PUT,
+            this::put,
             "unable to find valid certification path",
             EARLY + https,
             "trust(...)"),
         mistake(
             "a name that the certificate lacks",
             at(https).tls(trusting().serverName("etcd.test").build()),
-            PUT,
+            this::put,
             "No name matching etcd.test",
             EARLY + https,
             "serverName(...)"),
         mistake(
             "no client certificate",
             at(https).tls(trusting().build()),
-            PUT,
+            this::put,
             "we showed no certificate",
             EARLY + https,
             "identity(...)"),
         mistake(
             "an expired client certificate",
             at(https).tls(trusting().identity(expired.certificate(), expired.key()).build()),
-            PUT,
+            this::put,
             "was valid until",
             EARLY + https,
             "identity(...)"),
         mistake(
             "no quorum, write",
             leaderless(),
-            PUT,
+            this::put,
             "no member named a leader within PT10S",
             "majority of the members"),
         mistake(
@@ -181,21 +180,21 @@ class MistakesTest {
         mistake(
             "no user",
             servers.guarded.client(),
-            PUT,
+            this::put,
             "etcdserver: user name is empty",
             where,
             "set user(name, password)"),
         mistake(
             "a wrong password",
             wrongPassword(),
-            PUT,
+            this::put,
             "etcdserver: authentication failed, invalid user ID or password",
             where,
             "user(...)"),
         mistake(
             "no permission",
             alice(),
-            PUT,
+            this::put,
             "etcdserver: permission denied",
             "User \"alice\"",
             "etcdctl role grant-permission ROLE write orders/17"),
@@ -253,7 +252,11 @@ class MistakesTest {
             "etcdserver: mvcc: required revision is a future revision",
             "Use a revision"),
         mistake(
-            "a closed client", plain(), afterClose(PUT), "the client was closed", "Keep it open"),
+            "a closed client",
+            plain(),
+            afterClose(this::put),
+            "the client was closed",
+            "Keep it open"),
         mistake(
             "a lock that is taken twice",
             plain(),
@@ -308,6 +311,10 @@ class MistakesTest {
             "\"alice\"",
             "--prefix jobs/ ["),
         mistake(name + "a closed client", plain(), afterClose(use), "the client was closed"));
+  }
+
+  private void put(Etcd etcd) {
+    etcd.kv().put("orders/17", "paid");
   }
 
   private static Consumer<Etcd> lock(String name) {
