@@ -122,10 +122,10 @@ class MemberReplacementTest {
     try (EtcdCluster cluster = backend.cluster().flag(LAX).start();
         Etcd etcd = connect(cluster)) {
       EtcdMember old = cluster.member(0);
-      Consumer<MembershipEvent> stopsOld =
+      Consumer<MembershipEvent> awaitsEnd =
           event -> {
             if (event instanceof MembershipEvent.Removed) {
-              old.kill(); // it would stop by itself a moment later
+              await().atMost(PATIENCE).until(() -> !old.isServing());
             }
           };
 
@@ -135,7 +135,7 @@ class MemberReplacementTest {
                   id(old),
                   URI.create(cluster.newPeerUrl()),
                   PATIENCE,
-                  operator(cluster).andThen(stopsOld));
+                  operator(cluster).andThen(awaitsEnd));
 
       assertThat(voters(cluster)).containsExactly(joined);
     }

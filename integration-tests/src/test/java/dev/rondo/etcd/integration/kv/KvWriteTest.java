@@ -144,7 +144,8 @@ class KvWriteTest {
     assertThat(failure.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
     assertThat(failure)
         .hasMessage(
-            "put: etcdserver: requested lease not found [endpoint "
+            "put: etcdserver: requested lease not found. It has expired or was revoked;"
+                + " keep(ttl) renews a lease, grant(ttl) does not [endpoint "
                 + etcd.cluster().endpoints().get(0)
                 + ", attempts 1]");
     assertThat(kv.get(key)).isEmpty();
