@@ -11,7 +11,7 @@ module dev.rondo.etcd.balancer {
   requires io.netty.codec.dns;
   requires io.netty.codec.http2;
   requires io.netty.common;
-  requires io.netty.handler;
+  requires transitive io.netty.handler;
   requires io.netty.resolver;
   requires io.netty.resolver.dns;
   requires io.netty.transport;

@@ -64,6 +64,21 @@ public sealed interface Connection extends AutoCloseable permits GrpcConnection 
   void replaceEndpoints(Collection<String> urls);
 
   /**
+   * Replaces all TLS settings, including the server name and the files that are reloaded. Returns
+   * without waiting for the endpoints.
+   *
+   * <p>The connections to the endpoints are replaced one by one, and no call fails. Where the new
+   * settings do not work, the old connection stays for as long as it lasts, and {@link
+   * EndpointStatus#lastFailure} says why. Connections that {@link #connectTo} opens from now on use
+   * the new settings.
+   *
+   * @throws IllegalStateException if the connection was built without TLS
+   * @throws IllegalArgumentException if the settings cannot be used; nothing has changed then
+   * @throws EtcdException if the connection is closed
+   */
+  void replaceTls(Tls tls);
+
+  /**
    * Opens another connection with the settings and the credentials of this one, but without its
    * listener. It is for members that this connection does not use, such as a learner whose status
    * is of interest. The caller closes it.

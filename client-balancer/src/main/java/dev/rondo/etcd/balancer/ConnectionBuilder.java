@@ -67,7 +67,7 @@ public final class ConnectionBuilder<T> {
   ConnectionBuilder<Connection> forOtherEndpoints() {
     ConnectionBuilder<Connection> copy = Connection.builder();
     copy.dnsServers = dnsServers;
-    copy.tls = tls;
+
     copy.settings = settings;
     copy.maxResponseBytes = maxResponseBytes;
     copy.executor = executor;
@@ -425,13 +425,13 @@ public final class ConnectionBuilder<T> {
             dnsServers,
             allowsNewCluster);
     checkScheme(source.scheme(), endpoints);
-    Tls used = usedTls(source.scheme());
-    Endpoints.checkNames(endpoints, used);
+
+    Endpoints.checkNames(endpoints, tls);
     warnIfReadable(source.scheme());
     ConnectionThreads threads = new ConnectionThreads();
     try {
       LibraryCheck.run();
-      return new GrpcConnection(this, source, used, threads);
+      return new GrpcConnection(this, source, tls, threads);
     } catch (LinkageError e) {
       threads.close();
       throw EtcdException.of(
@@ -489,13 +489,5 @@ public final class ConnectionBuilder<T> {
       throw new IllegalStateException("a connection needs at least one endpoint, was given none");
     }
     return endpoints.get(0).scheme();
-  }
-
-  /** Returns the TLS settings for endpoints with this scheme; null if it has no TLS. */
-  @Nullable Tls usedTls(Endpoint.Scheme scheme) {
-    if (!scheme.isSecure()) {
-      return null;
-    }
-    return tls == null ? Tls.system() : tls;
   }
 }

@@ -81,11 +81,12 @@ final class Endpoints {
    * unless the settings have one for all servers.
    */
   static void checkNames(List<Endpoint> endpoints, @Nullable Tls tls) {
-    if (tls == null || tls.hasServerName()) {
+    if (tls != null && tls.hasServerName()) {
       return;
     }
     for (Endpoint endpoint : endpoints) {
-      if (endpoint.scheme().isSocketFile() && BRACKET.matcher(endpoint.authority()).find()) {
+      if (endpoint.scheme() == Endpoint.Scheme.UNIXS
+          && BRACKET.matcher(endpoint.authority()).find()) {
         throw new IllegalArgumentException(
             "endpoint must have a file name without brackets, unless the tls settings have a"
                 + " serverName, was "

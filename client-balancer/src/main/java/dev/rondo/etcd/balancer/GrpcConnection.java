@@ -13,8 +13,6 @@ import dev.rondo.etcd.balancer.channel.ChannelListener;
 import dev.rondo.etcd.balancer.channel.ChannelSettings;
 import dev.rondo.etcd.balancer.channel.EndpointChannel;
 import dev.rondo.etcd.balancer.channel.Reachability;
-import dev.rondo.etcd.balancer.credentials.CredentialBundle;
-import dev.rondo.etcd.balancer.credentials.CredentialReloader;
 import dev.rondo.etcd.balancer.discovery.Discovery;
 import dev.rondo.etcd.balancer.discovery.EndpointSource;
 import dev.rondo.etcd.balancer.dns.DnsClient;
@@ -33,6 +31,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -56,6 +55,7 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
   private final ConnectionBuilder<Connection> settings; // never changed; see connectTo
   private final ConnectionThreads threads;
   private final EventDispatcher events;
+  private final ConnectionCredentials credentials;
   private final EndpointChannel channel;
   private final @Nullable TokenSource tokens;
   private final GrpcCalls calls;
@@ -88,12 +88,13 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
     this.events = new EventDispatcher(builder.listener, callbacks);
     this.scheme = source.scheme();
     this.dns = new DnsClient(source.dnsServers());
-    CredentialBundle bundle = tls == null ? CredentialBundle.plaintext() : tls.bundle();
+    this.credentials =
+        new ConnectionCredentials(scheme, tls, scheduler, this::block, this::renewed);
     this.channel =
         new EndpointChannel(
             new ChannelSettings(
                 scheme,
-                bundle,
+                credentials::bundle,
                 builder.maxResponseBytes,
                 this,
                 new HostLookup(dns),
@@ -133,9 +134,7 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
     channel.start();
     discovery.start();
     FailsafeRetry.warmUp(this::block, scheduler);
-    if (tls != null) {
-      tls.reloadEvery().ifPresent(interval -> watch(tls, bundle, interval));
-    }
+    credentials.startReloading();
   }
 
   /** Adds the current token, if there is one, to the headers of member probes. */
@@ -148,18 +147,6 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
 
   private Optional<String> discoveryFailure() {
     return discovery.dnsFailure();
-  }
-
-  private void watch(Tls tls, CredentialBundle bundle, Duration interval) {
-    new CredentialReloader(
-            tls.trusted(),
-            tls.identity(),
-            bundle,
-            interval,
-            threads.scheduler(),
-            this::block,
-            this::renewed)
-        .start();
   }
 
   private void renewed(ConnectionEvent event) {
@@ -206,22 +193,33 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
               + ", was given "
               + given.get(0));
     }
-    Endpoints.checkNames(given, settings.usedTls(scheme));
-    if (inFlight.isClosing()) {
-      throw InFlightCalls.closed("replaceEndpoints");
-    }
+    Endpoints.checkNames(given, credentials.tls());
+    requireOpen("replaceEndpoints");
     discovery.stop();
     channel.endpoints(given);
   }
 
   @Override
-  public Connection connectTo(Collection<String> urls) {
-    if (inFlight.isClosing()) {
-      throw InFlightCalls.closed("connectTo");
+  public void replaceTls(Tls tls) {
+    Objects.requireNonNull(tls, "tls");
+    if (!scheme.isSecure()) {
+      throw new IllegalStateException(
+          "replaceTls needs a connection with https or unixs, was built with " + scheme);
     }
+    Endpoints.checkNames(channel.endpoints(), tls);
+    requireOpen("replaceTls");
+    credentials.replace(tls);
+    channel.replaceConnections();
+  }
+
+  @Override
+  public Connection connectTo(Collection<String> urls) {
+    requireOpen("connectTo");
     List<String> withScheme =
         Endpoints.parse(urls, scheme.isSecure()).stream().map(Endpoint::toString).toList();
-    return settings.forOtherEndpoints().endpoints(withScheme).build();
+    ConnectionBuilder<Connection> other = settings.forOtherEndpoints().endpoints(withScheme);
+    Tls tls = credentials.tls();
+    return (tls == null ? other : other.tls(tls)).build();
   }
 
   @Override
@@ -237,8 +235,12 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
           reachability.unreachable(isInTime ? "" : " within " + timeout),
           null);
     }
+    requireOpen("awaitReady");
+  }
+
+  private void requireOpen(String operation) {
     if (inFlight.isClosing()) {
-      throw InFlightCalls.closed("awaitReady");
+      throw InFlightCalls.closed(operation);
     }
   }
 

@@ -7,6 +7,7 @@ import dev.rondo.etcd.balancer.credentials.FilePassword;
 import dev.rondo.etcd.balancer.credentials.Identity;
 import dev.rondo.etcd.balancer.credentials.IdentityFiles;
 import dev.rondo.etcd.balancer.credentials.Pkcs12;
+import dev.rondo.etcd.balancer.grpc.NettySslContext;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -43,7 +45,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The certificate of each endpoint is verified against the host in its URL, unless {@link
  * Builder#serverName} sets one name for all. A name with an underscore must be in the certificate
- * exactly, not as a wildcard, and does not work with {@link Builder#sslContext}.
+ * exactly, not as a wildcard, and does not work with {@link Builder#sslContext} or {@link
+ * Builder#nettyContext}.
  */
 public final class Tls {
   private static final Tls SYSTEM = builder().build();
@@ -51,6 +54,7 @@ public final class Tls {
   private final @Nullable FileBacked<List<X509Certificate>> trusted;
   private final @Nullable FileBacked<Identity> identity;
   private final @Nullable SSLContext context;
+  private final @Nullable NettySslContext nettyContext;
   private final @Nullable String serverName;
   private final Duration reloadEvery;
 
@@ -58,6 +62,7 @@ public final class Tls {
     this.trusted = builder.trusted;
     this.identity = builder.identity;
     this.context = builder.context;
+    this.nettyContext = builder.nettyContext;
     this.serverName = builder.serverName;
     this.reloadEvery = builder.reloadEvery;
   }
@@ -95,6 +100,9 @@ public final class Tls {
 
   /** Creates credentials from the current settings. Files are not read again. */
   CredentialBundle bundle() {
+    if (nettyContext != null) {
+      return CredentialBundle.tls(nettyContext.context(), serverName);
+    }
     if (context != null) {
       return CredentialBundle.tls(context, serverName);
     }
@@ -107,14 +115,15 @@ public final class Tls {
   /** Shows neither keys nor certificates. */
   @Override
   public String toString() {
-    String who =
-        context != null
-            ? "sslContext"
-            : "trust="
-                + (trusted == null ? "system" : trusted.value().size() + " certificates")
-                + ", identity="
-                + (identity != null);
-    return "Tls[" + who + ", serverName=" + serverName + "]";
+    return "Tls[" + describeCredentials() + ", serverName=" + serverName + "]";
+  }
+
+  private String describeCredentials() {
+    if (context != null || nettyContext != null) {
+      return context != null ? "sslContext" : "nettyContext";
+    }
+    String trust = trusted == null ? "system" : trusted.value().size() + " certificates";
+    return "trust=" + trust + ", identity=" + (identity != null);
   }
 
   /** Builds {@link Tls} settings. Not safe for use by many threads. */
@@ -125,6 +134,7 @@ public final class Tls {
     private @Nullable FileBacked<List<X509Certificate>> trusted;
     private @Nullable FileBacked<Identity> identity;
     private @Nullable SSLContext context;
+    private @Nullable NettySslContext nettyContext;
     private @Nullable String serverName;
     private Duration reloadEvery = Duration.ofSeconds(10);
 
@@ -252,6 +262,17 @@ public final class Tls {
     }
 
     /**
+     * Uses this Netty context as {@link #sslContext} uses one of the JDK. Host names are verified,
+     * unless the trust manager of the context leaves that out.
+     *
+     * @param context cannot be combined with {@link #sslContext}, trust or identity settings
+     */
+    public Builder nettyContext(NettySslContext context) {
+      nettyContext = Objects.requireNonNull(context, "context");
+      return this;
+    }
+
+    /**
      * Verifies the certificates of all endpoints against this name instead of the host in each URL.
      * Requests use the name as their authority.
      *
@@ -288,10 +309,14 @@ public final class Tls {
     /**
      * Returns the settings.
      *
-     * @throws IllegalStateException if there is an {@link #sslContext} as well as trust or identity
-     *     settings
+     * @throws IllegalStateException if there is an {@link #sslContext} or a {@link #nettyContext}
+     *     as well as other trust or identity settings
      */
     public Tls build() {
+      if (nettyContext != null && (context != null || trusted != null || identity != null)) {
+        throw new IllegalStateException(
+            "nettyContext has trust and identity of its own, so no others must be given beside it");
+      }
       if (context != null && (trusted != null || identity != null)) {
         throw new IllegalStateException(
             "sslContext has trust and identity of its own, so neither must be given beside it");

@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer;
 
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.Code;
@@ -48,6 +49,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that open connections use changed credential files. */
 @Timeout(60)
@@ -157,8 +160,9 @@ class CredentialReloadTest {
             });
   }
 
-  @Test
-  void allConnectionsAreReplacedOnceWithoutAFailedCall() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void allConnectionsAreReplacedOnceWithoutAFailedCall(boolean isByFiles) throws Exception {
     start(3);
     ExecutorService callers = Executors.newFixedThreadPool(4);
     AtomicBoolean isOver = new AtomicBoolean();
@@ -169,7 +173,11 @@ class CredentialReloadTest {
               .mapToObj(caller -> callers.submit(() -> callUntil(isOver, connection)))
               .toList();
 
-      show(CERTIFICATES.client("new"));
+      if (isByFiles) {
+        show(CERTIFICATES.client("new"));
+      } else {
+        connection.replaceTls(showing(CERTIFICATES.client("new")).build());
+      }
 
       awaitSeen(connection, "CN=new");
       isOver.set(true);
@@ -192,6 +200,51 @@ class CredentialReloadTest {
       isOver.set(true);
       callers.shutdownNow();
     }
+  }
+
+  private static Tls.Builder showing(CertificateFiles identity) {
+    return Tls.builder().trust(CERTIFICATES.ca()).identity(identity.certificate(), identity.key());
+  }
+
+  @Test
+  void reloadingAndFurtherConnectionsFollowTheSettingsThatReplacedOthers() throws IOException {
+    start(1);
+    CertificateFiles second = CERTIFICATES.client("second");
+    CertificateFiles third = CERTIFICATES.client("third");
+    Tls tls =
+        Tls.builder()
+            .trust(CERTIFICATES.ca())
+            .identity(copy(second.certificate(), "next.pem"), copy(second.key(), "next.key"))
+            .reloadEvery(INTERVAL)
+            .build();
+    try (Connection connection = connected()) {
+      connection.replaceTls(tls);
+
+      try (Connection further = connection.connectTo(List.of(servers.get(0).endpoint()))) {
+        get(further);
+        assertThat(seen(servers.get(0))).isEqualTo("CN=second");
+      }
+      copy(third.certificate(), "next.pem");
+      copy(third.key(), "next.key");
+      awaitSeen(connection, "CN=third");
+    }
+  }
+
+  @Test
+  void aPlaintextOrClosedConnectionTakesNoTlsSettings() {
+    start(1);
+    Connection closed = connect(CERTIFICATES.ca());
+    closed.close();
+
+    try (ScriptedServer server = ScriptedServer.start();
+        Connection plaintext = Connection.builder().endpoints(server.endpoint()).build()) {
+      assertThatThrownBy(() -> plaintext.replaceTls(Tls.system()))
+          .isInstanceOf(IllegalStateException.class)
+          .hasMessage("replaceTls needs a connection with https or unixs, was built with http");
+    }
+    assertThatThrownBy(() -> closed.replaceTls(Tls.system()))
+        .isInstanceOf(EtcdException.class)
+        .hasMessageContaining("closed");
   }
 
   private static int callUntil(AtomicBoolean isOver, Connection connection) {

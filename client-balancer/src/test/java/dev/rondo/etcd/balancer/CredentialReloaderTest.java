@@ -3,10 +3,9 @@ package dev.rondo.etcd.balancer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.rondo.etcd.balancer.credentials.CredentialBundle;
-import dev.rondo.etcd.balancer.credentials.CredentialReloader;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.CredentialsReloaded;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
@@ -57,17 +56,11 @@ class CredentialReloaderTest {
         .build();
   }
 
-  private void watch(Tls tls) {
-    CredentialBundle bundle = tls.bundle();
-    new CredentialReloader(
-            tls.trusted(),
-            tls.identity(),
-            bundle,
-            tls.reloadEvery().orElseThrow(),
-            time,
-            Runnable::run,
-            events::add)
-        .start();
+  private ConnectionCredentials watch(Tls tls) {
+    var credentials =
+        new ConnectionCredentials(Endpoint.Scheme.HTTPS, tls, time, Runnable::run, events::add);
+    credentials.startReloading();
+    return credentials;
   }
 
   private List<String> warnings() {
@@ -252,5 +245,16 @@ class CredentialReloaderTest {
         .hasMessage("reloadEvery must be at least PT0.1S, or zero for never, was PT0.099S");
     assertThatThrownBy(() -> Tls.builder().reloadEvery(Duration.ofSeconds(-1)))
         .hasMessage("reloadEvery must be at least PT0.1S, or zero for never, was PT-1S");
+  }
+
+  @Test
+  void theFilesOfReplacedSettingsAreNoLongerRead() throws IOException {
+    watch(old()).replace(Tls.system());
+
+    copy(NEW.certificate(), "client.pem");
+    copy(NEW.key(), "client.key");
+    time.advance(INTERVAL.multipliedBy(2));
+
+    assertThat(events).isEmpty();
   }
 }

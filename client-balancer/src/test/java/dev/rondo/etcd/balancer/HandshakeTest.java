@@ -2,12 +2,14 @@ package dev.rondo.etcd.balancer;
 
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.balancer.grpc.NettySslContext;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.testing.CertificateFiles;
@@ -17,6 +19,15 @@ import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
+import io.grpc.netty.GrpcSslContexts;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.util.ReferenceCounted;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -34,6 +45,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests TLS handshakes with an SSL context from the user and with our own. */
@@ -235,5 +247,62 @@ class HandshakeTest {
                 .build()) {
       assertThat(get(connection)).isEqualTo(RangeResponse.getDefaultInstance());
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(SslProvider.class)
+  void aContextOfNettyIsUsedWithVerifiedNamesAndNeverReleased(SslProvider provider)
+      throws Exception {
+    CertificateFiles client = CERTIFICATES.client();
+    SslContext context =
+        SslContextBuilder.forClient()
+            .sslProvider(provider)
+            .applicationProtocolConfig(
+                new ApplicationProtocolConfig(
+                    Protocol.ALPN,
+                    SelectorFailureBehavior.NO_ADVERTISE,
+                    SelectedListenerFailureBehavior.ACCEPT,
+                    "h2"))
+            .trustManager(CERTIFICATES.ca().toFile())
+            .keyManager(client.certificate().toFile(), client.key().toFile())
+            .build();
+    Tls.Builder tls = Tls.builder().nettyContext(NettySslContext.of(context));
+
+    try (ScriptedServer server =
+            answering(
+                ScriptedServer.builder()
+                    .tls(CERTIFICATES.wrongName())
+                    .clientAuth(CERTIFICATES.ca())
+                    .start());
+        Connection connection =
+            Connection.builder().endpoints(server.endpoint()).tls(tls.build()).build()) {
+      assertThatThrownBy(() -> get(connection))
+          .hasMessageContaining("No subject alternative names matching IP address 127.0.0.1");
+
+      connection.replaceTls(tls.serverName("elsewhere.etcd.test").build());
+      connection.awaitReady(Duration.ofSeconds(20));
+      get(connection);
+
+      assertThat(server.calls().get(0).clientCertificate()).isPresent();
+    }
+    if (context instanceof ReferenceCounted counted) {
+      await().until(() -> counted.refCnt() == 1);
+      counted.release();
+    }
+  }
+
+  @Test
+  void aContextOfNettyThatCannotWorkIsRefusedAtOnce() throws Exception {
+    SslContext forServers =
+        GrpcSslContexts.forServer(OWN.certificate().toFile(), OWN.key().toFile()).build();
+    SslContext withoutAlpn = SslContextBuilder.forClient().build();
+    NettySslContext usable = NettySslContext.of(GrpcSslContexts.forClient().build());
+
+    assertThatThrownBy(() -> NettySslContext.of(forServers))
+        .hasMessageStartingWith("the SslContext must be for clients, was for servers");
+    assertThatThrownBy(() -> NettySslContext.of(withoutAlpn))
+        .hasMessageStartingWith("the SslContext must offer h2 with ALPN, offers []");
+    assertThatThrownBy(Tls.builder().nettyContext(usable).trust(CERTIFICATES.ca())::build)
+        .hasMessageStartingWith("nettyContext has trust and identity of its own");
   }
 }

@@ -76,7 +76,7 @@ final class AddressAttempt {
             .set(ProxyHandshake.TARGET, endpoint)
             .set(
                 EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE,
-                context.settings().credentials().authority(endpoint))
+                context.settings().credentials().get().authority(endpoint))
             .build();
     return context
         .helper()

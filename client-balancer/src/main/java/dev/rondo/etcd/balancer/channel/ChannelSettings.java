@@ -10,13 +10,15 @@ import io.grpc.Metadata;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The settings for the channels of one connection.
  *
  * @param scheme of all endpoints
- * @param credentials the credentials of the client, and the authority of each endpoint
+ * @param credentials returns the current credentials of the client, and the authority of each
+ *     endpoint
  * @param maxResponseBytes the maximum size of a response
  * @param listener is notified of changes and events
  * @param hosts resolves host names
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ChannelSettings(
     Endpoint.Scheme scheme,
-    CredentialBundle credentials,
+    Supplier<CredentialBundle> credentials,
     int maxResponseBytes,
     ChannelListener listener,
     HostLookup hosts,

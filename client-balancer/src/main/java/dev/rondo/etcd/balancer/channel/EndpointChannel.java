@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.dns.EventLoops;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
@@ -170,7 +171,7 @@ public final class EndpointChannel extends Channel {
   @SuppressWarnings("deprecation") // the replacement is missing before gRPC 1.83
   private NettyChannelBuilder builder() {
     ChannelCredentials credentials =
-        ServerStreamLimit.observedBy(settings.credentials().credentials());
+        ServerStreamLimit.observedBy(CredentialBundle.following(settings.credentials()));
     if (settings.proxy() != null) {
       credentials = ProxyHandshake.before(credentials, settings.proxy());
     }

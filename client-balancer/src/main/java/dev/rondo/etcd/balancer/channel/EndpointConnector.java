@@ -208,7 +208,7 @@ final class EndpointConnector {
   /** Handles a failed attempt. */
   void failed(Status reason) {
     attemptEnded();
-    Status why = context.settings().credentials().explain(reason);
+    Status why = context.settings().credentials().get().explain(reason);
     if (connection != null) {
       keepCurrent(why);
       return;

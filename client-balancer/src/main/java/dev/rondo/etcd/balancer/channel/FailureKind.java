@@ -4,10 +4,10 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.dns.HostLookup;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
+import dev.rondo.etcd.balancer.internal.Causes;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -80,8 +80,6 @@ enum FailureKind {
   }
 
   private static boolean isCausedBy(Class<? extends Throwable> type, EndpointFailure failure) {
-    return failure.cause().stream()
-        .flatMap(first -> Stream.iterate(first, Objects::nonNull, Throwable::getCause))
-        .anyMatch(type::isInstance);
+    return Causes.ofType(type, failure.cause().orElse(null)).findAny().isPresent();
   }
 }

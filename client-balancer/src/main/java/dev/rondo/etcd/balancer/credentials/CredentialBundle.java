@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.credentials;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.Causes;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.Status;
@@ -22,6 +23,8 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -49,23 +52,21 @@ public final class CredentialBundle {
 
   private static final Pattern ILLEGAL_NAME = Pattern.compile("Illegal given domain name");
 
-  private final ChannelCredentials credentials;
-  private final @Nullable ReloadableSslContext renewable; // null if not reloadable
+  private final boolean isIdentityKnown; // a context of the user does not show it
   private final @Nullable String authorityOverride;
+  private volatile @Nullable SslContext context; // null for plaintext
   private volatile @Nullable Identity identity;
 
   private CredentialBundle(
-      ChannelCredentials credentials,
-      @Nullable ReloadableSslContext renewable,
-      @Nullable String authorityOverride) {
-    this.credentials = credentials;
-    this.renewable = renewable;
+      @Nullable SslContext context, boolean isIdentityKnown, @Nullable String authorityOverride) {
+    this.context = context;
+    this.isIdentityKnown = isIdentityKnown;
     this.authorityOverride = authorityOverride;
   }
 
   /** Returns credentials for connections without TLS. */
   public static CredentialBundle plaintext() {
-    return new CredentialBundle(InsecureChannelCredentials.create(), null, null);
+    return new CredentialBundle(null, false, null);
   }
 
   /**
@@ -80,9 +81,7 @@ public final class CredentialBundle {
    */
   public static CredentialBundle tls(
       List<X509Certificate> trusted, @Nullable Identity identity, @Nullable String fixedName) {
-    ReloadableSslContext context = new ReloadableSslContext(context(trusted, identity));
-    CredentialBundle bundle =
-        new CredentialBundle(NettySslContextChannelCredentials.create(context), context, fixedName);
+    CredentialBundle bundle = new CredentialBundle(context(trusted, identity), true, fixedName);
     bundle.identity = identity;
     return bundle;
   }
@@ -106,7 +105,12 @@ public final class CredentialBundle {
             ClientAuth.NONE,
             defaults.getProtocols(),
             false);
-    return new CredentialBundle(NettySslContextChannelCredentials.create(wrapped), null, fixedName);
+    return tls(wrapped, fixedName);
+  }
+
+  /** Returns credentials with a context of Netty; see {@link #tls(SSLContext, String)}. */
+  public static CredentialBundle tls(SslContext context, @Nullable String fixedName) {
+    return new CredentialBundle(context, false, fixedName);
   }
 
   /**
@@ -114,14 +118,9 @@ public final class CredentialBundle {
    *
    * @throws IllegalArgumentException if the certificates or the key cannot be used; nothing has
    *     changed then
-   * @throws IllegalStateException if the credentials are plaintext or come from an {@link
-   *     SSLContext}
    */
-  public void reload(List<X509Certificate> trusted, @Nullable Identity identity) {
-    if (renewable == null) {
-      throw new IllegalStateException("these credentials have nothing to renew");
-    }
-    renewable.reload(context(trusted, identity));
+  void reload(List<X509Certificate> trusted, @Nullable Identity identity) {
+    context = context(trusted, identity);
     this.identity = identity;
   }
 
@@ -148,7 +147,7 @@ public final class CredentialBundle {
       return failure.withDescription(
           "No name matching this host is valid for the JDK, which refuses underscores, for example");
     }
-    if (renewable == null || !isAboutOurCertificate(failure.getCause())) {
+    if (!isIdentityKnown || !isAboutOurCertificate(failure.getCause())) {
       return failure;
     }
     Identity ours = identity;
@@ -165,18 +164,21 @@ public final class CredentialBundle {
 
   private static boolean hasCause(
       @Nullable Throwable failure, Class<? extends Exception> type, Pattern message) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (type.isInstance(cause)
-          && cause.getMessage() != null
-          && message.matcher(cause.getMessage()).find()) {
-        return true;
-      }
-    }
-    return false;
+    return Causes.ofType(type, failure)
+        .anyMatch(cause -> message.matcher(String.valueOf(cause.getMessage())).find());
   }
 
-  public ChannelCredentials credentials() {
-    return credentials;
+  /**
+   * Returns credentials for gRPC that use the current bundle for each handshake.
+   *
+   * @param current returns either always plaintext or always TLS
+   */
+  public static ChannelCredentials following(Supplier<CredentialBundle> current) {
+    if (current.get().context == null) {
+      return InsecureChannelCredentials.create();
+    }
+    return NettySslContextChannelCredentials.create(
+        new ReloadableSslContext(() -> Objects.requireNonNull(current.get().context)));
   }
 
   /**

@@ -37,6 +37,7 @@ public final class CredentialReloader {
   private final Set<String> problems = new HashSet<>(); // those already logged
   private @Nullable FileBacked<List<X509Certificate>> trusted;
   private @Nullable FileBacked<Identity> identity;
+  private volatile boolean isStopped;
 
   /**
    * Creates a reloader for files that were read before.
@@ -71,7 +72,15 @@ public final class CredentialReloader {
     readExecutor.execute(this::reloadAndScheduleNext);
   }
 
+  /** Starts no further check. Called on any thread. */
+  public void stop() {
+    isStopped = true;
+  }
+
   private void reloadAndScheduleNext() {
+    if (isStopped) {
+      return;
+    }
     try {
       reloadIfChanged();
     } finally {

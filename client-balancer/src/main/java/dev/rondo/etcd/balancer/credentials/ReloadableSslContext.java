@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.netty.handler.ssl.SslContext;
 import java.util.List;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
@@ -16,45 +17,40 @@ import javax.net.ssl.SSLSessionContext;
  * verified again.
  */
 final class ReloadableSslContext extends SslContext {
-  private volatile SslContext current;
+  private final Supplier<SslContext> current;
 
-  ReloadableSslContext(SslContext first) {
-    current = first;
-  }
-
-  /** Uses {@code next} for new handshakes. Handshakes in progress are not affected. */
-  void reload(SslContext next) {
-    current = next;
+  ReloadableSslContext(Supplier<SslContext> current) {
+    this.current = current;
   }
 
   @Override
   public boolean isClient() {
-    return current.isClient();
+    return current.get().isClient();
   }
 
   @Override
   public List<String> cipherSuites() {
-    return current.cipherSuites();
+    return current.get().cipherSuites();
   }
 
   @Override
   @SuppressWarnings("deprecation") // Netty offers nothing else
   public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
-    return current.applicationProtocolNegotiator();
+    return current.get().applicationProtocolNegotiator();
   }
 
   @Override
   public SSLEngine newEngine(ByteBufAllocator allocator) {
-    return current.newEngine(allocator);
+    return current.get().newEngine(allocator);
   }
 
   @Override
   public SSLEngine newEngine(ByteBufAllocator allocator, String host, int port) {
-    return current.newEngine(allocator, host, port);
+    return current.get().newEngine(allocator, host, port);
   }
 
   @Override
   public SSLSessionContext sessionContext() {
-    return current.sessionContext();
+    return current.get().sessionContext();
   }
 }

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.transport;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
+import dev.rondo.etcd.balancer.internal.Causes;
 import io.grpc.Status;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.ssl.NotSslRecordException;
@@ -41,11 +42,7 @@ public final class FailureReason {
   }
 
   private static @Nullable LinkageError linkageError(Status status) {
-    Throwable cause = status.getCause();
-    while (cause != null && !(cause instanceof LinkageError)) {
-      cause = cause.getCause();
-    }
-    return (LinkageError) cause;
+    return Causes.ofType(LinkageError.class, status.getCause()).findFirst().orElse(null);
   }
 
   /** Returns the status of a call that failed because of {@code error}. */
@@ -163,15 +160,10 @@ public final class FailureReason {
   /** Returns whether the server responded, but without the expected gRPC, HTTP/2 or TLS. */
   public static boolean isForeign(Status status) {
     String said = status.getDescription();
-    if (said != null && isForeignAnswer(said)) {
-      return true;
-    }
-    for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
-      if (cause instanceof Http2Exception || cause instanceof NotSslRecordException) {
-        return true;
-      }
-    }
-    return false;
+    return (said != null && isForeignAnswer(said))
+        || Causes.ofType(Exception.class, status.getCause())
+            .anyMatch(
+                cause -> cause instanceof Http2Exception || cause instanceof NotSslRecordException);
   }
 
   private static @Nullable Throwable rootCause(@Nullable Throwable failure) {

@@ -47,7 +47,7 @@ class EndpointChannelTest {
       new EndpointChannel(
           new ChannelSettings(
               Endpoint.Scheme.HTTP,
-              CredentialBundle.plaintext(),
+              CredentialBundle::plaintext,
               1_000,
               new Listener(),
               new HostLookup(dns),

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tests the client and the companion server on the class paths of applications that bring their own
@@ -137,14 +138,27 @@ class ClassPathTest {
     assertClientWorks(classPaths.of(host, List.of("rondo-client-shaded"), resolution));
   }
 
-  private static void assertClientWorks(List<File> classPath) throws Exception {
-    assertWorks(
+  private static String assertClientWorks(List<File> classPath) throws Exception {
+    return assertWorks(
         classPath,
         ClientProgram.class,
         plain.endpoints().get(0),
         secure.endpoints().get(0),
         certificates.ca().toString(),
         String.valueOf(dns.address().getPort()));
+  }
+
+  @Test
+  void tlsWorksWithoutAWarningWhereNettyHasNoNativeTls() throws Exception {
+    List<File> classPath =
+        classPaths.of(
+            HostApplication.NOTHING_ELSE, List.of("rondo-client"), Resolution.MAVEN_FIRST);
+    assertThat(classPath.removeIf(file -> file.getName().contains("tcnative"))).isTrue();
+    Class<?> logger = LoggerFactory.getILoggerFactory().getClass();
+    classPath.add(new File(logger.getProtectionDomain().getCodeSource().getLocation().toURI()));
+
+    assertThat(assertClientWorks(classPath))
+        .doesNotContain(" WARN ", "SLF4J", "io.grpc", "tcnative");
   }
 
   @Test
@@ -259,12 +273,14 @@ class ClassPathTest {
     }
   }
 
-  private static void assertWorks(List<File> classPath, Class<?> program, String... arguments)
+  /** Returns the output of the program. */
+  private static String assertWorks(List<File> classPath, Class<?> program, String... arguments)
       throws Exception {
     JavaProgram.ProgramResult programResult = run(classPath, program, arguments);
 
     assertThat(programResult.output()).contains(ClientProgram.LAST_WORDS);
     assertThat(programResult.code()).as(programResult.output()).isZero();
+    return programResult.output();
   }
 
   private static JavaProgram.ProgramResult run(

@@ -1,0 +1,77 @@
+package dev.rondo.etcd.balancer;
+
+import dev.rondo.etcd.balancer.credentials.CredentialBundle;
+import dev.rondo.etcd.balancer.credentials.CredentialReloader;
+import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The current TLS settings of a connection, their credentials, and the reloading of their files.
+ * Thread-safe.
+ *
+ * <p>New settings get a new bundle, so a late reload of the previous files cannot undo them.
+ */
+final class ConnectionCredentials {
+  private final ScheduledExecutorService scheduler;
+  private final Executor readExecutor;
+  private final Consumer<ConnectionEvent> onReloaded;
+
+  // written under the lock of this object
+  private volatile @Nullable Tls tls;
+  private volatile CredentialBundle bundle;
+  private @Nullable CredentialReloader reloader;
+
+  /** Creates credentials from {@code tls}, which is null for the default of the scheme. */
+  ConnectionCredentials(
+      Endpoint.Scheme scheme,
+      @Nullable Tls tls,
+      ScheduledExecutorService scheduler,
+      Executor readExecutor,
+      Consumer<ConnectionEvent> onReloaded) {
+    this.tls = tls;
+    this.bundle =
+        scheme.isSecure()
+            ? Objects.requireNonNullElse(tls, Tls.system()).bundle()
+            : CredentialBundle.plaintext();
+    this.scheduler = scheduler;
+    this.readExecutor = readExecutor;
+    this.onReloaded = onReloaded;
+  }
+
+  /** Returns the settings that the user gave last; null if there were none. */
+  @Nullable Tls tls() {
+    return tls;
+  }
+
+  CredentialBundle bundle() {
+    return bundle;
+  }
+
+  /** Uses {@code next} for all handshakes from now on. Changes nothing if it throws. */
+  synchronized void replace(Tls next) {
+    bundle = next.bundle();
+    tls = next;
+    if (reloader != null) {
+      reloader.stop();
+      reloader = null;
+    }
+    startReloading();
+  }
+
+  /** Starts to check the files of the current settings, if they ask for that. */
+  synchronized void startReloading() {
+    if (tls != null && tls.reloadEvery().isPresent()) {
+      Duration interval = tls.reloadEvery().orElseThrow();
+      reloader =
+          new CredentialReloader(
+              tls.trusted(), tls.identity(), bundle, interval, scheduler, readExecutor, onReloaded);
+      reloader.start();
+    }
+  }
+}
