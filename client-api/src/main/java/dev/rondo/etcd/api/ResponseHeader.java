@@ -9,6 +9,9 @@ package dev.rondo.etcd.api;
  * @param raftTerm the Raft term; it increases with each election
  */
 public record ResponseHeader(long clusterId, MemberId memberId, Revision revision, long raftTerm) {
+  /** Stands for a response that no server has sent. All its numbers are zero. */
+  public static final ResponseHeader NONE = new ResponseHeader(0, MemberId.of(0), Revision.NONE, 0);
+
   /** Returns all components, with the ids in hexadecimal, as etcd logs them. */
   @Override
   public String toString() {

@@ -19,6 +19,7 @@ import dev.rondo.etcd.wire.LeaseLeasesRequest;
 import dev.rondo.etcd.wire.LeaseRevokeRequest;
 import dev.rondo.etcd.wire.LeaseTimeToLiveRequest;
 import dev.rondo.etcd.wire.LeaseTimeToLiveResponse;
+import dev.rondo.etcd.wire.ResponseHeader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -117,7 +118,7 @@ public class AsyncLeaseClient {
                 GRANT,
                 "asked for lease " + id + " and got " + other + " for " + answer.getTTL() + " s");
           }
-          return new LeaseGrant(Wire.header(answer.getHeader()), id, ttl(answer.getTTL()));
+          return toGrant(answer.getHeader(), id, answer.getTTL());
         });
   }
 
@@ -195,7 +196,7 @@ public class AsyncLeaseClient {
           if (answer.getTTL() <= 0) {
             throw notFound();
           }
-          return new LeaseGrant(Wire.header(answer.getHeader()), id, ttl(answer.getTTL()));
+          return toGrant(answer.getHeader(), id, answer.getTTL());
         });
   }
 
@@ -312,8 +313,7 @@ public class AsyncLeaseClient {
 
   private RenewedLease renewed(
       long start, LeaseGrant grant, Function<LeaseGrant, CompletableFuture<?>> revoke) {
-    return new RenewedLease(
-        renewer(), grant.id(), grant.ttl(), start, () -> revoke.apply(grant), calls.executor());
+    return new RenewedLease(renewer(), grant, start, () -> revoke.apply(grant), calls.executor());
   }
 
   LeaseRenewer renewer() {
@@ -369,9 +369,10 @@ public class AsyncLeaseClient {
     return ttl.getNano() == 0 ? ttl.getSeconds() : ttl.getSeconds() + 1;
   }
 
-  /** Converts the time to live in a response. */
-  static Duration ttl(long seconds) {
-    return Duration.ofSeconds(Math.min(seconds, MAX_TTL.toSeconds()));
+  /** Converts the response to a grant or a renewal. */
+  static LeaseGrant toGrant(ResponseHeader header, LeaseId id, long seconds) {
+    Duration ttl = Duration.ofSeconds(Math.min(seconds, MAX_TTL.toSeconds()));
+    return new LeaseGrant(Wire.header(header), id, ttl);
   }
 
   private static long checked(LeaseId id) {

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.Subscription;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -40,6 +41,13 @@ public interface LeaseHandle extends AutoCloseable {
    * read {@link #status} afterwards.
    */
   void onChange(Consumer<LeaseStatus> listener);
+
+  /**
+   * Calls {@code listener} soon with the latest grant or renewal that a server has confirmed, and
+   * then with each later one, but not after this handle was closed. If a renewal changes the state,
+   * that change is delivered first.
+   */
+  Subscription onRenewal(Consumer<LeaseGrant> listener);
 
   /**
    * Stops renewing the lease without revoking it: it expires after its remaining time, and its keys

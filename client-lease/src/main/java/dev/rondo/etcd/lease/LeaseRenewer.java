@@ -177,11 +177,14 @@ final class LeaseRenewer implements AutoCloseable {
   }
 
   /** Handles the response to the renewal that was sent at {@code sentAt}. */
-  void answered(LeaseId id, long ttl, long sentAt, String endpoint) {
+  void answered(LeaseId id, LeaseKeepAliveResponse response, long sentAt, String endpoint) {
     for (RenewedLease lease : handles(id)) {
       streams(id).remove(lease);
-      if (ttl > 0) {
-        lease.renewed(AsyncLeaseClient.ttl(ttl), sentAt, endpoint);
+      if (response.getTTL() > 0) {
+        lease.renewed(
+            AsyncLeaseClient.toGrant(response.getHeader(), id, response.getTTL()),
+            sentAt,
+            endpoint);
       } else if (lease.lost(endpoint, sentAt)) {
         remove(lease);
       }

@@ -3,6 +3,7 @@ package dev.rondo.etcd.lease;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.balancer.internal.Backoff;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
@@ -37,6 +38,7 @@ final class RegrantingLease implements SelfHealingLease {
   private final Duration ttl; // as requested
   private final SerialExecutor tasks;
   private final SerialExecutor callbacks;
+  private final LeaseListeners<LeaseGrant> renewalListeners;
   private final AtomicBoolean isClosed = new AtomicBoolean(); // by the user, or the connection
 
   // Written by tasks, read by all.
@@ -50,6 +52,8 @@ final class RegrantingLease implements SelfHealingLease {
   private final List<Consumer<BoundKey>> keyListeners = new ArrayList<>();
   private final Map<Bytes, KeyBinding> bindings = new LinkedHashMap<>();
   private final Backoff backoff = new Backoff(() -> ThreadLocalRandom.current().nextDouble());
+  private boolean followsRenewals; // only once there is a listener, because it wakes the executor
+  private @Nullable LeaseGrant lastRenewal; // that was delivered
   private boolean isLost;
   private boolean isOver;
   private @Nullable Timer retry;
@@ -64,6 +68,7 @@ final class RegrantingLease implements SelfHealingLease {
     this.lease = first;
     this.tasks = new SerialExecutor(calls.scheduler());
     this.callbacks = new SerialExecutor(calls.executor(), "the listener of a lease");
+    this.renewalListeners = new LeaseListeners<>(tasks, callbacks);
   }
 
   void start() {
@@ -73,6 +78,18 @@ final class RegrantingLease implements SelfHealingLease {
 
   private void follow(KeptLease kept) {
     kept.onChange(status -> run(() -> changed(kept, status)));
+  }
+
+  private void followRenewals(KeptLease kept) {
+    followsRenewals = true;
+    kept.onRenewal(grant -> run(() -> renewed(kept, grant)));
+  }
+
+  private void renewed(KeptLease from, LeaseGrant grant) {
+    if (from == lease) {
+      lastRenewal = grant;
+      renewalListeners.deliver(grant);
+    }
   }
 
   void run(Runnable task) {
@@ -132,6 +149,9 @@ final class RegrantingLease implements SelfHealingLease {
     long before = restorations; // only one task writes at a time
     restorations = before + 1;
     follow(granted);
+    if (followsRenewals) {
+      followRenewals(granted);
+    }
     notify(listeners, granted.status());
     bindings.values().forEach(KeyBinding::restore);
   }
@@ -165,6 +185,25 @@ final class RegrantingLease implements SelfHealingLease {
   @Override
   public void onChange(Consumer<LeaseStatus> listener) {
     run(() -> listeners.add(listener));
+  }
+
+  @Override
+  public Subscription onRenewal(Consumer<LeaseGrant> listener) {
+    Subscription subscription =
+        renewalListeners.add(
+            grant -> {
+              if (!isClosed.get()) {
+                listener.accept(grant);
+              }
+            },
+            () -> Optional.ofNullable(lastRenewal));
+    run(
+        () -> {
+          if (!followsRenewals) {
+            followRenewals(lease);
+          }
+        });
+    return subscription;
   }
 
   @Override

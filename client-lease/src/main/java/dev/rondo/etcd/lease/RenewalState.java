@@ -7,31 +7,43 @@ import org.jspecify.annotations.Nullable;
 /**
  * What is known about a lease. Times are those of the renewer's clock.
  *
+ * @param grant the latest grant or renewal; null until a server has confirmed the lease
  * @param expiry when it expires
  * @param reason why the last renewal failed
  */
-record RenewalState(LeaseState state, Duration ttl, long expiry, @Nullable EtcdException reason) {
-  /** Returns the state of a lease that was granted or renewed at {@code start}. */
-  static RenewalState activeSince(long start, Duration ttl) {
-    return new RenewalState(LeaseState.ACTIVE, ttl, start + ttl.toNanos(), null);
+record RenewalState(
+    LeaseState state, @Nullable LeaseGrant grant, long expiry, @Nullable EtcdException reason) {
+  /**
+   * The time to live of an existing lease until a server tells it. So no member is waited for
+   * longer than a second.
+   */
+  private static final Duration ASSUMED_TTL = Duration.ofSeconds(3);
+
+  /** Returns the state of a lease that no server has confirmed yet. */
+  static RenewalState unconfirmed(long now) {
+    return new RenewalState(LeaseState.ACTIVE, null, now + ASSUMED_TTL.toNanos(), null);
+  }
+
+  Duration ttl() {
+    return grant == null ? ASSUMED_TTL : grant.ttl();
   }
 
   RenewalState as(LeaseState next) {
-    return new RenewalState(next, ttl, expiry, reason);
+    return new RenewalState(next, grant, expiry, reason);
   }
 
   RenewalState because(EtcdException failure) {
-    return new RenewalState(state, ttl, expiry, failure);
+    return new RenewalState(state, grant, expiry, failure);
   }
 
-  /** Returns this state after a renewal that was sent at {@code sentAt}. */
-  RenewalState renewed(long sentAt, Duration newTtl) {
-    return new RenewalState(state, newTtl, sentAt + newTtl.toNanos(), null);
+  /** Returns this state after a grant or renewal that was sent at {@code sentAt}. */
+  RenewalState renewed(long sentAt, LeaseGrant renewal) {
+    return new RenewalState(state, renewal, sentAt + renewal.ttl().toNanos(), null);
   }
 
   /** Returns when the last confirmed renewal was sent, or the lease was granted. */
   long confirmedAt() {
-    return expiry - ttl.toNanos();
+    return expiry - ttl().toNanos();
   }
 
   boolean isOver() {
@@ -48,7 +60,7 @@ record RenewalState(LeaseState state, Duration ttl, long expiry, @Nullable EtcdE
    * before the lease expires.
    */
   Duration responseTimeout(long now) {
-    long third = ttl.toNanos() / 3;
+    long third = ttl().toNanos() / 3;
     long half = remaining(now).toNanos() / 2;
     return Duration.ofNanos(half == 0 ? third : Math.min(third, Math.max(third / 4, half)));
   }

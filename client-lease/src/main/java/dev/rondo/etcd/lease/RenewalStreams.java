@@ -159,7 +159,7 @@ final class RenewalStreams {
       avoided.clear();
       window = (int) Math.min(2L * window, Integer.MAX_VALUE);
     }
-    renewer.answered(id, answer.getTTL(), sentAt, from.where());
+    renewer.answered(id, answer, sentAt, from.where());
     flush();
   }
 

@@ -3,6 +3,7 @@ package dev.rondo.etcd.lease;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.balancer.internal.SerialExecutor;
 import dev.rondo.etcd.balancer.internal.Timer;
 import java.time.Duration;
@@ -23,12 +24,6 @@ import org.slf4j.LoggerFactory;
 final class RenewedLease implements KeptLease {
   private static final Logger log = LoggerFactory.getLogger(RenewedLease.class);
 
-  /**
-   * The time to live of an existing lease until a server tells it. So no member is waited for
-   * longer than a second.
-   */
-  private static final Duration ASSUMED_TTL = Duration.ofSeconds(3);
-
   /** A listener to call when no more than {@code beforeNanos} are left. */
   private record ExpiryListener(long beforeNanos, Runnable listener) {}
 
@@ -42,6 +37,7 @@ final class RenewedLease implements KeptLease {
   private final CompletableFuture<Void> confirmation;
 
   private final CompletableFuture<LeaseLoss> loss = new CompletableFuture<>();
+  private final LeaseListeners<LeaseGrant> renewalListeners;
   private volatile boolean isClosed; // by the user
   private volatile RenewalState renewalState; // written by the renewer's tasks
 
@@ -61,15 +57,14 @@ final class RenewedLease implements KeptLease {
    */
   RenewedLease(
       LeaseRenewer renewer,
-      LeaseId id,
-      Duration ttl,
+      LeaseGrant grant,
       long start,
       Supplier<CompletableFuture<?>> revoke,
       Executor executor) {
     this(
         renewer,
-        id,
-        RenewalState.activeSince(start, ttl),
+        grant.id(),
+        RenewalState.unconfirmed(start).renewed(start, grant),
         revoke,
         new HashSet<>(),
         executor,
@@ -86,7 +81,7 @@ final class RenewedLease implements KeptLease {
         new RenewedLease(
             renewer,
             id,
-            RenewalState.activeSince(renewer.now(), ASSUMED_TTL),
+            RenewalState.unconfirmed(renewer.now()),
             () -> CompletableFuture.completedFuture(null), // its owner revokes it
             new HashSet<>(),
             executor,
@@ -111,6 +106,8 @@ final class RenewedLease implements KeptLease {
     this.executor = executor;
     this.confirmation = confirmation;
     this.callbacks = new SerialExecutor(executor, "the listener of a lease");
+    this.renewalListeners =
+        new LeaseListeners<>(renewer::run, call -> callbacks.execute(unlessClosed(call)));
     this.renewal = new RenewalTimer(renewer, this);
   }
 
@@ -161,6 +158,11 @@ final class RenewedLease implements KeptLease {
   @Override
   public void onChange(Consumer<LeaseStatus> listener) {
     renewer.run(() -> listeners.add(listener));
+  }
+
+  @Override
+  public Subscription onRenewal(Consumer<LeaseGrant> listener) {
+    return renewalListeners.add(listener, () -> Optional.ofNullable(renewalState.grant()));
   }
 
   @Override
@@ -322,14 +324,15 @@ final class RenewedLease implements KeptLease {
    * The lease was renewed by the request that was sent at {@code sentAt}. A response that was late
    * changes nothing if a later renewal was confirmed before.
    */
-  void renewed(Duration ttl, long sentAt, String endpoint) {
+  void renewed(LeaseGrant grant, long sentAt, String endpoint) {
     if (isOutdated(sentAt)) {
       return;
     }
-    renewalState = renewalState.renewed(sentAt, ttl);
+    renewalState = renewalState.renewed(sentAt, grant);
     renewal.answered(endpoint, sentAt);
     confirmation.complete(null);
     schedule();
+    renewalListeners.deliver(grant);
   }
 
   /**

@@ -198,8 +198,7 @@ class RenewedLeaseTest {
     var lease =
         new RenewedLease(
             given.renewer,
-            LEASE,
-            TTL,
+            RenewerFixture.grant(LEASE, TTL),
             given.time.nanoTime(),
             () -> CompletableFuture.failedFuture(failure(Code.DEADLINE_EXCEEDED)),
             given.server.executor());
@@ -241,8 +240,7 @@ class RenewedLeaseTest {
     var lease =
         new RenewedLease(
             given.renewer,
-            LEASE,
-            TTL,
+            RenewerFixture.grant(LEASE, TTL),
             given.time.nanoTime(),
             () -> given.revoke(LEASE),
             given.server.executor());
@@ -379,8 +377,7 @@ class RenewedLeaseTest {
   private RenewedLease lease(CompletableFuture<Void> revocation) {
     return new RenewedLease(
         given.renewer,
-        LEASE,
-        TTL,
+        RenewerFixture.grant(LEASE, TTL),
         given.time.nanoTime(),
         () -> revocation,
         given.server.executor());

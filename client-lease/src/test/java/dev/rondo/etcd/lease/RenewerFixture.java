@@ -1,6 +1,9 @@
 package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.api.ResponseHeader;
+import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.testing.FakeTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,12 +43,17 @@ final class RenewerFixture {
 
   RenewedLease keep(LeaseId id, Duration ttl) {
     var lease =
-        new RenewedLease(renewer, id, ttl, time.nanoTime(), () -> revoke(id), server.executor());
+        new RenewedLease(
+            renewer, grant(id, ttl), time.nanoTime(), () -> revoke(id), server.executor());
     lease.onChange(status -> heard.add(status.state()));
     lease.onLost(heard::add);
     lease.start();
     time.runDue();
     return lease;
+  }
+
+  static LeaseGrant grant(LeaseId id, Duration ttl) {
+    return new LeaseGrant(new ResponseHeader(1, MemberId.of(1), Revision.of(1), 1), id, ttl);
   }
 
   CompletableFuture<Void> revoke(LeaseId id) {

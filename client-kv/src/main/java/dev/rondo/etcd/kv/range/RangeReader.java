@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.ChainedCall;
@@ -30,6 +31,7 @@ public final class RangeReader {
   /**
    * A page of a range.
    *
+   * @param header the header of the response
    * @param revision the revision of this page, at which the rest must be read as well
    * @param kvs the keys of this page, in key order
    * @param count the number of keys in this page and the rest
@@ -37,6 +39,7 @@ public final class RangeReader {
    * @param nextSize the size of the next page
    */
   public record Page(
+      ResponseHeader header,
       Revision revision,
       List<KeyValue> kvs,
       long count,
@@ -129,7 +132,13 @@ public final class RangeReader {
             .map(kv -> namespace.removePrefix(Wire.keyValue(kv), rpc.operation()))
             .toList();
     KeyRange rest = response.getMore() ? after(kvs, range) : null;
-    return new Page(revision, kvs, response.getCount(), rest, size.after(kvs, took));
+    return new Page(
+        Wire.header(response.getHeader()),
+        revision,
+        kvs,
+        response.getCount(),
+        rest,
+        size.after(kvs, took));
   }
 
   private static Revision revisionOf(RangeResponse response) {

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.kv.watch;
 
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,6 +25,14 @@ import java.util.Optional;
 public interface Watch extends AutoCloseable {
   /** Returns the watched keys. */
   KeyRange range();
+
+  /**
+   * Returns the header of the response with which a server first created this watch. It stays the
+   * same when the watch resumes. A watch that begins by reading its range, such as an iterator with
+   * {@link WatchOptions#currentFirst}, has {@link ResponseHeader#NONE} until it was created after
+   * the last page.
+   */
+  ResponseHeader header();
 
   /** Returns the current state of the watch. */
   WatchState state();

@@ -20,6 +20,7 @@ import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
+import dev.rondo.etcd.lease.LeaseGrant;
 import dev.rondo.etcd.lease.LeaseLoss;
 import dev.rondo.etcd.lease.LeaseState;
 import dev.rondo.etcd.lease.LeaseStatus;
@@ -31,7 +32,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -109,6 +112,35 @@ class LeaseTest {
           .untilAsserted(() -> assertThat(changes).isEmpty());
       assertThat(leases.list()).hasSize(1000);
       kept.forEach(KeptLease::release);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("backends")
+  @Timeout(120)
+  void tellsTheLatestRenewalAndEachLaterOne(EtcdBackend backend) throws InterruptedException {
+    try (var cluster = backend.cluster().start();
+        var connection = connect(cluster)) {
+      var leases = LeaseClient.over(connection);
+      var grant = leases.grant(Duration.ofHours(1));
+      var renewals = new LinkedBlockingQueue<LeaseGrant>();
+
+      leases.keep(grant.id()).onRenewal(renewals::add);
+      assertThat(renewals.take()).isEqualTo(grant);
+      var written = KvClient.over(connection).put("key", "value").header();
+      leases.keep(grant.id()); // renews it for both handles
+      assertThat(renewals.take()).isEqualTo(new LeaseGrant(written, grant.id(), grant.ttl()));
+
+      var healing = leases.selfHealing(grant.ttl());
+      var granted = new LeaseGrant(written, healing.id(), grant.ttl());
+      healing.onRenewal(renewals::add);
+      assertThat(renewals.take()).isEqualTo(granted);
+      leases.revoke(healing.id());
+      healing.bind("bound", "value"); // finds that it is lost
+      assertThat(renewals.take()).as("granted again").isEqualTo(granted);
+      healing.onRenewal(renewals::add);
+      assertThat(renewals.take()).as("for the second listener").isEqualTo(granted);
+      assertThat(renewals).isEmpty();
     }
   }
 

@@ -13,15 +13,18 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.cluster.Member;
 import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.kv.watch.Watch;
+import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEndedException;
 import dev.rondo.etcd.kv.watch.WatchEvent;
@@ -32,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -136,6 +140,36 @@ class WatchTest {
       assertThat(heards.get(i).told()).containsExactly(prefix + i + "=x");
     }
     assertThat(heards.get(19).told()).hasSize(10);
+  }
+
+  @Test
+  void tellsTheHeadersOfItsFirstCreationAndOfEachBatch() throws InterruptedException {
+    var before = past.kv().put(prefix + "key", "0").header();
+    var batches = new LinkedBlockingQueue<WatchBatch>();
+    var watch =
+        client.kv().watch(KeyRange.prefix(prefix), WatchOptions::currentFirst, batches::add);
+    var created = watch.header();
+
+    var page = batches.take();
+    var written = put("key", "1");
+    var change = batches.take();
+    cutAll();
+    var notice = batches.take();
+
+    var members = past.cluster().list().stream().map(Member::id).toList();
+    assertThat(List.of(created, page.header(), change.header(), notice.header()))
+        .allSatisfy(
+            header -> {
+              assertThat(header.clusterId()).isEqualTo(before.clusterId());
+              assertThat(header.memberId()).isIn(members);
+              assertThat(header.raftTerm()).isPositive();
+            });
+    assertThat(created.revision()).isLessThan(written);
+    assertThat(change.header().revision()).isGreaterThanOrEqualTo(written);
+    assertThat(watch.header()).isEqualTo(created);
+    var byHand = new WatchBatch(change.events());
+    assertThat(byHand).isEqualTo(change).hasSameHashCodeAs(change).isNotEqualTo(page);
+    assertThat(byHand.header()).isEqualTo(ResponseHeader.NONE);
   }
 
   @Test

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.kv.watch.stream;
 
+import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
-import dev.rondo.etcd.wire.ResponseHeader;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -27,8 +27,8 @@ final class RestoreCheck {
   void created(ResumableWatch watch, ResponseHeader header) {
     RestoreDetector.StorePosition seen = manager.calls().history().latest();
     long had = watch.next() - 1;
-    boolean isBehind = header.getRevision() < had && had <= seen.revision();
-    boolean isTermConfirmed = header.getRaftTerm() == seen.term();
+    boolean isBehind = header.revision().value() < had && had <= seen.revision();
+    boolean isTermConfirmed = header.raftTerm() == seen.term();
     if (isBehind || !isTermConfirmed) {
       unchecked.add(watch);
       if (!isReading) {

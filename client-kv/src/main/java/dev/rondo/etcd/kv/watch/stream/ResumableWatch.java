@@ -3,6 +3,7 @@ package dev.rondo.etcd.kv.watch.stream;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Blocking;
@@ -24,7 +25,6 @@ import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.kv.watch.WatchState;
 import dev.rondo.etcd.wire.Event;
-import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.WatchRequest;
 import java.time.Duration;
 import java.util.List;
@@ -64,6 +64,7 @@ public final class ResumableWatch implements Watch, WatchBuffer.BufferListener {
   private final SerialExecutor callbacks;
   private final CompletableFuture<Watch> created = new WatchCreation();
   private final AtomicBoolean isClosedByUser = new AtomicBoolean();
+  private volatile ResponseHeader firstHeader = ResponseHeader.NONE;
   private volatile StateSince stateSince; // written by the manager's tasks
 
   // Accessed only by the manager's tasks.
@@ -75,7 +76,7 @@ public final class ResumableWatch implements Watch, WatchBuffer.BufferListener {
   private Duration creationTimeout = CREATION_TIMEOUT; // longer while members do not create it
   private int refusals; // of tokens, in a row
   private boolean isDenied; // permission was denied, but the range can be read
-  private WatchStream.@Nullable Subscription subscription;
+  private WatchStream.@Nullable Slot slot;
   private @Nullable EtcdException lastFailure;
   private @Nullable Timer deadline;
   private @Nullable Resync resync;
@@ -151,8 +152,8 @@ public final class ResumableWatch implements Watch, WatchBuffer.BufferListener {
   public void requestProgress() {
     manager.run(
         () -> {
-          if (subscription != null) {
-            subscription.requestProgress();
+          if (slot != null) {
+            slot.requestProgress();
           }
         });
   }
@@ -187,6 +188,11 @@ public final class ResumableWatch implements Watch, WatchBuffer.BufferListener {
   @Override
   public KeyRange range() {
     return range;
+  }
+
+  @Override
+  public ResponseHeader header() {
+    return firstHeader;
   }
 
   @Override
@@ -243,16 +249,16 @@ public final class ResumableWatch implements Watch, WatchBuffer.BufferListener {
     return next;
   }
 
-  WatchStream.@Nullable Subscription subscription() {
-    return subscription;
+  WatchStream.@Nullable Slot slot() {
+    return slot;
   }
 
-  void subscribed(WatchStream.Subscription to) {
-    subscription = to;
+  void subscribed(WatchStream.Slot to) {
+    slot = to;
   }
 
   void unsubscribed() {
-    subscription = null;
+    slot = null;
   }
 
   boolean isOver() {
@@ -264,9 +270,12 @@ public final class ResumableWatch implements Watch, WatchBuffer.BufferListener {
     creationTimeout = CREATION_TIMEOUT;
     refusals = 0;
     isDenied = false;
+    if (firstHeader.equals(ResponseHeader.NONE)) {
+      firstHeader = header;
+    }
     manager.restoreCheck().created(this, header);
     if (next == 0) {
-      Revision now = Wire.revision(header.getRevision());
+      Revision now = header.revision();
       next = now.value() + 1;
       epoch = calls.history().latest().epoch();
       buffer.upTo(now);
@@ -275,7 +284,7 @@ public final class ResumableWatch implements Watch, WatchBuffer.BufferListener {
     completeCreation();
     setState(WatchState.ACTIVE);
     if (wasCutOff) {
-      buffer.offerNotice(new WatchEvent.Reconnected(Revision.of(next - 1)));
+      buffer.offerNotice(new WatchEvent.Reconnected(Revision.of(next - 1)), header);
     }
   }
 
@@ -288,11 +297,11 @@ public final class ResumableWatch implements Watch, WatchBuffer.BufferListener {
   }
 
   /** Accepts changes of whole revisions, in order. */
-  void accept(List<WatchEvent> changes) {
+  void accept(List<WatchEvent> changes, ResponseHeader header) {
     if (changes.isEmpty() || isClosedByUser.get()) {
       return;
     }
-    int taken = buffer.offer(changes);
+    int taken = buffer.offer(changes, header);
     if (taken > 0) {
       next = changes.get(taken - 1).revision().value() + 1;
     }
@@ -308,14 +317,15 @@ public final class ResumableWatch implements Watch, WatchBuffer.BufferListener {
     manager.remove(this);
   }
 
-  /** Called when there are no more changes up to {@code revision}. */
-  void progress(Revision revision) {
+  /** Called when there are no more changes up to the revision of {@code header}. */
+  void progress(ResponseHeader header) {
+    Revision revision = header.revision();
     if (revision.value() < next - 1) {
       return; // the watch starts at a future revision
     }
     next = revision.value() + 1;
     if (options.isProgressNotify()) {
-      buffer.offerNotice(new WatchEvent.Progress(revision));
+      buffer.offerNotice(new WatchEvent.Progress(revision), header);
     } else {
       buffer.upTo(revision);
     }
@@ -481,8 +491,8 @@ public final class ResumableWatch implements Watch, WatchBuffer.BufferListener {
   }
 
   /** Adds a page of the current contents to the buffer if it fits, and returns whether it did. */
-  boolean accept(WatchEvent.Resynced page) {
-    boolean isTaken = buffer.offer(page);
+  boolean accept(WatchEvent.Resynced page, ResponseHeader header) {
+    boolean isTaken = buffer.offer(page, header);
     if (listener == null) {
       completeCreation(); // or nobody would take the pages
     }

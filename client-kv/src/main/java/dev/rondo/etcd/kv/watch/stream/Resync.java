@@ -97,7 +97,8 @@ final class Resync {
     boolean isFirst = revision.equals(Revision.NONE);
     long remaining = page.count() - page.kvs().size();
     if (!watch.accept(
-        new WatchEvent.Resynced(page.revision(), page.kvs(), isFirst, remaining, isRestored))) {
+        new WatchEvent.Resynced(page.revision(), page.kvs(), isFirst, remaining, isRestored),
+        page.header())) {
       return;
     }
     waiting = null;

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.kv.watch.stream;
 
+import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.kv.range.RangeReader;
 import dev.rondo.etcd.kv.watch.WatchBatch;
@@ -94,14 +95,14 @@ final class WatchBuffer {
    * Adds those of {@code changes} that fit, in whole revisions only, and returns how many. An empty
    * buffer accepts a revision of any size.
    */
-  int offer(List<? extends WatchEvent> changes) {
+  int offer(List<? extends WatchEvent> changes, ResponseHeader header) {
     int taken;
     lock.lock();
     try {
       if (isClosed) {
         return changes.size();
       }
-      taken = add(changes);
+      taken = add(changes, header);
       wantsRoom |= taken < changes.size();
     } finally {
       lock.unlock();
@@ -112,7 +113,7 @@ final class WatchBuffer {
     return taken;
   }
 
-  private int add(List<? extends WatchEvent> changes) {
+  private int add(List<? extends WatchEvent> changes, ResponseHeader header) {
     int taken = 0;
     long size = 0;
     for (int next = 0; next < changes.size(); ) {
@@ -133,7 +134,7 @@ final class WatchBuffer {
     }
     if (taken > 0) {
       List<? extends WatchEvent> fit = changes.subList(0, taken);
-      put(new WatchBatch(List.copyOf(fit)), taken, size, fit.get(taken - 1).revision());
+      put(new WatchBatch(List.copyOf(fit), header), taken, size, fit.get(taken - 1).revision());
     }
     return taken;
   }
@@ -142,7 +143,7 @@ final class WatchBuffer {
    * Adds a page of a resync if it fits, and returns whether it did. In both cases the listener is
    * notified when the buffer is empty.
    */
-  boolean offer(WatchEvent.Resynced part) {
+  boolean offer(WatchEvent.Resynced part, ResponseHeader header) {
     long size = part.kvs().stream().mapToLong(RangeReader::size).sum();
     int count = Math.max(1, part.kvs().size());
     lock.lock();
@@ -154,7 +155,11 @@ final class WatchBuffer {
       if (!entries.isEmpty() && (events + count > maxEvents || bytes + size > maxBytes)) {
         return false;
       }
-      put(new WatchBatch(List.of(part)), count, size, part.isLast() ? part.revision() : lastUpTo());
+      put(
+          new WatchBatch(List.of(part), header),
+          count,
+          size,
+          part.isLast() ? part.revision() : lastUpTo());
     } finally {
       lock.unlock();
     }
@@ -166,7 +171,7 @@ final class WatchBuffer {
    * Adds a notification, which always fits. It replaces a waiting one of the same type, unless
    * changes were added in between.
    */
-  void offerNotice(WatchEvent notice) {
+  void offerNotice(WatchEvent notice, ResponseHeader header) {
     lock.lock();
     try {
       if (isClosed) {
@@ -174,7 +179,7 @@ final class WatchBuffer {
       }
       Revision upTo = max(lastUpTo(), notice.revision());
       removeWaiting(notice.getClass());
-      put(new WatchBatch(List.of(notice)), 0, 0, upTo);
+      put(new WatchBatch(List.of(notice), header), 0, 0, upTo);
     } finally {
       lock.unlock();
     }

@@ -25,22 +25,21 @@ final class WatchCreations {
   static final long FIRST_ID = 1L << 40;
 
   /** A watch, and the response to its creation. */
-  record Result(WatchStream.Subscription subscription, WatchResponse response) {}
+  record Result(WatchStream.Slot slot, WatchResponse response) {}
 
-  private final Set<WatchStream.Subscription> waiting = new LinkedHashSet<>(); // not requested yet
-  private final Map<Long, WatchStream.Subscription> requested =
-      new LinkedHashMap<>(); // by requested id
+  private final Set<WatchStream.Slot> waiting = new LinkedHashSet<>(); // not requested yet
+  private final Map<Long, WatchStream.Slot> requested = new LinkedHashMap<>(); // by requested id
   private final List<WatchResponse> refusals = new ArrayList<>(); // without an id
   private long nextId = FIRST_ID;
   private boolean usesRequestedIds;
 
-  void add(WatchStream.Subscription subscription) {
-    waiting.add(subscription);
+  void add(WatchStream.Slot slot) {
+    waiting.add(slot);
   }
 
   /** Removes a watch that left. If it was requested, its response is still to come. */
-  void remove(WatchStream.Subscription subscription) {
-    waiting.remove(subscription);
+  void remove(WatchStream.Slot slot) {
+    waiting.remove(slot);
   }
 
   /** Returns whether the server is known to use the requested ids, as etcd does. */
@@ -59,9 +58,9 @@ final class WatchCreations {
    */
   Optional<Duration> timeout() {
     return requested.values().stream()
-        .filter(subscription -> !subscription.hasLeft())
+        .filter(slot -> !slot.hasLeft())
         .findFirst()
-        .map(WatchStream.Subscription::creationTimeout);
+        .map(WatchStream.Slot::creationTimeout);
   }
 
   boolean isAnyWaiting() {
@@ -76,7 +75,7 @@ final class WatchCreations {
 
   /** Returns the request for the watch that has waited longest. */
   WatchRequest next() {
-    WatchStream.Subscription first = waiting.iterator().next();
+    WatchStream.Slot first = waiting.iterator().next();
     waiting.remove(first);
     requested.put(nextId, first);
     return first.request(nextId++);
@@ -89,7 +88,7 @@ final class WatchCreations {
   List<Result> received(WatchResponse response) {
     long id = response.getWatchId();
     List<Result> results = new ArrayList<>();
-    WatchStream.Subscription expected = requested.remove(id);
+    WatchStream.Slot expected = requested.remove(id);
     if (expected != null) {
       usesRequestedIds |= !response.getCanceled(); // a refusal may repeat the id all the same
       results.add(new Result(expected, response));
@@ -111,11 +110,11 @@ final class WatchCreations {
   private List<Result> takeRefused() {
     List<WatchResponse> responses = List.copyOf(refusals);
     refusals.clear();
-    List<WatchStream.Subscription> refused = takeRequested();
+    List<WatchStream.Slot> refused = takeRequested();
     if (responses.stream().map(WatchResponse::getCancelReason).distinct().count() > 1) {
       // Only the response to a single request shows which reason is whose.
       usesRequestedIds = false;
-      refused.removeIf(WatchStream.Subscription::hasLeft);
+      refused.removeIf(WatchStream.Slot::hasLeft);
       refused.addAll(waiting);
       waiting.clear();
       waiting.addAll(refused);
@@ -125,21 +124,21 @@ final class WatchCreations {
   }
 
   /** Removes and returns the watches that have no response yet. */
-  private List<WatchStream.Subscription> takeRequested() {
-    List<WatchStream.Subscription> taken = new ArrayList<>(requested.values());
+  private List<WatchStream.Slot> takeRequested() {
+    List<WatchStream.Slot> taken = new ArrayList<>(requested.values());
     requested.clear();
     return taken;
   }
 
   /** Removes and returns the watches that were not requested yet. */
-  List<WatchStream.Subscription> takeWaiting() {
-    List<WatchStream.Subscription> taken = List.copyOf(waiting);
+  List<WatchStream.Slot> takeWaiting() {
+    List<WatchStream.Slot> taken = List.copyOf(waiting);
     waiting.clear();
     return taken;
   }
 
   /** Returns the watches that have no response yet, which may still come. */
-  List<WatchStream.Subscription> requested() {
+  List<WatchStream.Slot> requested() {
     return List.copyOf(requested.values());
   }
 

@@ -151,9 +151,9 @@ final class WatchManager implements AutoCloseable {
   void remove(ResumableWatch watch) {
     disconnected.remove(watch);
     failed.remove(watch);
-    WatchStream.Subscription subscription = watch.subscription();
-    if (subscription != null) {
-      subscription.cancel();
+    WatchStream.Slot slot = watch.slot();
+    if (slot != null) {
+      slot.cancel();
     }
   }
 

@@ -2,6 +2,7 @@ package dev.rondo.etcd.kv.watch.stream;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
@@ -15,7 +16,6 @@ import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.wire.Event;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
-import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.StatusRequest;
 import dev.rondo.etcd.wire.StatusResponse;
 import dev.rondo.etcd.wire.WatchGrpc;
@@ -57,8 +57,8 @@ final class WatchStream implements StreamListener<WatchResponse> {
   private final WatchManager manager;
   private final RpcStream<WatchRequest> rpc;
   private final WatchCreations creations = new WatchCreations();
-  private final Map<Long, Subscription> created = new HashMap<>(); // by assigned id
-  private int live; // subscriptions that still have a watch
+  private final Map<Long, Slot> created = new HashMap<>(); // by assigned id
+  private int live; // slots that still have a watch
   private long lowestId = Long.MAX_VALUE; // of all that were assigned
   private long highestId = Long.MIN_VALUE;
   private boolean isOver;
@@ -111,10 +111,10 @@ final class WatchStream implements StreamListener<WatchResponse> {
   }
 
   void add(ResumableWatch watch) {
-    Subscription subscription = new Subscription(watch);
-    creations.add(subscription);
+    Slot slot = new Slot(watch);
+    creations.add(slot);
     live++;
-    watch.subscribed(subscription);
+    watch.subscribed(slot);
     requestCreations();
   }
 
@@ -197,17 +197,17 @@ final class WatchStream implements StreamListener<WatchResponse> {
 
   /** Detaches all watches from a stream that is over, and returns them. */
   List<ResumableWatch> abandon() {
-    List<Subscription> all = new ArrayList<>(created.values());
+    List<Slot> all = new ArrayList<>(created.values());
     all.addAll(creations.requested());
     all.addAll(creations.takeWaiting());
     return detachAll(all);
   }
 
   /** Detaches the watches that have not left before, and returns them. */
-  private static List<ResumableWatch> detachAll(List<Subscription> subscriptions) {
+  private static List<ResumableWatch> detachAll(List<Slot> slots) {
     List<ResumableWatch> left = new ArrayList<>();
-    for (Subscription subscription : subscriptions) {
-      ResumableWatch watch = subscription.detach();
+    for (Slot slot : slots) {
+      ResumableWatch watch = slot.detach();
       if (watch != null) {
         left.add(watch);
       }
@@ -265,21 +265,21 @@ final class WatchStream implements StreamListener<WatchResponse> {
       return;
     }
     if (id < 0 && !response.getCanceled() && response.getEventsCount() == 0) {
-      progressOfAll(Wire.revision(response.getHeader().getRevision()));
+      progressOfAll(Wire.header(response.getHeader()));
       return;
     }
-    Subscription subscription = created.get(id);
-    if (subscription == null) {
+    Slot slot = created.get(id);
+    if (slot == null) {
       requireKnown(id);
       return; // sent before the server received the cancellation
     }
-    if (response.getEventsCount() > 0 && !subscription.accept(response)) {
+    if (response.getEventsCount() > 0 && !slot.accept(response)) {
       return;
     }
     if (response.getCanceled()) {
-      cancelled(id, subscription, response);
+      cancelled(id, slot, response);
     } else if (response.getEventsCount() == 0 && !response.getFragment()) {
-      subscription.progress(Wire.revision(response.getHeader().getRevision()));
+      slot.progress(Wire.header(response.getHeader()));
     }
   }
 
@@ -306,9 +306,9 @@ final class WatchStream implements StreamListener<WatchResponse> {
     stopCreationTimers();
     for (WatchCreations.Result result : results) {
       if (result.response().getCanceled()) {
-        ended(result.subscription(), result.response());
+        ended(result.slot(), result.response());
       } else {
-        created(id, result.subscription(), response.getHeader());
+        created(id, result.slot(), Wire.header(response.getHeader()));
       }
     }
     if (!isOver) {
@@ -316,31 +316,31 @@ final class WatchStream implements StreamListener<WatchResponse> {
     }
   }
 
-  private void created(long id, Subscription subscription, ResponseHeader header) {
+  private void created(long id, Slot slot, ResponseHeader header) {
     lowestId = Math.min(lowestId, id);
     highestId = Math.max(highestId, id);
     manager.watchCreated();
-    if (subscription.watch == null) {
+    if (slot.watch == null) {
       rpc.send(WatchMessages.cancel(id)); // the watch left before it was created
       return;
     }
-    created.put(id, subscription);
+    created.put(id, slot);
     if (refreshProgress == null) {
       scheduleRefreshProgress();
     }
-    subscription.created(id, header);
+    slot.created(id, header);
   }
 
-  private void cancelled(long id, Subscription subscription, WatchResponse response) {
-    if (subscription.watch != null) {
+  private void cancelled(long id, Slot slot, WatchResponse response) {
+    if (slot.watch != null) {
       created.remove(id);
-      ended(subscription, response);
+      ended(slot, response);
     }
   }
 
   /** Handles the end of a watch on the server, or the refusal to create it. */
-  private void ended(Subscription subscription, WatchResponse response) {
-    ResumableWatch watch = subscription.detach();
+  private void ended(Slot slot, WatchResponse response) {
+    ResumableWatch watch = slot.detach();
     if (watch == null) {
       return;
     }
@@ -424,20 +424,21 @@ final class WatchStream implements StreamListener<WatchResponse> {
     }
   }
 
-  private void progressOfAll(Revision revision) {
+  private void progressOfAll(ResponseHeader header) {
     if (!Boolean.TRUE.equals(isProgressOrdered)) {
       return;
     }
-    for (Subscription subscription : List.copyOf(created.values())) {
+    Revision revision = header.revision();
+    for (Slot slot : List.copyOf(created.values())) {
       // For a watch created at this revision, the response may be meant for earlier watches only.
-      if (subscription.createdAt.compareTo(revision) < 0 || subscription.isAt(revision)) {
-        subscription.progress(revision);
+      if (slot.createdAt.compareTo(revision) < 0 || slot.isAt(revision)) {
+        slot.progress(header);
       }
     }
   }
 
-  /** The subscription of a watch to this stream. */
-  final class Subscription {
+  /** The place of a watch on this stream. */
+  final class Slot {
     private @Nullable ResumableWatch watch; // null after it left the stream
     private boolean isFromNow; // the response to its creation says where it starts
     private boolean isCreated;
@@ -445,14 +446,14 @@ final class WatchStream implements StreamListener<WatchResponse> {
     private Revision createdAt = Revision.NONE; // the store's revision at the creation
     private List<WatchEvent> pending = new ArrayList<>(); // of an incomplete revision
 
-    Subscription(ResumableWatch watch) {
+    Slot(ResumableWatch watch) {
       this.watch = watch;
     }
 
     private void created(long given, ResponseHeader header) {
       isCreated = true;
       id = given;
-      createdAt = Wire.revision(header.getRevision());
+      createdAt = header.revision();
       if (watch != null) {
         isFromNow = watch.next() == 0;
         watch.created(header);
@@ -516,9 +517,9 @@ final class WatchStream implements StreamListener<WatchResponse> {
       return watch != null && watch.next() == revision.value() + 1;
     }
 
-    private void progress(Revision revision) {
+    private void progress(ResponseHeader header) {
       if (watch != null && pending.isEmpty()) {
-        watch.progress(revision);
+        watch.progress(header);
       }
     }
 
@@ -555,7 +556,7 @@ final class WatchStream implements StreamListener<WatchResponse> {
         pending.add(change);
       }
       if (!pending.isEmpty()) {
-        watch.accept(takeComplete(response.getFragment()));
+        watch.accept(takeComplete(response.getFragment()), Wire.header(response.getHeader()));
       }
     }
 

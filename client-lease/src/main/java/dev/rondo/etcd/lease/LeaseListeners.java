@@ -1,0 +1,72 @@
+package dev.rondo.etcd.lease;
+
+import dev.rondo.etcd.api.Subscription;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The listeners for one kind of event of a lease. */
+final class LeaseListeners<T> {
+  private final Executor tasks;
+  private final Executor callbacks;
+  private final List<Registration> registrations = new ArrayList<>(); // used by tasks only
+
+  /**
+   * Creates an empty list.
+   *
+   * @param tasks runs the tasks of the lease, one at a time
+   * @param callbacks calls the listeners, one at a time
+   */
+  LeaseListeners(Executor tasks, Executor callbacks) {
+    this.tasks = tasks;
+    this.callbacks = callbacks;
+  }
+
+  /** Adds a listener for the events from now on. */
+  Subscription add(Consumer<T> listener) {
+    return add(listener, Optional::empty);
+  }
+
+  /** Adds a listener that first gets the latest event, which a task takes from {@code latest}. */
+  Subscription add(Consumer<T> listener, Supplier<Optional<T>> latest) {
+    Registration registration = new Registration(listener);
+    tasks.execute(
+        () -> {
+          registrations.add(registration);
+          latest.get().ifPresent(registration::deliver);
+        });
+    return registration;
+  }
+
+  /** Delivers an event to all listeners. To be called by a task. */
+  void deliver(T event) {
+    registrations.forEach(registration -> registration.deliver(event));
+  }
+
+  private final class Registration implements Subscription {
+    private final Consumer<T> listener;
+    private volatile boolean isClosed;
+
+    Registration(Consumer<T> listener) {
+      this.listener = listener;
+    }
+
+    void deliver(T event) {
+      callbacks.execute(
+          () -> {
+            if (!isClosed) {
+              listener.accept(event);
+            }
+          });
+    }
+
+    @Override
+    public void close() {
+      isClosed = true;
+      tasks.execute(() -> registrations.remove(this));
+    }
+  }
+}
