@@ -9,6 +9,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Timer;
+import dev.rondo.etcd.cluster.MembershipSteps.StepKind;
 import dev.rondo.etcd.cluster.maintenance.AsyncMaintenanceClient;
 import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
 import dev.rondo.etcd.cluster.maintenance.MemberStatus;
@@ -41,6 +42,7 @@ final class MembershipChange implements AutoCloseable {
 
   private final Supplier<Connection> connector;
   private final Consumer<? super MembershipEvent> listener;
+  private final MembershipSteps steps = new MembershipSteps(this::notify);
   private ClusterClient cluster;
   private @Nullable Connection everyone; // null until the first member list is known
   private @Nullable EtcdException listenerFailure;
@@ -84,12 +86,12 @@ final class MembershipChange implements AutoCloseable {
    * Lists the members again if one is missing: etcd 3.4 may not list it yet if it was just added.
    */
   private List<Member> membersWith(MemberId id) {
-    List<Member> members = cluster.list();
+    List<Member> members = members();
     if (find(members, id).isPresent()) {
       return members;
     }
     pause("member promote");
-    return cluster.list();
+    return members();
   }
 
   Member replace(MemberId old, URI peerUrl, Duration timeout) {
@@ -99,10 +101,9 @@ final class MembershipChange implements AutoCloseable {
 
   /** Takes the next step. Returns the new member if there is none left. */
   private Optional<Member> replaceStep(MemberId old, URI peerUrl) {
-    List<Member> members = cluster.list();
+    List<Member> members = members();
     Optional<Member> leaving = find(members, old);
-    Optional<Member> joining =
-        members.stream().filter(member -> member.peerUrls().contains(peerUrl)).findAny();
+    Optional<Member> joining = find(members, peerUrl);
     if (leaving.isPresent() && leaving.equals(joining)) {
       throw new IllegalArgumentException(
           "peerUrl must be that of another server than the one to be replaced, was " + peerUrl);
@@ -119,6 +120,16 @@ final class MembershipChange implements AutoCloseable {
     return Optional.empty();
   }
 
+  private List<Member> members() {
+    List<Member> members = cluster.list();
+    steps.confirm(members);
+    return members;
+  }
+
+  private static Optional<Member> find(List<Member> members, URI peerUrl) {
+    return members.stream().filter(member -> member.peerUrls().contains(peerUrl)).findAny();
+  }
+
   private static Optional<Member> find(List<Member> members, MemberId id) {
     return members.stream().filter(member -> member.id().equals(id)).findAny();
   }
@@ -128,11 +139,13 @@ final class MembershipChange implements AutoCloseable {
    * to be replaced, it is removed first.
    */
   private void add(URI peerUrl, Optional<Member> leaving, List<Member> members) {
-    MemberAdded added;
     try {
-      added = cluster.addLearner(peerUrl);
+      steps.take(
+          StepKind.ADD,
+          () -> cluster.addLearner(peerUrl).members(),
+          after -> find(after, peerUrl).map(added -> new MemberAdded(added, after)));
     } catch (EtcdException e) {
-      if (e.code() != Code.UNHEALTHY || leaving.isEmpty()) {
+      if (e == listenerFailure || e.code() != Code.UNHEALTHY || leaving.isEmpty()) {
         throw e;
       }
       Map<MemberId, MemberStatus> statuses = statuses(members);
@@ -140,9 +153,7 @@ final class MembershipChange implements AutoCloseable {
         throw e;
       }
       remove(leaving.get(), Optional.empty(), members, statuses);
-      return;
     }
-    notify(added);
   }
 
   /** Promotes a learner. The server refuses that until the learner has caught up. */
@@ -160,8 +171,13 @@ final class MembershipChange implements AutoCloseable {
     notify(new MembershipEvent.CatchingUp(learner, own.raftAppliedIndex(), committed));
     requireQuorum(
         "member promote", members, member -> isVoter(member) || member.equals(learner), statuses);
-    cluster.promote(learner.id());
-    notify(new MembershipEvent.Promoted(learner));
+    steps.take(
+        StepKind.PROMOTE,
+        () -> cluster.promote(learner.id()),
+        after ->
+            find(after, learner.id())
+                .filter(MembershipChange::isVoter)
+                .map(voter -> new MembershipEvent.Promoted(learner)));
   }
 
   /**
@@ -180,8 +196,13 @@ final class MembershipChange implements AutoCloseable {
       MaintenanceClient.over(connectTo(members)).moveLeader(successor.get().id());
     }
     cluster = cluster.on(connectTo(members)); // the client may have no other endpoint than this one
-    cluster.remove(leaving.id());
-    notify(new MembershipEvent.Removed(leaving));
+    steps.take(
+        StepKind.REMOVE,
+        () -> cluster.remove(leaving.id()),
+        after ->
+            find(after, leaving.id()).isPresent()
+                ? Optional.empty()
+                : Optional.of(new MembershipEvent.Removed(leaving)));
   }
 
   private static boolean isVoter(Member member) {

@@ -8,6 +8,7 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.cluster.Member;
 import dev.rondo.etcd.cluster.MemberAdded;
 import dev.rondo.etcd.cluster.MembershipEvent;
@@ -18,6 +19,7 @@ import dev.rondo.etcd.cluster.MembershipEvent.Removed;
 import dev.rondo.etcd.integration.BackgroundLoad;
 import dev.rondo.etcd.integration.Figure;
 import dev.rondo.etcd.integration.Lengths;
+import dev.rondo.etcd.integration.LostResponses;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
@@ -114,6 +116,23 @@ class MemberReplacementTest {
       assertThat(voters(cluster)).hasSize(3).contains(joined).noneMatch(m -> m.id().equals(leader));
       assertThat(id(cluster.awaitLeader())).isEqualTo(joined.id());
       assertThat(etcd.cluster().replace(leader, peerUrl, PATIENCE, events::add)).isEqualTo(joined);
+    }
+  }
+
+  @Test
+  void stepsWhoseResponsesWereLostAreReported() {
+    var losing = new LostResponses(method -> method.matches("Member(Add|Promote|Remove)"));
+    try (EtcdCluster cluster = backend.cluster().flag(LAX).start();
+        Etcd etcd =
+            Etcd.builder()
+                .endpoints(cluster.endpoints())
+                .grpc(GrpcTuning.builder().interceptor(losing).build())
+                .build()) {
+      URI peerUrl = URI.create(cluster.newPeerUrl());
+
+      etcd.cluster().replace(id(cluster.member(0)), peerUrl, PATIENCE, operator(cluster));
+
+      assertThat(steps()).containsExactly("MemberAdded", "Promoted", "Removed");
     }
   }
 
