@@ -30,11 +30,13 @@ public final class DnsSrv {
 
   private final String domain;
   private final String serviceName;
+  private final boolean isWholeName;
   private final boolean isPlaintext;
 
   private DnsSrv(Builder builder) {
     this.domain = builder.domain;
     this.serviceName = builder.serviceName;
+    this.isWholeName = builder.isWholeName;
     this.isPlaintext = builder.plaintext;
   }
 
@@ -54,7 +56,18 @@ public final class DnsSrv {
    * @throws IllegalArgumentException if {@code domain} is not a valid domain name
    */
   public static Builder builder(String domain) {
-    return new Builder(domain);
+    return new Builder(domain, false);
+  }
+
+  /**
+   * Returns a builder for SRV records that are not named as etcd's tools expect, such as those of a
+   * headless service in Kubernetes.
+   *
+   * @param name the whole name, such as {@code _client._tcp.etcd.default.svc.cluster.local}
+   * @throws IllegalArgumentException if it is no DNS name
+   */
+  public static Builder builderForName(String name) {
+    return new Builder(name, true);
   }
 
   Endpoint.Scheme scheme() {
@@ -67,6 +80,9 @@ public final class DnsSrv {
   }
 
   private String service(boolean clear) {
+    if (isWholeName) {
+      return domain;
+    }
     String suffix = serviceName.isEmpty() ? "" : "-" + serviceName;
     return (clear ? "_etcd-client" : "_etcd-client-ssl") + suffix + "._tcp." + domain;
   }
@@ -79,16 +95,18 @@ public final class DnsSrv {
   /** Builds a {@link DnsSrv}. Not safe for use by many threads. */
   public static final class Builder {
     private final String domain;
+    private final boolean isWholeName;
     private String serviceName = "";
     private boolean plaintext;
 
-    private Builder(String domain) {
+    private Builder(String domain, boolean isWholeName) {
       String name = Required.text("domain", domain).replaceFirst("\\.$", "");
       if (name.length() > LONGEST_NAME || !DOMAIN.matcher(name).matches()) {
         throw new IllegalArgumentException(
             "domain must be a name such as example.com, was \"" + domain + "\"");
       }
       this.domain = name;
+      this.isWholeName = isWholeName;
     }
 
     /**
@@ -99,6 +117,9 @@ public final class DnsSrv {
      * @param serviceName 1 to 40 letters, digits and hyphens
      */
     public Builder serviceName(String serviceName) {
+      if (isWholeName) {
+        throw new IllegalStateException("serviceName cannot change the whole name " + domain);
+      }
       String name = Required.text("serviceName", serviceName);
       if (!SERVICE_NAME.matcher(name).matches()) {
         throw new IllegalArgumentException(
