@@ -31,6 +31,7 @@
     <module>client-coordination</module>
     <module>client</module>
     <module>client-shaded</module>
+    <module>jetcd-over-rondo</module>
     <module>companion-server</module>
     <module>examples</module>
     <module>benchmarks</module>
@@ -486,6 +487,16 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.2</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.2.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.gradlex</groupId>
+          <artifactId>gradle-module-metadata-maven-plugin</artifactId>
+          <version>1.2</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>

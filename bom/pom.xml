@@ -33,6 +33,11 @@
       </dependency>
       <dependency>
         <groupId>dev.rondo</groupId>
+        <artifactId>jetcd-over-rondo</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
         <artifactId>rondo-companion-server</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -27,6 +27,11 @@
     </dependency>
     <dependency>
       <groupId>dev.rondo</groupId>
+      <artifactId>jetcd-over-rondo</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.rondo</groupId>
       <artifactId>rondo-client-testing</artifactId>
       <scope>test</scope>
     </dependency>

@@ -14,6 +14,7 @@
 
   <modules>
     <module>jetcd</module>
+    <module>jetcd-over-rondo</module>
     <module>ibm</module>
   </modules>
 

@@ -24,5 +24,6 @@ module dev.rondo.etcd.balancer {
   exports dev.rondo.etcd.balancer.internal to
       dev.rondo.etcd.kv,
       dev.rondo.etcd.lease,
-      dev.rondo.etcd.cluster;
+      dev.rondo.etcd.cluster,
+      dev.rondo.etcd.jetcd;
 }

@@ -11,5 +11,6 @@ module dev.rondo.etcd.wire {
       dev.rondo.etcd.kv,
       dev.rondo.etcd.lease,
       dev.rondo.etcd.cluster,
+      dev.rondo.etcd.jetcd,
       dev.rondo.etcd.companion;
 }

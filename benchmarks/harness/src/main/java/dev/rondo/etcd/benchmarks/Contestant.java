@@ -24,6 +24,9 @@ public record Contestant(String name, Path program, List<String> arguments, bool
   /** One of the other clients, with its version. */
   public static final String JETCD = "jetcd 0.8.7";
 
+  /** The program for {@link #JETCD}, with only its jars exchanged. */
+  public static final String JETCD_OVER_RONDO = "jetcd over Rondo";
+
   /** Another client, with its version. */
   public static final String IBM = "IBM 0.0.24";
 
@@ -51,9 +54,22 @@ public record Contestant(String name, Path program, List<String> arguments, bool
    */
   public static Contestant built(Path benchmarks, String name, String folder, String mainClass)
       throws IOException {
-    Path target = benchmarks.resolve(folder).resolve("target");
-    String libraries = Files.readString(target.resolve("class-path")).strip();
-    return java(name, ROOT + mainClass, target.resolve("classes") + ":" + libraries);
+    return java(name, ROOT + mainClass, classPath(benchmarks, folder, folder));
+  }
+
+  /** Returns a program that was compiled against jetcd, on the jars of {@code jetcd-over-rondo}. */
+  public static Contestant jetcdOverRondo(Path benchmarks, String mainClass) throws IOException {
+    return java(
+        JETCD_OVER_RONDO,
+        ROOT + mainClass,
+        classPath(benchmarks, "peers/jetcd", "peers/jetcd-over-rondo"));
+  }
+
+  private static String classPath(Path benchmarks, String program, String libraries)
+      throws IOException {
+    return benchmarks.resolve(program + "/target/classes")
+        + ":"
+        + Files.readString(benchmarks.resolve(libraries + "/target/class-path")).strip();
   }
 
   /**

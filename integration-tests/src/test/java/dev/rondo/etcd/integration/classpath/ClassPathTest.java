@@ -161,6 +161,36 @@ class ClassPathTest {
         .doesNotContain(" WARN ", "SLF4J", "io.grpc", "tcnative");
   }
 
+  static Stream<Arguments> withoutJetcd() {
+    return applications(host -> !TOO_OLD.contains(host) && host != HostApplication.JETCD);
+  }
+
+  @ParameterizedTest(name = "{0}, {1}")
+  @MethodSource("withoutJetcd")
+  void theApiOfJetcdWorksBesideTheLibrariesOf(HostApplication host, Resolution resolution)
+      throws Exception {
+    assertThat(runJetcdProgram(host, resolution)).contains(ClientProgram.LAST_WORDS);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"MAVEN_FIRST", "MAVEN_LAST"})
+  void besideJetcdItselfTheExclusionIsNamed(Resolution resolution) throws Exception {
+    assertThat(runJetcdProgram(HostApplication.JETCD, resolution))
+        .containsOnlyOnce("jetcd and jetcd-over-rondo are both on the class path")
+        .contains("<exclusion><groupId>io.etcd</groupId><artifactId>*</artifactId></exclusion>");
+  }
+
+  private static String runJetcdProgram(HostApplication host, Resolution resolution)
+      throws Exception {
+    return run(
+            classPaths.of(host, List.of("jetcd-over-rondo"), resolution),
+            JetcdProgram.class,
+            plain.endpoints().get(0),
+            secure.endpoints().get(0),
+            certificates.ca().toString())
+        .output();
+  }
+
   @Test
   void theShadedClientHasItsNativeTls() throws Exception {
     List<File> classPath =
@@ -285,8 +315,7 @@ class ClassPathTest {
 
   private static JavaProgram.ProgramResult run(
       List<File> classPath, Class<?> program, String... arguments) throws Exception {
-    List<String> command = new ArrayList<>();
-    command.add("-cp");
+    List<String> command = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1", "-cp"));
     command.add(join(classPath) + File.pathSeparator + programs());
     command.add(program.getName());
     command.addAll(List.of(arguments));

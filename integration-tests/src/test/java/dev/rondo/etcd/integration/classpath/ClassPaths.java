@@ -61,6 +61,16 @@ final class ClassPaths implements AutoCloseable {
       raise(managed, wanted);
       wanted.replaceAll(dependency -> managed.getOrDefault(name(dependency), dependency));
     }
+    return resolve(wanted, managed);
+  }
+
+  /** Returns the class path of one library, given as {@code group:artifact:version}. */
+  List<File> of(String library) throws RepositoryException {
+    return resolve(List.of(dependency(library, Map.of())), Map.of());
+  }
+
+  private List<File> resolve(List<Dependency> wanted, Map<String, Dependency> managed)
+      throws RepositoryException {
     List<File> files = new ArrayList<>();
     for (ArtifactResult found :
         maven

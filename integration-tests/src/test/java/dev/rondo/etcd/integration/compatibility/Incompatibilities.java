@@ -60,10 +60,6 @@ final class Incompatibilities {
    */
   static SortedSet<String> between(List<Path> before, List<Path> after, Set<String> closed)
       throws IOException {
-    JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
-    options.setClassPathMode(ClassPathMode.TWO_SEPARATE_CLASSPATHS);
-    options.setOldClassPath(classPath(before));
-    options.setNewClassPath(classPath(after));
     SortedSet<String> found = new TreeSet<>();
     Set<String> descriptors = PublicClasses.descriptors(after);
     PublicClasses.descriptors(before).stream()
@@ -71,7 +67,7 @@ final class Incompatibilities {
         .forEach(line -> found.add(line + ": removed"));
     Set<String> unseen = new TreeSet<>(closed);
     for (JApiClass type :
-        new JarArchiveComparator(options)
+        comparator(classPath(before), classPath(after))
             .compare(
                 new JApiCmpArchive(PublicClasses.jar(before), "before", "before"),
                 new JApiCmpArchive(PublicClasses.jar(after), "after", "after"))) {
@@ -83,6 +79,38 @@ final class Incompatibilities {
       throw new IllegalArgumentException("there are no such types: " + unseen);
     }
     return found;
+  }
+
+  /**
+   * Compares the public classes in some jars of two class paths. No type may grow.
+   *
+   * @param compared matches the names of those jars
+   */
+  static SortedSet<String> betweenJars(List<File> before, List<File> after, String compared) {
+    SortedSet<String> found = new TreeSet<>();
+    for (JApiClass type :
+        comparator(
+                before.stream().map(File::getPath).toList(),
+                after.stream().map(File::getPath).toList())
+            .compare(archives(before, compared), archives(after, compared))) {
+      new Incompatibilities(type.getFullyQualifiedName(), true, found).addAll(type);
+    }
+    return found;
+  }
+
+  private static List<JApiCmpArchive> archives(List<File> jars, String names) {
+    return jars.stream()
+        .filter(jar -> jar.getName().matches(names))
+        .map(jar -> new JApiCmpArchive(jar, jar.getName()))
+        .toList();
+  }
+
+  private static JarArchiveComparator comparator(List<String> before, List<String> after) {
+    JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
+    options.setClassPathMode(ClassPathMode.TWO_SEPARATE_CLASSPATHS);
+    options.setOldClassPath(before);
+    options.setNewClassPath(after);
+    return new JarArchiveComparator(options);
   }
 
   /** Returns where classes of libraries and those that are not exported are found. */

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /** Finds the classes that applications may use. */
 final class PublicClasses {
-  private static final Pattern MODULE = Pattern.compile("<artifactId>rondo-(.+)</artifactId>");
+  private static final Pattern MODULE = Pattern.compile("<artifactId>(?:rondo-)?(.+)</artifactId>");
 
   private PublicClasses() {}
 

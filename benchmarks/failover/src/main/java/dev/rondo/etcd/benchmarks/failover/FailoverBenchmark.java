@@ -54,6 +54,7 @@ public final class FailoverBenchmark {
         folder,
         "faults",
         Contestant.built(folder, Contestant.RONDO, "rondo-and-stub", "rondo.RondoUnderFaults"),
+        Contestant.jetcdOverRondo(folder, "jetcd.JetcdUnderFaults"),
         Contestant.built(folder, Contestant.JETCD, "peers/jetcd", "jetcd.JetcdUnderFaults"),
         Contestant.built(folder, Contestant.IBM, "peers/ibm", "ibm.IbmUnderFaults"));
   }

@@ -85,7 +85,7 @@ final class FailoverTable {
     Summary rondo = clients.get(Contestant.RONDO);
     List<Summary> others =
         clients.entrySet().stream()
-            .filter(client -> !client.getKey().equals(Contestant.RONDO))
+            .filter(client -> !client.getKey().contains(Contestant.RONDO))
             .map(Map.Entry::getValue)
             .toList();
     if (rondo == null || others.isEmpty()) {

@@ -42,6 +42,7 @@ public final class Benchmark {
         Contestant.built(folder, Contestant.STUB, "rondo-and-stub", "rondo.StubTarget"),
         Contestant.built(folder, "stub with threads", "rondo-and-stub", "rondo.StubWithThreads"),
         Contestant.built(folder, Contestant.RONDO, "rondo-and-stub", "rondo.RondoTarget"),
+        Contestant.jetcdOverRondo(folder, "jetcd.JetcdTarget"),
         Contestant.built(folder, Contestant.JETCD, "peers/jetcd", "jetcd.JetcdTarget"),
         Contestant.built(folder, Contestant.IBM, "peers/ibm", "ibm.IbmTarget"));
   }

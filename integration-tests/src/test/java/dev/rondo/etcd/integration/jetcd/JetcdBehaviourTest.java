@@ -1,0 +1,107 @@
+package dev.rondo.etcd.integration.jetcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.integration.Guarded;
+import dev.rondo.etcd.integration.JavaProgram;
+import dev.rondo.etcd.integration.classpath.JetcdJars;
+import dev.rondo.etcd.integration.jetcd.program.BehaviourProgram;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs programs that were compiled against jetcd on its jars and on ours. */
+@Timeout(300)
+@DisabledIfSystemProperty(
+    named = "rondo.ci",
+    matches = "false",
+    disabledReason = "needs the libraries of other applications (mvn verify -Pci)")
+class JetcdBehaviourTest {
+  private static final Path RESOURCES = Path.of("src/test/resources/jetcd");
+
+  @TempDir private Path folder;
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+  void jetcdBehavesAsRecorded(EtcdBackend backend) throws Exception {
+    assertThat(behaviour(backend, JetcdJars.original(JetcdJars.VERSION)))
+        .containsExactlyElementsOf(recorded("jetcd"));
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+  void rondoBehavesAlikeButForTheListedDifferences(EtcdBackend backend) throws Exception {
+    assertThat(behaviour(backend, JetcdJars.overRondo()))
+        .containsExactlyElementsOf(recorded("Rondo"));
+  }
+
+  private List<String> behaviour(EtcdBackend backend, List<File> jars) throws Exception {
+    CompiledPrograms programs = CompiledPrograms.of(BehaviourProgram.class, folder);
+    Path seen = folder.resolve("seen");
+    try (EtcdCluster cluster = Guarded.unguarded(backend.cluster())) {
+      List<String> arguments = List.of(cluster.endpoints().get(0), seen.toString());
+      var result =
+          JavaProgram.run(
+              Duration.ofMinutes(4),
+              List.of(),
+              programs.command(jars, BehaviourProgram.class.getName(), arguments));
+      assertThat(result.code()).as(result.output()).isZero();
+    }
+    return Files.readAllLines(seen);
+  }
+
+  /** Returns the lines for both clients, and those for this one only. */
+  private static List<String> recorded(String client) throws IOException {
+    return Files.readAllLines(RESOURCES.resolve("behaviour.txt")).stream()
+        .map(line -> line.replace("  <" + client + "> ", "  "))
+        .filter(line -> !line.matches(" *[#<].*"))
+        .toList();
+  }
+
+  @Test
+  void aProgramForTheOldestJetcdRuns() throws Exception {
+    CompiledPrograms programs =
+        CompiledPrograms.of(RESOURCES.resolve("OldNames.java"), "0.5.0", folder);
+    try (EtcdCluster cluster = EtcdBackend.any().cluster().start()) {
+      var result =
+          JavaProgram.run(programs.command(JetcdJars.overRondo(), "OldNames", cluster.endpoints()));
+
+      assertThat(result.output()).contains("renewed for 60, alive true, led true");
+    }
+  }
+
+  @Test
+  void theProgramsOfThePagePrintTheSame() throws Exception {
+    List<String> sources =
+        Pattern.compile("(?s)```java\\R(.*?)```")
+            .matcher(Files.readString(Path.of("../docs/coming-from-jetcd.md")))
+            .results()
+            .map(snippet -> snippet.group(1))
+            .toList();
+    assertThat(sources).hasSize(2);
+    try (EtcdCluster cluster = EtcdBackend.any().cluster().start()) {
+      for (String source : sources) {
+        Path file = Files.writeString(folder.resolve("Worker.java"), source);
+
+        var result =
+            JavaProgram.run(
+                new CompiledPrograms(folder)
+                    .command(JetcdJars.overRondo(), file.toString(), cluster.endpoints()));
+
+        assertThat(result.output()).endsWith("workers/a is here\n");
+      }
+    }
+  }
+}

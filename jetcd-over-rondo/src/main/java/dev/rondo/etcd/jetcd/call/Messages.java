@@ -1,0 +1,73 @@
+package dev.rondo.etcd.jetcd.call;
+
+import com.google.protobuf.Message;
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.kv.watch.WatchEvent;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.api.Event;
+import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.ResponseHeader;
+
+/** Converts between Rondo's values and the messages in jetcd's package. */
+public final class Messages {
+  private Messages() {}
+
+  /** Returns a key or a value without copying it. */
+  public static Bytes bytes(ByteSequence bytes) {
+    return Wire.bytes(bytes.toByteString());
+  }
+
+  /** Returns the message for a header. */
+  public static ResponseHeader of(dev.rondo.etcd.api.ResponseHeader header) {
+    return ResponseHeader.newBuilder()
+        .setClusterId(header.clusterId())
+        .setMemberId(header.memberId().value())
+        .setRevision(header.revision().value())
+        .setRaftTerm(header.raftTerm())
+        .build();
+  }
+
+  /** Returns the message for a key with its value. */
+  public static KeyValue of(dev.rondo.etcd.api.KeyValue kv) {
+    return KeyValue.newBuilder()
+        .setKey(Wire.bytes(kv.key()))
+        .setValue(Wire.bytes(kv.value()))
+        .setVersion(kv.version())
+        .setCreateRevision(kv.createRevision().value())
+        .setModRevision(kv.modRevision().value())
+        .setLease(kv.lease().value())
+        .build();
+  }
+
+  /** Returns the message for a change. */
+  public static Event of(WatchEvent.Change change) {
+    Event.Builder event = Event.newBuilder();
+    change.prevKv().map(Messages::of).ifPresent(event::setPrevKv);
+    if (change instanceof WatchEvent.Put put) {
+      return event.setKv(of(put.kv())).build();
+    }
+    KeyValue.Builder deleted =
+        KeyValue.newBuilder()
+            .setKey(Wire.bytes(change.key()))
+            .setModRevision(change.revision().value());
+    return event.setType(Event.EventType.DELETE).setKv(deleted).build();
+  }
+
+  /** Returns a header as the connection reads it. */
+  public static dev.rondo.etcd.wire.ResponseHeader toWire(ResponseHeader header) {
+    return dev.rondo.etcd.wire.ResponseHeader.newBuilder()
+        .setClusterId(header.getClusterId())
+        .setMemberId(header.getMemberId())
+        .setRevision(header.getRevision())
+        .setRaftTerm(header.getRaftTerm())
+        .build();
+  }
+
+  /** Finds the header of any response by reflection, which is fast enough for rare calls. */
+  public static dev.rondo.etcd.wire.ResponseHeader headerOf(Message response) {
+    return toWire(
+        (ResponseHeader)
+            response.getField(response.getDescriptorForType().findFieldByName("header")));
+  }
+}

@@ -1,0 +1,142 @@
+package dev.rondo.etcd.jetcd.client;
+
+import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.jetcd.call.JetcdCalls;
+import dev.rondo.etcd.jetcd.call.Messages;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.KV;
+import io.etcd.jetcd.Txn;
+import io.etcd.jetcd.api.CompactionRequest;
+import io.etcd.jetcd.api.DeleteRangeRequest;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.kv.CompactResponse;
+import io.etcd.jetcd.kv.DeleteResponse;
+import io.etcd.jetcd.kv.GetResponse;
+import io.etcd.jetcd.kv.PutResponse;
+import io.etcd.jetcd.kv.TxnResponse;
+import io.etcd.jetcd.op.TxnImpl;
+import io.etcd.jetcd.options.CompactOption;
+import io.etcd.jetcd.options.DeleteOption;
+import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.PutOption;
+import io.etcd.jetcd.options.TxnOption;
+import io.etcd.jetcd.support.Requests;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Keys. Requests and responses stay jetcd's messages, so nothing is converted or refused here. */
+final class BridgedKv implements KV {
+  private static final Rpc<RangeRequest, io.etcd.jetcd.api.RangeResponse> GET =
+      Rpc.read("get", KVGrpc.getRangeMethod(), response -> Messages.toWire(response.getHeader()));
+  private static final Rpc<RangeRequest, io.etcd.jetcd.api.RangeResponse> LOCAL_GET =
+      Rpc.localRead(
+          "get", KVGrpc.getRangeMethod(), response -> Messages.toWire(response.getHeader()));
+  private static final Rpc<PutRequest, io.etcd.jetcd.api.PutResponse> PUT =
+      Rpc.write("put", KVGrpc.getPutMethod(), response -> Messages.toWire(response.getHeader()));
+  private static final Rpc<DeleteRangeRequest, io.etcd.jetcd.api.DeleteRangeResponse> DELETE =
+      Rpc.write(
+          "delete",
+          KVGrpc.getDeleteRangeMethod(),
+          response -> Messages.toWire(response.getHeader()));
+  private static final Rpc<TxnRequest, io.etcd.jetcd.api.TxnResponse> TXN =
+      Rpc.write("txn", KVGrpc.getTxnMethod(), response -> Messages.toWire(response.getHeader()));
+  private static final Rpc<TxnRequest, io.etcd.jetcd.api.TxnResponse> READ_TXN =
+      Rpc.read("txn", KVGrpc.getTxnMethod(), response -> Messages.toWire(response.getHeader()));
+
+  private final JetcdCalls calls;
+  private final JetcdCalls idempotent;
+  private final ByteSequence namespace;
+
+  BridgedKv(JetcdCalls calls, ByteSequence namespace) {
+    this.calls = calls;
+    this.idempotent = calls.with(call -> call.idempotent(true));
+    this.namespace = namespace;
+  }
+
+  private JetcdCalls writes(boolean isAutoRetry) {
+    return isAutoRetry ? idempotent : calls;
+  }
+
+  @Override
+  public CompletableFuture<GetResponse> get(ByteSequence key) {
+    return get(key, GetOption.DEFAULT);
+  }
+
+  @Override
+  public CompletableFuture<GetResponse> get(ByteSequence key, GetOption option) {
+    return calls.call(
+        option.isSerializable() ? LOCAL_GET : GET,
+        Requests.mapRangeRequest(key, option, namespace),
+        response -> new GetResponse(response, namespace));
+  }
+
+  @Override
+  public CompletableFuture<PutResponse> put(ByteSequence key, ByteSequence value) {
+    return put(key, value, PutOption.DEFAULT);
+  }
+
+  @Override
+  public CompletableFuture<PutResponse> put(
+      ByteSequence key, ByteSequence value, PutOption option) {
+    return writes(option.isAutoRetry())
+        .call(
+            PUT,
+            Requests.mapPutRequest(key, value, option, namespace),
+            response -> new PutResponse(response, namespace));
+  }
+
+  @Override
+  public CompletableFuture<DeleteResponse> delete(ByteSequence key) {
+    return delete(key, DeleteOption.DEFAULT);
+  }
+
+  @Override
+  public CompletableFuture<DeleteResponse> delete(ByteSequence key, DeleteOption option) {
+    return writes(option.isAutoRetry())
+        .call(
+            DELETE,
+            Requests.mapDeleteRequest(key, option, namespace),
+            response -> new DeleteResponse(response, namespace));
+  }
+
+  @Override
+  public CompletableFuture<CompactResponse> compact(long revision) {
+    return compact(revision, CompactOption.DEFAULT);
+  }
+
+  @Override
+  public CompletableFuture<CompactResponse> compact(long revision, CompactOption option) {
+    JetcdCalls patient = option.isPhysical() ? idempotent.withoutTimeout() : idempotent;
+    return patient.call(
+        Rpc.write("compact", KVGrpc.getCompactMethod(), Messages::headerOf),
+        CompactionRequest.newBuilder()
+            .setRevision(revision)
+            .setPhysical(option.isPhysical())
+            .build(),
+        CompactResponse::new);
+  }
+
+  @Override
+  public Txn txn() {
+    return txn(TxnOption.DEFAULT);
+  }
+
+  @Override
+  public Txn txn(TxnOption option) {
+    return TxnImpl.newTxn(txn -> commit(txn, option), namespace);
+  }
+
+  private CompletableFuture<TxnResponse> commit(TxnRequest txn, TxnOption option) {
+    boolean onlyGets = hasOnlyGets(txn.getSuccessList()) && hasOnlyGets(txn.getFailureList());
+    return writes(option.isAutoRetry())
+        .call(onlyGets ? READ_TXN : TXN, txn, response -> new TxnResponse(response, namespace));
+  }
+
+  private static boolean hasOnlyGets(List<RequestOp> branch) {
+    return branch.stream().allMatch(RequestOp::hasRequestRange);
+  }
+}

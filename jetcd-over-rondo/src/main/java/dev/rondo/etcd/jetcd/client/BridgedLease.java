@@ -1,0 +1,120 @@
+package dev.rondo.etcd.jetcd.client;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.internal.ChainedCall;
+import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.jetcd.call.JetcdCalls;
+import dev.rondo.etcd.jetcd.call.Messages;
+import dev.rondo.etcd.lease.AsyncLeaseClient;
+import dev.rondo.etcd.lease.LeaseClient;
+import dev.rondo.etcd.lease.LeaseGrant;
+import io.etcd.jetcd.Lease;
+import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.LeaseKeepAliveRequest;
+import io.etcd.jetcd.api.LeaseRevokeRequest;
+import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
+import io.etcd.jetcd.common.exception.EtcdExceptionFactory;
+import io.etcd.jetcd.lease.LeaseGrantResponse;
+import io.etcd.jetcd.lease.LeaseKeepAliveResponse;
+import io.etcd.jetcd.lease.LeaseRevokeResponse;
+import io.etcd.jetcd.lease.LeaseTimeToLiveResponse;
+import io.etcd.jetcd.options.LeaseOption;
+import io.etcd.jetcd.support.CloseableClient;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Leases. */
+final class BridgedLease implements Lease {
+  private static final String GRANT = "lease grant";
+
+  private final JetcdCalls calls;
+  private final AsyncLeaseClient leases;
+  private final OpenStreams<KeepAlive> keepAlives = new OpenStreams<>();
+
+  BridgedLease(Connection connection, JetcdCalls calls) {
+    this.calls = calls;
+    this.leases = LeaseClient.over(connection).async().with(calls::useOwnThreads);
+  }
+
+  @Override
+  public CompletableFuture<LeaseGrantResponse> grant(long seconds) {
+    return calls.start(() -> grant(leases, seconds));
+  }
+
+  @Override
+  public CompletableFuture<LeaseGrantResponse> grant(long seconds, long timeout, TimeUnit unit) {
+    Duration valid = JetcdCalls.validTimeout(Duration.ofNanos(unit.toNanos(timeout)));
+    return calls.start(() -> grant(leases.with(call -> call.timeout(valid)), seconds));
+  }
+
+  /** Like etcd, raises a time to live that is too short and refuses one that is too long. */
+  private static CompletableFuture<LeaseGrantResponse> grant(
+      AsyncLeaseClient leases, long seconds) {
+    try {
+      return ChainedCall.map(
+          GRANT, leases.grant(Duration.ofSeconds(Math.max(1, seconds))), BridgedLease::granted);
+    } catch (IllegalArgumentException e) {
+      return CompletableFuture.failedFuture(
+          JetcdCalls.refusal(Code.LEASE_TTL_TOO_LARGE, GRANT, String.valueOf(e.getMessage())));
+    }
+  }
+
+  private static LeaseGrantResponse granted(LeaseGrant grant) {
+    return new LeaseGrantResponse(
+        io.etcd.jetcd.api.LeaseGrantResponse.newBuilder()
+            .setHeader(Messages.of(grant.header()))
+            .setID(grant.id().value())
+            .setTTL(grant.ttl().toSeconds())
+            .build());
+  }
+
+  @Override
+  public CompletableFuture<LeaseRevokeResponse> revoke(long leaseId) {
+    return calls.call(
+        Rpc.repeatable("lease revoke", LeaseGrpc.getLeaseRevokeMethod(), Messages::headerOf),
+        LeaseRevokeRequest.newBuilder().setID(leaseId).build(),
+        LeaseRevokeResponse::new);
+  }
+
+  @Override
+  public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(long leaseId, LeaseOption option) {
+    return calls.call(
+        Rpc.read("lease time to live", LeaseGrpc.getLeaseTimeToLiveMethod(), Messages::headerOf),
+        LeaseTimeToLiveRequest.newBuilder().setID(leaseId).setKeys(option.isAttachedKeys()).build(),
+        LeaseTimeToLiveResponse::new);
+  }
+
+  @Override
+  public CompletableFuture<LeaseKeepAliveResponse> keepAliveOnce(long leaseId) {
+    return calls.call(
+        Rpc.repeatable("lease keep alive", LeaseGrpc.getLeaseKeepAliveMethod(), Messages::headerOf),
+        LeaseKeepAliveRequest.newBuilder().setID(leaseId).build(),
+        BridgedLease::renewed);
+  }
+
+  private static LeaseKeepAliveResponse renewed(io.etcd.jetcd.api.LeaseKeepAliveResponse response) {
+    if (response.getTTL() <= 0) {
+      throw KeepAlive.notFound();
+    }
+    return new LeaseKeepAliveResponse(response);
+  }
+
+  @Override
+  public CloseableClient keepAlive(long leaseId, StreamObserver<LeaseKeepAliveResponse> observer) {
+    KeepAlive keepAlive = new KeepAlive(keepAlives, observer);
+    if (!keepAlives.add(keepAlive)) {
+      throw EtcdExceptionFactory.newClosedLeaseClientException();
+    }
+    keepAlive.start(leases, LeaseId.of(leaseId), calls.threads());
+    return keepAlive;
+  }
+
+  @Override
+  public void close() {
+    keepAlives.close().forEach(KeepAlive::clientClosed);
+  }
+}

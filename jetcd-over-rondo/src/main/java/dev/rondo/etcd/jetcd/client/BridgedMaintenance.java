@@ -1,0 +1,156 @@
+package dev.rondo.etcd.jetcd.client;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.jetcd.call.FailureStyle;
+import dev.rondo.etcd.jetcd.call.JetcdCalls;
+import dev.rondo.etcd.jetcd.call.Messages;
+import dev.rondo.etcd.jetcd.settings.GrpcTarget;
+import io.etcd.jetcd.Maintenance;
+import io.etcd.jetcd.api.AlarmRequest;
+import io.etcd.jetcd.api.DefragmentRequest;
+import io.etcd.jetcd.api.HashKVRequest;
+import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.MoveLeaderRequest;
+import io.etcd.jetcd.api.StatusRequest;
+import io.etcd.jetcd.maintenance.AlarmMember;
+import io.etcd.jetcd.maintenance.AlarmResponse;
+import io.etcd.jetcd.maintenance.AlarmType;
+import io.etcd.jetcd.maintenance.DefragmentResponse;
+import io.etcd.jetcd.maintenance.HashKVResponse;
+import io.etcd.jetcd.maintenance.MoveLeaderResponse;
+import io.etcd.jetcd.maintenance.SnapshotResponse;
+import io.etcd.jetcd.maintenance.StatusResponse;
+import io.grpc.stub.StreamObserver;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** The state of members. */
+final class BridgedMaintenance implements Maintenance {
+  private final Connection connection;
+  private final JetcdCalls anyMember;
+  private final JetcdCalls oneMember;
+
+  BridgedMaintenance(Connection connection, JetcdCalls calls) {
+    this.connection = connection;
+    this.anyMember = calls.failingAs(FailureStyle.ADMINISTRATION);
+    this.oneMember = calls;
+  }
+
+  @Override
+  public CompletableFuture<AlarmResponse> listAlarms() {
+    return anyMember.call(
+        Rpc.read("alarm list", MaintenanceGrpc.getAlarmMethod(), Messages::headerOf),
+        AlarmRequest.getDefaultInstance(),
+        AlarmResponse::new);
+  }
+
+  @Override
+  public CompletableFuture<AlarmResponse> alarmDisarm(AlarmMember alarm) {
+    if (alarm.getMemberId() == 0 || alarm.getAlarmType() == AlarmType.NONE) {
+      throw new IllegalArgumentException(
+          "alarm must have a member and a type, like those that listAlarms returns");
+    }
+    return anyMember.call(
+        Rpc.repeatable("alarm disarm", MaintenanceGrpc.getAlarmMethod(), Messages::headerOf),
+        AlarmRequest.newBuilder()
+            .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+            .setMemberID(alarm.getMemberId())
+            .setAlarm(io.etcd.jetcd.api.AlarmType.NOSPACE)
+            .build(),
+        AlarmResponse::new);
+  }
+
+  @Override
+  public CompletableFuture<MoveLeaderResponse> moveLeader(long memberId) {
+    return anyMember.call(
+        Rpc.write("move leader", MaintenanceGrpc.getMoveLeaderMethod(), Messages::headerOf),
+        MoveLeaderRequest.newBuilder().setTargetID(memberId).build(),
+        MoveLeaderResponse::new);
+  }
+
+  @Override
+  public CompletableFuture<StatusResponse> statusMember(String target) {
+    var rpc = Rpc.localRead("status", MaintenanceGrpc.getStatusMethod(), Messages::headerOf);
+    return at(
+        target,
+        oneMember,
+        member -> member.call(rpc, StatusRequest.getDefaultInstance(), StatusResponse::new));
+  }
+
+  @Override
+  public CompletableFuture<DefragmentResponse> defragmentMember(String target) {
+    var rpc =
+        new Rpc<>(
+            "defragment",
+            MaintenanceGrpc.getDefragmentMethod(),
+            Messages::headerOf,
+            Rpc.Idempotency.BLOCKING,
+            false);
+    return at(
+        target,
+        oneMember.withoutTimeout(),
+        member ->
+            member.call(rpc, DefragmentRequest.getDefaultInstance(), DefragmentResponse::new));
+  }
+
+  @Override
+  public CompletableFuture<HashKVResponse> hashKV(String target, long revision) {
+    var rpc = Rpc.localRead("hash kv", MaintenanceGrpc.getHashKVMethod(), Messages::headerOf);
+    var request = HashKVRequest.newBuilder().setRevision(revision).build();
+    return at(
+        target,
+        oneMember.withoutTimeout(),
+        member -> member.call(rpc, request, HashKVResponse::new));
+  }
+
+  private <T> CompletableFuture<T> at(
+      String target, JetcdCalls calls, Function<Calls, CompletableFuture<T>> call) {
+    List<String> addresses = GrpcTarget.parse(target).addresses();
+    Optional<Endpoint> known =
+        connection.endpoints().stream()
+            .map(EndpointStatus::endpoint)
+            .filter(endpoint -> addresses.contains(endpoint.authority()))
+            .findFirst();
+    return calls.start(
+        () ->
+            known.isPresent()
+                ? call.apply(calls.direct().at(known.get()))
+                : overNewConnection(addresses, calls, call));
+  }
+
+  private <T> CompletableFuture<T> overNewConnection(
+      List<String> addresses, JetcdCalls calls, Function<Calls, CompletableFuture<T>> call) {
+    Connection other = connection.connectTo(addresses);
+    CompletableFuture<T> response = call.apply(Calls.over(other).with(calls.direct().settings()));
+    var unused = response.whenCompleteAsync((result, failure) -> other.close(), calls.threads());
+    return response;
+  }
+
+  @Override
+  public CompletableFuture<Long> snapshot(OutputStream destination) {
+    requireNonNull(destination, "destination");
+    return anyMember.start(
+        () -> SnapshotStream.start(anyMember, piece -> piece.getBlob().writeTo(destination)));
+  }
+
+  @Override
+  public void snapshot(StreamObserver<SnapshotResponse> observer) {
+    SnapshotStream.PieceConsumer consumer = observer::onNext;
+    var unused =
+        anyMember
+            .start(() -> SnapshotStream.start(anyMember, consumer))
+            .whenComplete(
+                (size, failure) ->
+                    Callbacks.run(
+                        failure == null ? observer::onCompleted : () -> observer.onError(failure)));
+  }
+}

@@ -1,0 +1,113 @@
+package dev.rondo.etcd.jetcd.client;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.jetcd.call.FailureStyle;
+import dev.rondo.etcd.jetcd.call.Messages;
+import dev.rondo.etcd.lease.AsyncLeaseClient;
+import dev.rondo.etcd.lease.KeptLease;
+import dev.rondo.etcd.lease.LeaseGrant;
+import dev.rondo.etcd.lease.LeaseStatus;
+import io.etcd.jetcd.common.exception.ErrorCode;
+import io.etcd.jetcd.common.exception.EtcdExceptionFactory;
+import io.etcd.jetcd.lease.LeaseKeepAliveResponse;
+import io.etcd.jetcd.support.CloseableClient;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** Renews one lease, and tells an observer. Closing it tells nothing. */
+final class KeepAlive implements CloseableClient {
+  private final OpenStreams<KeepAlive> open;
+  private final StreamObserver<LeaseKeepAliveResponse> observer;
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  KeepAlive(OpenStreams<KeepAlive> open, StreamObserver<LeaseKeepAliveResponse> observer) {
+    this.open = open;
+    this.observer = observer;
+  }
+
+  static RuntimeException notFound() {
+    return EtcdExceptionFactory.newEtcdException(ErrorCode.NOT_FOUND, Code.LEASE_NOT_FOUND.text());
+  }
+
+  void start(AsyncLeaseClient leases, LeaseId id, Executor threads) {
+    CompletableFuture<KeptLease> kept =
+        id.isNone()
+            ? CompletableFuture.failedFuture(notFound())
+            : leases.with(call -> call.waitForReady(true)).keep(id);
+    CompletableFuture<?> unused = ended.thenRun(() -> kept.cancel(true));
+    unused =
+        kept.whenCompleteAsync(
+            (lease, failure) -> {
+              if (failure == null) {
+                follow(lease);
+              } else {
+                notRenewed(failure);
+              }
+            },
+            threads);
+  }
+
+  private void notRenewed(Throwable failure) {
+    if (failure instanceof EtcdException known
+        && known.code().category() == Code.Category.RETRY_LATER) {
+      timedOut();
+    } else {
+      fail(FailureStyle.forListener(failure));
+    }
+  }
+
+  private void follow(KeptLease lease) {
+    var unused = ended.thenRun(lease::release);
+    lease.onChange(this::changed);
+    changed(lease.status());
+    lease.onRenewal(this::renewed);
+  }
+
+  private void renewed(LeaseGrant renewal) {
+    if (!ended.isDone()) {
+      observer.onNext(
+          new LeaseKeepAliveResponse(
+              io.etcd.jetcd.api.LeaseKeepAliveResponse.newBuilder()
+                  .setHeader(Messages.of(renewal.header()))
+                  .setID(renewal.id().value())
+                  .setTTL(renewal.ttl().toSeconds())
+                  .build()));
+    }
+  }
+
+  private void changed(LeaseStatus status) {
+    switch (status.state()) {
+      case ACTIVE, AT_RISK -> {}
+      case EXPIRED_UNCONFIRMED -> timedOut();
+      case LOST -> fail(notFound());
+      case CLOSED -> clientClosed();
+    }
+  }
+
+  private void timedOut() {
+    end(() -> observer.onCompleted());
+  }
+
+  void clientClosed() {
+    fail(EtcdExceptionFactory.newClosedLeaseClientException());
+  }
+
+  private void fail(Throwable failure) {
+    end(() -> observer.onError(failure));
+  }
+
+  @Override
+  public void close() {
+    end(() -> {});
+  }
+
+  private void end(Runnable callback) {
+    if (open.remove(this)) {
+      ended.complete(null);
+      Callbacks.run(callback);
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package dev.rondo.etcd.jetcd.client;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.RpcStream;
+import dev.rondo.etcd.balancer.internal.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.StreamListener;
+import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.jetcd.call.JetcdCalls;
+import dev.rondo.etcd.jetcd.call.Messages;
+import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.SnapshotRequest;
+import io.etcd.jetcd.common.exception.EtcdExceptionFactory;
+import io.etcd.jetcd.maintenance.SnapshotResponse;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Receives a snapshot as fast as its consumer takes it. Its methods are called one at a time. */
+final class SnapshotStream implements StreamListener<io.etcd.jetcd.api.SnapshotResponse> {
+  /** Takes the pieces of a snapshot, and may block. */
+  interface PieceConsumer {
+    void accept(SnapshotResponse piece) throws IOException;
+  }
+
+  private final JetcdCalls calls;
+  private final PieceConsumer consumer;
+  private final Executor tasks;
+  private final CompletableFuture<Long> result = new CompletableFuture<>();
+  private @Nullable RpcStream<SnapshotRequest> stream;
+  private long size;
+  private int tokenRenewals;
+
+  private SnapshotStream(JetcdCalls calls, PieceConsumer consumer) {
+    this.calls = calls;
+    this.consumer = consumer;
+    this.tasks = new SerialExecutor(calls.threads());
+  }
+
+  /** Returns the size of the snapshot, once all of it was consumed. */
+  static CompletableFuture<Long> start(JetcdCalls calls, PieceConsumer consumer) {
+    SnapshotStream snapshot = new SnapshotStream(calls, consumer);
+    snapshot.tasks.execute(snapshot::open);
+    return snapshot.result;
+  }
+
+  private void open() {
+    var rpc = Rpc.localRead("snapshot", MaintenanceGrpc.getSnapshotMethod(), Messages::headerOf);
+    RpcStream<SnapshotRequest> opened = calls.direct().open(rpc, tasks, this);
+    stream = opened;
+    opened.send(SnapshotRequest.getDefaultInstance());
+    opened.halfClose();
+    opened.request(1);
+    var unused = result.whenComplete((all, failure) -> opened.cancel("the snapshot was given up"));
+  }
+
+  @Override
+  public void onMessage(io.etcd.jetcd.api.SnapshotResponse piece) {
+    try {
+      consumer.accept(new SnapshotResponse(piece));
+      size += piece.getBlob().size();
+      requireNonNull(stream).request(1);
+    } catch (Throwable e) {
+      result.completeExceptionally(EtcdExceptionFactory.toEtcdException(e));
+    }
+  }
+
+  @Override
+  public void onEnd(@Nullable EtcdException failure) {
+    if (failure == null) {
+      result.complete(size);
+    } else if (size == 0
+        && TokenRefusal.isTokenRefused(failure.code())
+        && tokenRenewals++ < calls.direct().maxTokenRenewals()) {
+      open();
+    } else {
+      result.completeExceptionally(failure);
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package dev.rondo.etcd.jetcd.settings;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.rondo.etcd.api.CallSettings;
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.ConnectionBuilder;
+import dev.rondo.etcd.balancer.DnsSrv;
+import dev.rondo.etcd.balancer.Tls;
+import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.balancer.grpc.NettySslContext;
+import dev.rondo.etcd.jetcd.call.JetcdCalls;
+import io.etcd.jetcd.ClientBuilder;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.MetadataUtils;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Turns jetcd's builder into Rondo's. */
+public final class BuilderSettings {
+  /** A shorter {@code retryMaxDuration} is meant against retries, and would fail first attempts. */
+  static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
+
+  private BuilderSettings() {}
+
+  /** Returns the builder of a connection, and logs the settings that it does not follow. */
+  public static ConnectionBuilder<Connection> convert(ClientBuilder from) {
+    if (from.target() == null) {
+      throw new IllegalStateException("a client needs endpoints or a target, was given neither");
+    }
+    GrpcTarget target = GrpcTarget.parse(from.target());
+    ConnectionBuilder<Connection> to =
+        Connection.builder().calls(call -> calls(from, call)).grpc(tuning(from));
+    if (target.isSrv()) {
+      to.discover(
+          DnsSrv.builderForName(target.path()).plaintext(from.sslContext() == null).build());
+    } else {
+      to.endpoints(target.addresses());
+    }
+    if (from.sslContext() != null) {
+      to.tls(tls(from, target));
+    }
+    if (hasLogin(from)) {
+      to.user(from.user().toString(UTF_8), from.password().toString(UTF_8));
+    }
+    if (from.maxInboundMessageSize() != null) {
+      to.maxResponseBytes(from.maxInboundMessageSize());
+    }
+    UnusedSettings.log(from, target);
+    return to;
+  }
+
+  static boolean hasLogin(ClientBuilder from) {
+    return Stream.of(from.user(), from.password())
+        .allMatch(part -> part != null && !part.isEmpty());
+  }
+
+  private static void calls(ClientBuilder from, CallSettings.Builder to) {
+    to.waitForReady(from.waitForReady());
+    if (from.retryMaxDuration() != null) {
+      to.timeout(
+          JetcdCalls.validTimeout(Collections.max(List.of(MIN_TIMEOUT, from.retryMaxDuration()))));
+    }
+    if (from.executorService() != null) {
+      to.executor(from.executorService());
+    }
+  }
+
+  private static Tls tls(ClientBuilder from, GrpcTarget target) {
+    Tls.Builder tls = Tls.builder().nettyContext(NettySslContext.of(from.sslContext()));
+    String authority = authority(from, target);
+    if (!authority.isEmpty()) {
+      tls.serverName(authority.replaceAll("^\\[|]?:\\d+$|]$", "")); // the host alone
+    }
+    return tls.build();
+  }
+
+  /** Returns the name that stands for all members; empty if there is none. */
+  static String authority(ClientBuilder from, GrpcTarget target) {
+    return Objects.toString(from.authority(), target.isDns() ? "" : target.authority());
+  }
+
+  private static GrpcTuning tuning(ClientBuilder from) {
+    GrpcTuning.Builder tuning = GrpcTuning.builder();
+    interceptors(from.headers(), from.interceptors()).forEach(tuning::interceptor);
+    interceptors(from.authHeaders(), from.authInterceptors())
+        .forEach(each -> tuning.interceptor(new LoginInterceptor(each)));
+    return tuning.build();
+  }
+
+  private static List<ClientInterceptor> interceptors(
+      Map<Metadata.Key<?>, Object> headers, @Nullable List<ClientInterceptor> given) {
+    List<ClientInterceptor> all = new ArrayList<>();
+    headers.forEach((name, value) -> all.add(attaching(name, value)));
+    all.addAll(given == null ? List.of() : given);
+    return all;
+  }
+
+  @SuppressWarnings("unchecked") // the type of the map does not relate a value to its key
+  private static ClientInterceptor attaching(Metadata.Key<?> name, Object value) {
+    Metadata header = new Metadata();
+    header.put((Metadata.Key<Object>) name, value);
+    return MetadataUtils.newAttachHeadersInterceptor(header);
+  }
+
+  /** Intercepts logins only. */
+  private record LoginInterceptor(ClientInterceptor interceptor) implements ClientInterceptor {
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(
+        MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+      return method.getFullMethodName().endsWith("/Authenticate")
+          ? interceptor.interceptCall(method, options, next)
+          : next.newCall(method, options);
+    }
+  }
+}

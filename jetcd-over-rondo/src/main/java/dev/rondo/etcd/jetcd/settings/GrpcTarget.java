@@ -1,0 +1,106 @@
+package dev.rondo.etcd.jetcd.settings;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A gRPC target, the form in which jetcd keeps its endpoints.
+ *
+ * @param authority the part between the second and the third slash; may be empty
+ * @param path the addresses or the name
+ */
+public record GrpcTarget(String scheme, String authority, String path) {
+  private static final String SRV = "dns+srv";
+  private static final Pattern FORM = Pattern.compile("([A-Za-z][\\w+.-]*)://([^/]*)/?(.*)");
+  private static final Pattern SRV_NAME = Pattern.compile("(?:(?:dns\\+?)?srv:/+|(?=_))([\\w.-]+)");
+
+  /** Parses an endpoint, without showing a password that it may have. */
+  public static URI url(String text) {
+    try {
+      return new URI(text);
+    } catch (URISyntaxException e) {
+      throw noEndpoint(text);
+    }
+  }
+
+  /**
+   * Returns the target for a list of endpoints. In jetcd 0.5, that may be one name of SRV records.
+   */
+  public static String textOf(Collection<URI> endpoints, @Nullable String authority) {
+    if (endpoints.isEmpty()) {
+      throw new IllegalArgumentException("endpoints must name at least one member, was empty");
+    }
+    Matcher srv = SRV_NAME.matcher(endpoints.iterator().next().toString());
+    if (endpoints.size() == 1 && srv.matches()) {
+      return SRV + ":///" + srv.group(1);
+    }
+    Set<String> addresses = new LinkedHashSet<>();
+    endpoints.forEach(url -> addresses.add(address(url)));
+    return "ip://" + Objects.toString(authority, "") + "/" + String.join(",", addresses);
+  }
+
+  private static String address(URI url) {
+    if (url.getHost() == null) {
+      throw noEndpoint(url.toString());
+    }
+    return url.getPort() < 0 ? url.getHost() : url.getHost() + ":" + url.getPort();
+  }
+
+  private static IllegalArgumentException noEndpoint(String text) {
+    return new IllegalArgumentException(
+        "endpoint must be a URL such as http://10.0.0.1:2379, was \""
+            + text.replaceFirst("(?s).*@", "...@")
+            + '"');
+  }
+
+  /**
+   * Parses a target.
+   *
+   * @throws IllegalArgumentException if its scheme needs a name resolver that Rondo does not have
+   */
+  public static GrpcTarget parse(String text) {
+    Matcher parts = FORM.matcher(text);
+    if (!parts.matches()) {
+      return new GrpcTarget("ip", "", text);
+    }
+    String scheme = parts.group(1).toLowerCase(Locale.ROOT);
+    return switch (scheme) {
+      case "http", "https" -> new GrpcTarget(scheme, "", address(url(text)));
+      case "ip", "dns", SRV ->
+          parts.group(3).isEmpty()
+              ? new GrpcTarget(scheme, "", parts.group(2))
+              : new GrpcTarget(scheme, parts.group(2), parts.group(3));
+      default ->
+          throw new IllegalArgumentException(
+              "target must have the scheme ip, dns, dns+srv, http or https, was "
+                  + scheme
+                  + ". For endpoints from elsewhere, use RondoJetcd.over and Connection.replaceEndpoints");
+    };
+  }
+
+  /** Returns the endpoints without a scheme, unless this {@link #isSrv}. */
+  public List<String> addresses() {
+    boolean needsPort = isDns() && !path.matches(".*:\\d+");
+    return needsPort
+        ? List.of(path + ":443") // the default of gRPC, not of etcd
+        : Stream.of(path.split(",", -1)).distinct().toList();
+  }
+
+  boolean isSrv() {
+    return scheme.equals(SRV);
+  }
+
+  boolean isDns() {
+    return scheme.equals("dns");
+  }
+}

@@ -1,0 +1,2 @@
+/** Responses about users and roles. */
+package io.etcd.jetcd.auth;

@@ -1,0 +1,2 @@
+/** Responses about members. */
+package io.etcd.jetcd.cluster;

@@ -1,0 +1,11 @@
+package io.etcd.jetcd.common.exception;
+
+/** A watch was used after {@code close}. */
+public class ClosedWatcherException extends EtcdException {
+  private static final long serialVersionUID = 1L;
+
+  /** Creates an exception with the code {@code CANCELLED}. */
+  public ClosedWatcherException() {
+    super(ErrorCode.CANCELLED, "the watch is closed", null);
+  }
+}

@@ -1,0 +1,2 @@
+/** The exceptions of jetcd's API. */
+package io.etcd.jetcd.common.exception;

@@ -1,0 +1,21 @@
+package io.etcd.jetcd.election;
+
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.impl.AbstractResponse;
+
+/** The leader of an election. */
+public class LeaderResponse extends AbstractResponse<io.etcd.jetcd.api.LeaderResponse> {
+  private final KeyValue leader;
+
+  /** Wraps a message whose keys begin with {@code namespace}. */
+  public LeaderResponse(io.etcd.jetcd.api.LeaderResponse message, ByteSequence namespace) {
+    super(message, message.getHeader());
+    leader = new KeyValue(message.getKv(), namespace);
+  }
+
+  /** Returns the leader's key, with its proposal as the value. */
+  public KeyValue getKv() {
+    return leader;
+  }
+}

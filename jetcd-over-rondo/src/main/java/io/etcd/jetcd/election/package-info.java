@@ -1,0 +1,2 @@
+/** Responses and exceptions of elections. */
+package io.etcd.jetcd.election;

@@ -1,0 +1,27 @@
+package io.etcd.jetcd.kv;
+
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.KeyValue;
+import io.etcd.jetcd.impl.AbstractResponse;
+import java.util.List;
+
+/** The response to {@code KV.delete}. */
+public class DeleteResponse extends AbstractResponse<io.etcd.jetcd.api.DeleteRangeResponse> {
+  private final List<KeyValue> previous;
+
+  /** Wraps a message whose keys begin with {@code namespace}. */
+  public DeleteResponse(io.etcd.jetcd.api.DeleteRangeResponse message, ByteSequence namespace) {
+    super(message, message.getHeader());
+    previous = listOf(message.getPrevKvsList(), stored -> new KeyValue(stored, namespace));
+  }
+
+  /** Returns how many keys were deleted. */
+  public long getDeleted() {
+    return getResponse().getDeleted();
+  }
+
+  /** Returns the deleted keys with their values, if the option asked for them. */
+  public List<KeyValue> getPrevKvs() {
+    return previous;
+  }
+}

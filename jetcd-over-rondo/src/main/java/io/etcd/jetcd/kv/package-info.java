@@ -1,0 +1,2 @@
+/** Responses about keys. */
+package io.etcd.jetcd.kv;

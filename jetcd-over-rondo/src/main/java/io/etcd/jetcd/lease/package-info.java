@@ -1,0 +1,2 @@
+/** Responses about leases. */
+package io.etcd.jetcd.lease;

@@ -1,0 +1,2 @@
+/** Responses about locks. */
+package io.etcd.jetcd.lock;

@@ -1,0 +1,2 @@
+/** Responses about the state of members. */
+package io.etcd.jetcd.maintenance;

@@ -1,0 +1,2 @@
+/** The parts of a transaction. */
+package io.etcd.jetcd.op;

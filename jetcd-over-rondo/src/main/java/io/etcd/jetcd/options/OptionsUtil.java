@@ -1,0 +1,26 @@
+package io.etcd.jetcd.options;
+
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.KeyRange;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.api.RangeRequest;
+
+/** Converts options to the fields of requests. */
+public final class OptionsUtil {
+  private OptionsUtil() {}
+
+  /** Returns the end of the range of all keys that begin with {@code prefix}. */
+  public static ByteSequence prefixEndOf(ByteSequence prefix) {
+    return ByteSequence.from(KeyRange.prefix(Bytes.of(prefix.getBytes())).end().toByteArray());
+  }
+
+  /** Returns etcd's constant of the same name. */
+  public static RangeRequest.SortOrder toRangeRequestSortOrder(GetOption.SortOrder order) {
+    return RangeRequest.SortOrder.valueOf(order.name());
+  }
+
+  /** Returns etcd's constant of the same name. */
+  public static RangeRequest.SortTarget toRangeRequestSortTarget(GetOption.SortTarget target) {
+    return RangeRequest.SortTarget.valueOf(target.name());
+  }
+}

@@ -1,0 +1,2 @@
+/** The options of calls. */
+package io.etcd.jetcd.options;

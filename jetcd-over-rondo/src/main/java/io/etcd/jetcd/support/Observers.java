@@ -1,0 +1,89 @@
+package io.etcd.jetcd.support;
+
+import io.grpc.stub.StreamObserver;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Makes gRPC observers of functions. */
+public final class Observers {
+  private Observers() {}
+
+  /** Returns an observer that ignores how the stream ends. */
+  public static <V> StreamObserver<V> observer(Consumer<V> next) {
+    return observer(next, null);
+  }
+
+  /** Returns an observer that ignores a normal end. */
+  public static <V> StreamObserver<V> observer(Consumer<V> next, Consumer<Throwable> error) {
+    return new Builder<V>().onNext(next).onError(error).build();
+  }
+
+  /** Opens a stream with an observer of its responses, and returns where its requests go. */
+  public static <T, V> StreamObserver<T> observe(
+      Function<StreamObserver<V>, StreamObserver<T>> opener,
+      Consumer<V> next,
+      Consumer<Throwable> error) {
+    return opener.apply(observer(next, error));
+  }
+
+  /** Returns a builder of an observer that ignores everything. */
+  public static <T> Builder<T> builder() {
+    return new Builder<>();
+  }
+
+  /**
+   * Builds an observer.
+   *
+   * @param <V> the type of the values
+   */
+  public static final class Builder<V> {
+    private Consumer<V> next;
+    private Consumer<Throwable> error;
+    private Runnable end;
+
+    /** Sets what is called for each value; null for nothing. */
+    public Builder<V> onNext(Consumer<V> next) {
+      this.next = next;
+      return this;
+    }
+
+    /** Sets what is called for a failure; null for nothing. */
+    public Builder<V> onError(Consumer<Throwable> error) {
+      this.error = error;
+      return this;
+    }
+
+    /** Sets what is called for the normal end; null for nothing. */
+    public Builder<V> onCompleted(Runnable end) {
+      this.end = end;
+      return this;
+    }
+
+    /** Returns the observer. */
+    public StreamObserver<V> build() {
+      return new FunctionObserver<>(
+          Objects.requireNonNullElse(next, value -> {}),
+          Objects.requireNonNullElse(error, failure -> {}),
+          Objects.requireNonNullElse(end, () -> {}));
+    }
+  }
+
+  private record FunctionObserver<V>(Consumer<V> next, Consumer<Throwable> error, Runnable end)
+      implements StreamObserver<V> {
+    @Override
+    public void onNext(V value) {
+      next.accept(value);
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      error.accept(failure);
+    }
+
+    @Override
+    public void onCompleted() {
+      end.run();
+    }
+  }
+}

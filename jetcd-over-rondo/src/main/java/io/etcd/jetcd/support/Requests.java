@@ -1,0 +1,57 @@
+package io.etcd.jetcd.support;
+
+import dev.rondo.etcd.jetcd.call.RangeEnd;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.api.DeleteRangeRequest;
+import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.options.DeleteOption;
+import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.OptionsUtil;
+import io.etcd.jetcd.options.PutOption;
+
+/** Makes etcd's requests of keys and options. */
+public final class Requests {
+  private Requests() {}
+
+  /** Returns the request of a get. */
+  public static RangeRequest mapRangeRequest(
+      ByteSequence key, GetOption option, ByteSequence namespace) {
+    return RangeRequest.newBuilder()
+        .setKey(Util.prefixNamespace(key, namespace))
+        .setRangeEnd(RangeEnd.of(key, option.getEndKey(), option.isPrefix(), namespace))
+        .setLimit(option.getLimit())
+        .setRevision(option.getRevision())
+        .setMinModRevision(option.getMinModRevision())
+        .setMaxModRevision(option.getMaxModRevision())
+        .setMinCreateRevision(option.getMinCreateRevision())
+        .setMaxCreateRevision(option.getMaxCreateRevision())
+        .setSortTarget(OptionsUtil.toRangeRequestSortTarget(option.getSortField()))
+        .setSortOrder(OptionsUtil.toRangeRequestSortOrder(option.getSortOrder()))
+        .setSerializable(option.isSerializable())
+        .setKeysOnly(option.isKeysOnly())
+        .setCountOnly(option.isCountOnly())
+        .build();
+  }
+
+  /** Returns the request of a put. */
+  public static PutRequest mapPutRequest(
+      ByteSequence key, ByteSequence value, PutOption option, ByteSequence namespace) {
+    return PutRequest.newBuilder()
+        .setKey(Util.prefixNamespace(key, namespace))
+        .setValue(value.toByteString())
+        .setPrevKv(option.getPrevKV())
+        .setLease(option.getLeaseId())
+        .build();
+  }
+
+  /** Returns the request of a delete. */
+  public static DeleteRangeRequest mapDeleteRequest(
+      ByteSequence key, DeleteOption option, ByteSequence namespace) {
+    return DeleteRangeRequest.newBuilder()
+        .setKey(Util.prefixNamespace(key, namespace))
+        .setRangeEnd(RangeEnd.of(key, option.getEndKey(), option.isPrefix(), namespace))
+        .setPrevKv(option.isPrevKV())
+        .build();
+  }
+}

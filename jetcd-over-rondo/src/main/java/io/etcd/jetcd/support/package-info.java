@@ -1,0 +1,2 @@
+/** Functions that jetcd offers to programs. */
+package io.etcd.jetcd.support;

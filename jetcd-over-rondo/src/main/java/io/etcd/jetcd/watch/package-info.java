@@ -1,0 +1,2 @@
+/** Responses and events of watches. */
+package io.etcd.jetcd.watch;
