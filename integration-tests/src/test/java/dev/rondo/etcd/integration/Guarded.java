@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.cluster.auth.Permission;
+import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
@@ -16,7 +17,6 @@ import io.grpc.ClientInterceptor;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A cluster with authentication. Its users are {@code root}, and {@code alice}, who may read and
@@ -101,11 +101,11 @@ public final class Guarded implements AutoCloseable {
 
   /** Counts the logins of a client, and can make them fail. */
   public static final class Logins implements ClientInterceptor {
-    private final AtomicInteger count = new AtomicInteger();
+    private final RequestCounter sent = RequestCounter.ofCalls(AuthGrpc.getAuthenticateMethod());
     private volatile boolean isLosing;
 
     public int count() {
-      return count.get();
+      return sent.count();
     }
 
     /** Makes logins fail immediately without a response. */
@@ -120,14 +120,10 @@ public final class Guarded implements AutoCloseable {
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(
         MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-      if (!method.equals(AuthGrpc.getAuthenticateMethod())) {
-        return next.newCall(method, options);
-      }
-      if (isLosing) {
+      if (isLosing && method.equals(AuthGrpc.getAuthenticateMethod())) {
         return next.newCall(method, options.withDeadlineAfter(0, TimeUnit.SECONDS));
       }
-      count.incrementAndGet();
-      return next.newCall(method, options);
+      return sent.interceptCall(method, options, next);
     }
   }
 }

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.DecodingException;
+import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.coordination.Counter;
 import dev.rondo.etcd.integration.SharedCluster;
+import dev.rondo.etcd.testing.RequestCounter;
+import dev.rondo.etcd.wire.KVGrpc;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,12 +33,16 @@ class CounterTest {
   private static final int IDS = 1_000_000;
 
   @Parameter SharedCluster given;
-  private final CallCounter calls = new CallCounter();
+  private final RequestCounter calls = RequestCounter.ofService(KVGrpc.SERVICE_NAME);
   private Etcd etcd;
 
   @BeforeEach
   void connect() {
-    etcd = Etcd.builder().endpoints(given.cluster().endpoints()).grpc(calls.tuning()).build();
+    etcd =
+        Etcd.builder()
+            .endpoints(given.cluster().endpoints())
+            .grpc(GrpcTuning.builder().interceptor(calls).build())
+            .build();
     etcd.kv().delete("counter");
   }
 
@@ -97,7 +104,7 @@ class CounterTest {
     threads.shutdown();
 
     assertThat(ids).hasSize(IDS);
-    System.out.println("[figure] " + given + ": a million ids cost " + calls.calls() + " calls");
-    assertThat(calls.calls()).isLessThan(2_000);
+    System.out.println("[figure] " + given + ": a million ids cost " + calls.count() + " calls");
+    assertThat(calls.count()).isLessThan(2_000);
   }
 }

@@ -6,9 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Lock;
+import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.wire.KVGrpc;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -20,19 +23,23 @@ class LockCostTest {
 
   @Test
   void anUncontendedLockCostsTwoCallsAndAWaiterThree() {
-    CallCounter counter = new CallCounter();
+    RequestCounter calls = RequestCounter.ofService(KVGrpc.SERVICE_NAME);
+    RequestCounter gets = RequestCounter.ofCalls(KVGrpc.getRangeMethod());
+    GrpcTuning counting = GrpcTuning.builder().interceptor(calls).interceptor(gets).build();
     try (var cluster = EtcdBackend.any().cluster().start();
-        var etcd = Etcd.builder().endpoints(cluster.endpoints()).grpc(counter.tuning()).build();
+        var etcd = Etcd.builder().endpoints(cluster.endpoints()).grpc(counting).build();
         var observer = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       Lock lock = etcd.coordination().lock("lock");
       lock.acquire(ofSeconds(30)).close(); // opens the session
 
-      counter.reset();
+      gets.reset();
+      calls.reset();
       lock.acquire(ofSeconds(30)).close();
-      assertThat(counter.calls() - counter.gets()).isEqualTo(2);
+      assertThat(calls.count() - gets.count()).isEqualTo(2);
 
       HeldLock held = lock.acquire(ofSeconds(30));
-      counter.reset();
+      gets.reset();
+      calls.reset();
       List<CompletableFuture<Void>> waiters =
           IntStream.range(0, WAITERS)
               .mapToObj(i -> lock.acquireAsync(ofSeconds(60)).thenAccept(HeldLock::close))
@@ -42,8 +49,8 @@ class LockCostTest {
       waiters.forEach(CompletableFuture::join);
 
       // one to join the queue, one when the predecessor has left, one to release
-      assertThat(counter.calls() - counter.gets()).isEqualTo(3 * WAITERS + 1);
-      assertThat(counter.gets())
+      assertThat(calls.count() - gets.count()).isEqualTo(3 * WAITERS + 1);
+      assertThat(gets.count())
           .as("only who holds for a while reads its key")
           .isLessThan(WAITERS / 10);
     }

@@ -10,19 +10,13 @@ import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.kv.watch.WatchEvent;
+import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.wire.RangeRequest;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
-import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,7 +41,9 @@ class LaggingMemberTest {
   void watchesThatMoveToALaggingMemberReadOnceAndResume() {
     List<RecordedEvents> heard =
         IntStream.range(0, WATCHES).mapToObj(i -> new RecordedEvents()).toList();
-    Reads reads = new Reads();
+    RequestCounter reads =
+        RequestCounter.ofMessages(
+            sent -> sent instanceof RangeRequest read && read.getKey().equals(KEY));
     try (EtcdCluster cluster = backend.cluster().members(3).partitionable().start()) {
       EtcdMember leader = cluster.leader();
       EtcdMember lagging = cluster.followers().get(0);
@@ -67,37 +63,18 @@ class LaggingMemberTest {
         cluster.link(leader, lagging).delay(Duration.ofMillis(500));
         writer.kv().put("key", "first");
         await().until(() -> heard.stream().allMatch(each -> each.changes().size() == 1));
-        int before = reads.count.get();
+        int before = reads.count();
 
         client.connection().replaceEndpoints(List.of(lagging.endpoint()));
         writer.kv().put("key", "second");
         heard.forEach(each -> each.awaitChanges(2));
 
-        assertThat(reads.count.get() - before).isLessThanOrEqualTo(1);
+        assertThat(reads.count() - before).isLessThanOrEqualTo(1);
         assertThat(heard)
             .allSatisfy(each -> assertThat(each.told()).containsExactly("key=first", "key=second"))
             .flatMap(RecordedEvents::events)
             .noneMatch(WatchEvent.Resynced.class::isInstance);
       }
-    }
-  }
-
-  /** Counts the reads of the key, including those by the client's watches. */
-  private static final class Reads implements ClientInterceptor {
-    private final AtomicInteger count = new AtomicInteger();
-
-    @Override
-    public <Q, R> ClientCall<Q, R> interceptCall(
-        MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-      return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
-        @Override
-        public void sendMessage(Q request) {
-          if (request instanceof RangeRequest read && read.getKey().equals(KEY)) {
-            count.incrementAndGet();
-          }
-          super.sendMessage(request);
-        }
-      };
     }
   }
 }

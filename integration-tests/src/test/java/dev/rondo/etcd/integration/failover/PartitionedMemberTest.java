@@ -17,14 +17,11 @@ import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.integration.kv.KvCall;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.MethodDescriptor;
+import dev.rondo.etcd.wire.KVGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,7 +29,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -64,7 +60,7 @@ class PartitionedMemberTest {
   private final EtcdBackend backend;
   private final EtcdCluster cluster;
   private final List<ConnectionEvent> events = new CopyOnWriteArrayList<>();
-  private final AtomicInteger attempts = new AtomicInteger();
+  private final RequestCounter attempts = RequestCounter.ofService(KVGrpc.SERVICE_NAME);
   private final List<EtcdMember> isolated = new ArrayList<>();
   private final List<Etcd> clients = new ArrayList<>();
 
@@ -87,7 +83,7 @@ class PartitionedMemberTest {
         Etcd.builder()
             .endpoints(urls)
             .listener(events::add)
-            .grpc(GrpcTuning.builder().interceptor(new CountingKvAttempts()).build())
+            .grpc(GrpcTuning.builder().interceptor(attempts).build())
             .build();
     clients.add(client);
     await().atMost(PATIENCE).until(() -> AllConnected.of(client.connection()));
@@ -307,9 +303,9 @@ class PartitionedMemberTest {
     List<Integer> needed = new ArrayList<>();
     for (KvCall call : List.of(KvCall.GET, KvCall.PUT, KvCall.DELETE, KvCall.TXN)) {
       for (int i = 0; i < calls; i++) {
-        int before = attempts.get();
+        int before = attempts.count();
         call.of(kv, "key");
-        needed.add(attempts.get() - before);
+        needed.add(attempts.count() - before);
       }
     }
 
@@ -320,17 +316,5 @@ class PartitionedMemberTest {
     assertThat(needed).allSatisfy(count -> assertThat(count).isBetween(1, 2));
     assertThat(two).isBetween(calls * 30L / 100, calls * 37L / 100);
     assertThat(needed.subList(calls, needed.size())).containsOnly(1);
-  }
-
-  /** Counts the attempts of KV calls, without the client's own probes. */
-  private final class CountingKvAttempts implements ClientInterceptor {
-    @Override
-    public <Q, R> ClientCall<Q, R> interceptCall(
-        MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-      if (method.getFullMethodName().startsWith("etcdserverpb.KV/")) {
-        attempts.incrementAndGet();
-      }
-      return next.newCall(method, options);
-    }
   }
 }

@@ -19,22 +19,17 @@ import dev.rondo.etcd.integration.Pause;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseGrant;
 import dev.rondo.etcd.lease.LeaseState;
+import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdVersion;
 import dev.rondo.etcd.testing.etcd.GrpcProxy;
 import dev.rondo.etcd.wire.LeaseGrpc;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,14 +122,14 @@ class LeaseNeighboursTest {
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
   void existingLeasesAreTakenUpOverSharedStreamsBesideAMemberThatCannotRenew(EtcdBackend backend) {
-    AtomicInteger streams = new AtomicInteger();
+    RequestCounter streams = RequestCounter.ofCalls(LeaseGrpc.getLeaseKeepAliveMethod());
     try (var cluster =
             backend.cluster().members(3).partitionable().electionTimeout(ofSeconds(3)).start();
         Etcd etcd =
             Etcd.builder()
                 .endpoints(cluster.endpoints())
                 .policy(PickPolicy.ROUND_ROBIN)
-                .grpc(countingRenewalStreams(streams))
+                .grpc(GrpcTuning.builder().interceptor(streams).build())
                 .build()) {
       await().until(() -> AllConnected.of(etcd.connection()));
       List<LeaseId> ids =
@@ -145,23 +140,8 @@ class LeaseNeighboursTest {
           ids.stream().map(etcd.leases().async()::keep).toList();
 
       assertThat(kept).allMatch(lease -> lease.join().isAlive());
-      assertThat(streams).hasValueLessThan(10);
+      assertThat(streams.count()).isLessThan(10);
     }
-  }
-
-  private static GrpcTuning countingRenewalStreams(AtomicInteger streams) {
-    ClientInterceptor counting =
-        new ClientInterceptor() {
-          @Override
-          public <Q, R> ClientCall<Q, R> interceptCall(
-              MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-            if (method.equals(LeaseGrpc.getLeaseKeepAliveMethod())) {
-              streams.incrementAndGet();
-            }
-            return next.newCall(method, options);
-          }
-        };
-    return GrpcTuning.builder().interceptor(counting).build();
   }
 
   private static List<LeaseId> grant(Etcd etcd, int count, Duration ttl) {

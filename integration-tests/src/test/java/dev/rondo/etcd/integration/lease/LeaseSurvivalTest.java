@@ -13,23 +13,18 @@ import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.lease.LeaseState;
+import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.etcd.EtcdVersion;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
-import io.grpc.MethodDescriptor;
+import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
@@ -118,7 +113,7 @@ class LeaseSurvivalTest {
   @ParameterizedTest(name = "{0}, {1}")
   @MethodSource("faults")
   void noLeaseIsLost(MemberFault memberFault, FaultyMember faultyMember) {
-    var sent = new SentRenewals();
+    var sent = RequestCounter.ofMessages(LeaseKeepAliveRequest.class::isInstance);
     try (var cluster = backend.cluster().members(3).partitionable().start();
         var connection =
             Connection.builder()
@@ -149,7 +144,7 @@ class LeaseSurvivalTest {
       memberFault.end(member);
       Pause.of(SHORT);
       var seconds = (System.nanoTime() - start) / 1e9;
-      var renewals = sent.count() - before;
+      long renewals = sent.count() - before;
 
       var most = 2 * seconds * (SHORT_LEASES / 5.0 + LONG_LEASES / 30.0);
       System.out.printf(
@@ -202,30 +197,5 @@ class LeaseSurvivalTest {
       some.stream().map(CompletableFuture::join).forEach(kept::add);
     }
     return kept;
-  }
-
-  /** Counts the renewals that the client sends. */
-  private static final class SentRenewals implements ClientInterceptor {
-    private final AtomicLong count = new AtomicLong();
-
-    long count() {
-      return count.get();
-    }
-
-    @Override
-    public <Q, R> ClientCall<Q, R> interceptCall(
-        MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-      var call = next.newCall(method, options);
-      if (!method.getFullMethodName().endsWith("/LeaseKeepAlive")) {
-        return call;
-      }
-      return new SimpleForwardingClientCall<>(call) {
-        @Override
-        public void sendMessage(Q message) {
-          count.incrementAndGet();
-          super.sendMessage(message);
-        }
-      };
-    }
   }
 }

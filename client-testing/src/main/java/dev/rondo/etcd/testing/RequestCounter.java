@@ -1,0 +1,65 @@
+package dev.rondo.etcd.testing;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.MethodDescriptor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+
+/** Counts what a client sends, including retries and its own probes. Thread-safe. */
+public final class RequestCounter implements ClientInterceptor {
+  private final Predicate<MethodDescriptor<?, ?>> countsCall;
+  private final Predicate<Object> countsMessage;
+  private final AtomicInteger count = new AtomicInteger();
+
+  private RequestCounter(
+      Predicate<MethodDescriptor<?, ?>> countsCall, Predicate<Object> countsMessage) {
+    this.countsCall = countsCall;
+    this.countsMessage = countsMessage;
+  }
+
+  /** Counts the calls or streams of one method. */
+  public static RequestCounter ofCalls(MethodDescriptor<?, ?> method) {
+    return new RequestCounter(method::equals, message -> false);
+  }
+
+  /** Counts the calls and streams of the service with this full name. */
+  public static RequestCounter ofService(String name) {
+    return new RequestCounter(method -> name.equals(method.getServiceName()), message -> false);
+  }
+
+  /** Counts the matching messages of all calls and streams. */
+  public static RequestCounter ofMessages(Predicate<Object> matches) {
+    return new RequestCounter(method -> false, matches);
+  }
+
+  /** Returns the count since the start or the last {@link #reset}. */
+  public int count() {
+    return count.get();
+  }
+
+  /** Starts again at zero. */
+  public void reset() {
+    count.set(0);
+  }
+
+  @Override
+  public <Q, R> ClientCall<Q, R> interceptCall(
+      MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+    if (countsCall.test(method)) {
+      count.incrementAndGet();
+    }
+    return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+      @Override
+      public void sendMessage(Q message) {
+        if (countsMessage.test(message)) {
+          count.incrementAndGet();
+        }
+        super.sendMessage(message);
+      }
+    };
+  }
+}
