@@ -3,15 +3,13 @@ package dev.rondo.etcd.balancer;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.channel.ConnectionSettings;
 import dev.rondo.etcd.balancer.channel.HttpProxy;
-import dev.rondo.etcd.balancer.channel.LibraryCheck;
 import dev.rondo.etcd.balancer.discovery.EndpointSource;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.login.UserCredentials;
-import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.LivenessSettings;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -26,8 +24,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Builds a {@link Connection}, or a client that owns one. Not safe for use by many threads.
@@ -35,48 +31,25 @@ import org.slf4j.LoggerFactory;
  * @param <T> what {@link #build} returns: the connection, or a client that owns it
  */
 public final class ConnectionBuilder<T> {
-  private static final Logger log = LoggerFactory.getLogger(Connection.class);
-
-  private List<String> urls = List.of();
+  private final Function<Connection, T> client;
+  private Endpoints givenEndpoints = Endpoints.NONE;
   private @Nullable DnsSrv discovery;
   private @Nullable MemberSync memberSync;
   private List<InetSocketAddress> dnsServers = List.of();
   private boolean allowsNewCluster;
   private @Nullable Tls tls;
-  private final Function<Connection, T> client;
-
-  // also read by GrpcConnection
-  CallSettings settings = CallSettings.DEFAULT;
-  int maxResponseBytes = Integer.MAX_VALUE;
-  ConnectionListener listener = event -> {};
-  @Nullable Executor executor;
-  PickPolicy policy = PickPolicy.LEADER_FOR_WRITES;
-  LivenessSettings keepAlive = LivenessSettings.DEFAULT;
-  GrpcTuning tuning = GrpcTuning.builder().build();
-  @Nullable UserCredentials userCredentials;
-  @Nullable HttpProxy proxy;
+  private CallSettings calls = CallSettings.DEFAULT;
+  private int maxResponseBytes = Integer.MAX_VALUE;
+  private ConnectionListener listener = event -> {};
+  private @Nullable Executor executor;
+  private PickPolicy policy = PickPolicy.LEADER_FOR_WRITES;
+  private LivenessSettings liveness = LivenessSettings.DEFAULT;
+  private GrpcTuning tuning = GrpcTuning.builder().build();
+  private @Nullable UserCredentials userCredentials;
+  private @Nullable HttpProxy proxy;
 
   ConnectionBuilder(Function<Connection, T> client) {
     this.client = client;
-  }
-
-  /**
-   * Returns a builder with the current settings, except for the endpoints, how they are found, and
-   * the listener.
-   */
-  ConnectionBuilder<Connection> forOtherEndpoints() {
-    ConnectionBuilder<Connection> copy = Connection.builder();
-    copy.dnsServers = dnsServers;
-
-    copy.settings = settings;
-    copy.maxResponseBytes = maxResponseBytes;
-    copy.executor = executor;
-    copy.policy = policy;
-    copy.keepAlive = keepAlive;
-    copy.tuning = tuning;
-    copy.userCredentials = userCredentials;
-    copy.proxy = proxy;
-    return copy;
   }
 
   /** Sets the endpoints of the cluster; see {@link #endpoints(Collection)}. */
@@ -107,8 +80,7 @@ public final class ConnectionBuilder<T> {
    * @throws IllegalArgumentException if a rule is broken; the message names the endpoint
    */
   public ConnectionBuilder<T> endpoints(Collection<String> urls) {
-    var unused = Endpoints.parse(urls, tls != null); // fails early; build() knows the scheme
-    this.urls = List.copyOf(urls);
+    givenEndpoints = Endpoints.parse(urls, tls != null);
     return this;
   }
 
@@ -300,7 +272,7 @@ public final class ConnectionBuilder<T> {
 
   /** Changes the default call settings of all clients over this connection. */
   public ConnectionBuilder<T> calls(Consumer<CallSettings.Builder> changes) {
-    settings = settings.with(changes);
+    calls = calls.with(changes);
     return this;
   }
 
@@ -352,41 +324,42 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Sets when an endpoint that seems connected but does not respond is disconnected.
+   * Sets the liveness check, which disconnects an endpoint that seems connected but does not
+   * respond.
    *
    * <p>If no data arrives from an endpoint for {@code threshold} while a call waits there, the
-   * endpoint is probed. If another endpoint responds and this one does not within 100 ms, or three
-   * of its usual round trips, reads move to other endpoints, and so do new calls until it responds.
-   * If it does not respond within {@code probe}, it is disconnected: calls in flight there fail or
-   * are retried by the usual rules.
+   * endpoint is probed. If it is slow to respond while another endpoint responds, reads and new
+   * calls go elsewhere. If it does not respond within {@code probe}, it is disconnected: calls in
+   * flight there fail or are retried by the usual rules.
    *
-   * <p>An endpoint gets more time in these cases:
+   * <p>An endpoint gets more time if it is distant, has only quiet streams or transfers large
+   * messages, if no other endpoint responds either, and while this process gets no CPU time. The
+   * guide to endpoints has all times under "Liveness".
    *
-   * <ul>
-   *   <li>If no other endpoint responds in that time either, this machine may be disconnected or
-   *       overloaded. The limit is then 3 s, or {@code probe} if that is longer.
-   *   <li>While large requests or responses are transferred, the limit is extended as well.
-   *   <li>A distant endpoint has two of its round trips for each step.
-   *   <li>An endpoint that has only quiet streams is not probed until 2 s, or {@code threshold} if
-   *       that is longer, have passed without data.
-   * </ul>
+   * <p>Shorter times disconnect a frozen member sooner, but also a healthy one that has no CPU time
+   * or network for that long. On a network that loses packets, a {@code probe} of 3 s lets writes
+   * outlast a stall instead of ending with an unknown outcome.
    *
-   * <p>Time is measured in ticks of 50 ms. Ticks in which this process got no CPU time do not
-   * count, so that a busy machine does not take its endpoints for unresponsive.
-   *
-   * <p>The defaults are 100 ms and 500 ms. Shorter times disconnect a frozen member sooner, but
-   * also a healthy one that has no CPU time or network for that long. On a network that loses
-   * packets, a {@code probe} of 3 s lets writes outlast a stall instead of ending with an unknown
-   * outcome.
-   *
-   * @param threshold 100 ms to one hour
-   * @param probe 100 ms to one hour
+   * @param threshold 100 ms, the default, to one hour
+   * @param probe 100 ms to one hour; 500 ms by default
    */
-  public ConnectionBuilder<T> keepAlive(Duration threshold, Duration probe) {
+  public ConnectionBuilder<T> liveness(Duration threshold, Duration probe) {
     requireTick("threshold", threshold);
     requireTick("probe", probe);
-    keepAlive = new LivenessSettings(threshold, probe);
+    liveness = new LivenessSettings(threshold, probe);
     return this;
+  }
+
+  /**
+   * Sets the liveness check.
+   *
+   * @deprecated Use {@link #liveness}, which does the same. This name suggests gRPC's pings or the
+   *     renewal of leases, and it sets neither.
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // its annotation is no dependency of ours
+  public ConnectionBuilder<T> keepAlive(Duration threshold, Duration probe) {
+    return liveness(threshold, probe);
   }
 
   private static void requireTick(String name, Duration duration) {
@@ -411,67 +384,28 @@ public final class ConnectionBuilder<T> {
    * @throws EtcdException with {@link Code#INCOMPATIBLE_LIBRARY} if a class or method is missing
    */
   public T build() {
-    return client.apply(connect());
+    var settings =
+        new ConnectionSettings(
+            calls,
+            maxResponseBytes,
+            executor,
+            policy,
+            liveness,
+            tuning,
+            userCredentials,
+            proxy,
+            dnsServers);
+    return client.apply(ConnectionFactory.open(settings, source(), tls, listener));
   }
 
-  private Connection connect() {
-    List<Endpoint> endpoints = urls.isEmpty() ? List.of() : Endpoints.parse(urls, tls != null);
-    EndpointSource source =
-        new EndpointSource(
-            scheme(endpoints),
-            endpoints,
-            discovery == null ? null : discovery.source(),
-            memberSync == null ? null : memberSync.source(),
-            dnsServers,
-            allowsNewCluster);
-    checkScheme(source.scheme(), endpoints);
-
-    Endpoints.checkNames(endpoints, tls);
-    warnIfReadable(source.scheme());
-    ConnectionThreads threads = new ConnectionThreads();
-    try {
-      LibraryCheck.run();
-      return new GrpcConnection(this, source, tls, threads);
-    } catch (LinkageError e) {
-      threads.close();
-      throw EtcdException.of(
-          Code.INCOMPATIBLE_LIBRARY,
-          WriteOutcome.NOT_APPLIED,
-          new EtcdException.Call("connect", null, 0),
-          FailureReason.ofIncompatibleLibrary(e),
-          e);
-    } catch (RuntimeException | Error e) { // such as one of the gRPC settings
-      threads.close();
-      throw e;
-    }
-  }
-
-  private void checkScheme(Endpoint.Scheme scheme, List<Endpoint> endpoints) {
-    if (tls != null && !scheme.isSecure()) {
-      throw new IllegalStateException(
-          "tls settings need endpoints with https or unixs, was given "
-              + (discovery == null ? endpoints.get(0) : discovery));
-    }
-    if (memberSync != null && scheme.isSocketFile()) {
-      throw new IllegalStateException(
-          "followMembers needs endpoints with http or https, was given " + endpoints.get(0));
-    }
-    if (proxy != null && scheme.isSocketFile()) {
-      throw new IllegalStateException(
-          "httpProxy needs endpoints with http or https, was given " + endpoints.get(0));
-    }
-  }
-
-  /**
-   * Warns if credentials are sent without TLS. Data on a Unix domain socket does not leave the
-   * machine.
-   */
-  private void warnIfReadable(Endpoint.Scheme scheme) {
-    if (userCredentials != null && !scheme.isSecure() && !scheme.isSocketFile()) {
-      log.warn(
-          "{} is sent without TLS, where others may read it: use https endpoints",
-          userCredentials.name());
-    }
+  private EndpointSource source() {
+    List<Endpoint> endpoints = givenEndpoints.withDefault(tls != null);
+    return new EndpointSource(
+        scheme(endpoints),
+        endpoints,
+        discovery == null ? null : discovery.source(),
+        memberSync == null ? null : memberSync.source(),
+        allowsNewCluster);
   }
 
   private Endpoint.Scheme scheme(List<Endpoint> endpoints) {
@@ -483,6 +417,7 @@ public final class ConnectionBuilder<T> {
                 + " and "
                 + discovery);
       }
+      ConnectionFactory.checkTls(tls, discovery.scheme(), discovery);
       return discovery.scheme();
     }
     if (endpoints.isEmpty()) {

@@ -8,8 +8,14 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Parses and checks the endpoints that the user has given. */
-final class Endpoints {
+/**
+ * The endpoints that the user has given, parsed and checked.
+ *
+ * @param hasScheme whether the user has written a scheme; if not, the endpoints have a default
+ */
+record Endpoints(List<Endpoint> list, boolean hasScheme) {
+  static final Endpoints NONE = new Endpoints(List.of(), false);
+
   private static final Pattern BRACKET = Pattern.compile("[\\[\\]]");
 
   /** A host with an optional port. A number alone is no host, but a port that was split off. */
@@ -18,15 +24,13 @@ final class Endpoints {
   /** What {@link Endpoint#parse} reads, or refuses without showing a password. */
   private static final Pattern URL = Pattern.compile("(?i)^unixs?:|://|@");
 
-  private Endpoints() {}
-
   /**
    * Returns the endpoints, which have no duplicates and all have the same scheme.
    *
    * @param texts each with any number of endpoints
    * @param isSecure whether the scheme is https if no endpoint has one
    */
-  static List<Endpoint> parse(Collection<String> texts, boolean isSecure) {
+  static Endpoints parse(Collection<String> texts, boolean isSecure) {
     List<String> urls = new ArrayList<>();
     for (String text : Required.value("endpoints", texts)) {
       urls.addAll(EndpointText.split(Required.value("endpoints", text)));
@@ -34,7 +38,9 @@ final class Endpoints {
     if (urls.isEmpty()) {
       throw new IllegalArgumentException("endpoints must name at least one endpoint, was empty");
     }
-    Endpoint.Scheme scheme = defaultScheme(urls, isSecure);
+    Optional<Endpoint> firstUrl =
+        urls.stream().filter(URL.asPredicate()).findFirst().map(Endpoint::parse);
+    Endpoint.Scheme scheme = scheme(firstUrl.map(Endpoint::isSecure).orElse(isSecure));
     List<Endpoint> parsed = new ArrayList<>();
     for (String url : urls) {
       Endpoint endpoint = Endpoint.parse(withScheme(url, scheme));
@@ -51,15 +57,20 @@ final class Endpoints {
       }
       parsed.add(endpoint);
     }
-    return List.copyOf(parsed);
+    return new Endpoints(List.copyOf(parsed), firstUrl.isPresent());
   }
 
-  private static Endpoint.Scheme defaultScheme(List<String> urls, boolean isSecure) {
-    Optional<Endpoint> first =
-        urls.stream().filter(URL.asPredicate()).findFirst().map(Endpoint::parse);
-    return first.map(Endpoint::isSecure).orElse(isSecure)
-        ? Endpoint.Scheme.HTTPS
-        : Endpoint.Scheme.HTTP;
+  /** Returns the endpoints as if they had been parsed with this value of {@code isSecure}. */
+  List<Endpoint> withDefault(boolean isSecure) {
+    return hasScheme
+        ? list
+        : list.stream()
+            .map(each -> new Endpoint(scheme(isSecure), each.host(), each.port()))
+            .toList();
+  }
+
+  private static Endpoint.Scheme scheme(boolean isSecure) {
+    return isSecure ? Endpoint.Scheme.HTTPS : Endpoint.Scheme.HTTP;
   }
 
   private static String withScheme(String url, Endpoint.Scheme scheme) {

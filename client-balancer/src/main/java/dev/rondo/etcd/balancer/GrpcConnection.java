@@ -9,8 +9,9 @@ import dev.rondo.etcd.balancer.call.FailsafeRetry;
 import dev.rondo.etcd.balancer.call.GrpcCalls;
 import dev.rondo.etcd.balancer.call.InFlightCalls;
 import dev.rondo.etcd.balancer.call.RetryBudget;
+import dev.rondo.etcd.balancer.channel.ChannelContext;
 import dev.rondo.etcd.balancer.channel.ChannelListener;
-import dev.rondo.etcd.balancer.channel.ChannelSettings;
+import dev.rondo.etcd.balancer.channel.ConnectionSettings;
 import dev.rondo.etcd.balancer.channel.EndpointChannel;
 import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.discovery.Discovery;
@@ -22,10 +23,10 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.CallsSource;
-import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Timer;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.login.TokenSource;
+import dev.rondo.etcd.balancer.login.UserCredentials;
 import io.grpc.Metadata;
 import java.time.Duration;
 import java.util.Collection;
@@ -37,7 +38,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
 final class GrpcConnection implements Connection, CallsSource, ChannelListener {
   private static final Logger log = LoggerFactory.getLogger(Connection.class);
 
-  private final ConnectionBuilder<Connection> settings; // never changed; see connectTo
+  private final ConnectionSettings settings;
   private final ConnectionThreads threads;
   private final EventDispatcher events;
   private final ConnectionCredentials credentials;
@@ -76,36 +76,33 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
    * @param threads closed with the connection; the caller closes them if this constructor throws
    */
   GrpcConnection(
-      ConnectionBuilder<?> builder,
+      ConnectionSettings settings,
       EndpointSource source,
       @Nullable Tls tls,
+      ConnectionListener listener,
       ConnectionThreads threads) {
-    this.settings = builder.forOtherEndpoints();
+    this.settings = settings;
     this.threads = threads;
     ScheduledExecutorService scheduler = threads.scheduler();
     Executor callbacks =
-        builder.executor == null ? threads : new CallbackExecutor(builder.executor, threads);
-    this.events = new EventDispatcher(builder.listener, callbacks);
+        settings.executor() == null ? threads : new CallbackExecutor(settings.executor(), threads);
+    this.events = new EventDispatcher(listener, callbacks);
     this.scheme = source.scheme();
-    this.dns = new DnsClient(source.dnsServers());
+    this.dns = new DnsClient(settings.dnsServers());
     this.credentials =
         new ConnectionCredentials(scheme, tls, scheduler, this::block, this::renewed);
     this.channel =
         new EndpointChannel(
-            new ChannelSettings(
+            new ChannelContext(
+                settings,
                 scheme,
                 credentials::bundle,
-                builder.maxResponseBytes,
                 this,
                 new HostLookup(dns),
-                builder.proxy,
                 this::block,
                 scheduler,
-                builder.policy,
-                builder.keepAlive,
                 this::identify,
-                source.allowsNewCluster(),
-                builder.tuning),
+                source.allowsNewCluster()),
             source.fixed());
     this.reachability = new Reachability(channel, this::discoveryFailure);
     this.outages = new OutageLog(reachability);
@@ -115,20 +112,19 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
             reachability,
             inFlight,
             new RetryBudget(scheduler, System::nanoTime),
-            new RestoreDetector(),
+            channel.cluster().store(),
             shared,
             scheduler,
             threads,
             callbacks,
             events::dispatch);
+    UserCredentials user = settings.user();
     this.tokens =
-        builder.userCredentials == null
+        user == null
             ? null
-            : builder
-                .userCredentials
-                .source()
-                .apply(GrpcCalls.forLogin(context, builder.settings), channel::tokenChanged);
-    this.calls = GrpcCalls.of(context, builder.settings, tokens);
+            : user.source()
+                .apply(GrpcCalls.forLogin(context, settings.calls()), channel::tokenChanged);
+    this.calls = GrpcCalls.of(context, settings.calls(), tokens);
     this.discovery =
         new Discovery(source, dns, calls, scheduler, this::block, channel, events::dispatch);
     channel.start();
@@ -185,7 +181,7 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
 
   @Override
   public void replaceEndpoints(Collection<String> urls) {
-    List<Endpoint> given = Endpoints.parse(urls, scheme.isSecure());
+    List<Endpoint> given = Endpoints.parse(urls, scheme.isSecure()).list();
     if (given.get(0).scheme() != scheme) {
       throw new IllegalArgumentException(
           "endpoints must keep the scheme that the connection was built with, "
@@ -215,11 +211,9 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
   @Override
   public Connection connectTo(Collection<String> urls) {
     requireOpen("connectTo");
-    List<String> withScheme =
-        Endpoints.parse(urls, scheme.isSecure()).stream().map(Endpoint::toString).toList();
-    ConnectionBuilder<Connection> other = settings.forOtherEndpoints().endpoints(withScheme);
-    Tls tls = credentials.tls();
-    return (tls == null ? other : other.tls(tls)).build();
+    List<Endpoint> given = Endpoints.parse(urls, scheme.isSecure()).list();
+    return ConnectionFactory.open(
+        settings, EndpointSource.of(given), credentials.tls(), event -> {});
   }
 
   @Override
@@ -228,12 +222,7 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
         await(
             timeout, () -> inFlight.isClosing() || reachability.isConnected() || isIncompatible());
     if (!isInTime || isIncompatible()) {
-      throw EtcdException.of(
-          reachability.code(),
-          WriteOutcome.NOT_APPLIED,
-          new EtcdException.Call("awaitReady", null, 0),
-          reachability.unreachable(isInTime ? "" : " within " + timeout),
-          null);
+      throw calls.unreachable("awaitReady", isInTime ? "" : " within " + timeout);
     }
     requireOpen("awaitReady");
   }
@@ -296,23 +285,9 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
       tokens.close();
     }
     if (!inFlight.isIdle()) { // gRPC ends them, unless its event loops have ended
-      threads.executeNow(this::endCallsLater);
+      threads.executeNow(channel::endLeftoverCalls);
     }
     threads.close(); // callers are still notified of calls that end now
-  }
-
-  /**
-   * After a second, ends the calls that gRPC has left behind. Waits on a thread of the connection,
-   * because its timers are closed, and the JDK's own timer thread would keep the class loader of an
-   * undeployed application in memory.
-   */
-  private void endCallsLater() {
-    try {
-      TimeUnit.SECONDS.sleep(1);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    channel.endCalls();
   }
 
   private static void close(Object shared) {
@@ -356,9 +331,7 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
 
   @Override
   public void onEvent(ConnectionEvent event) {
-    if (event instanceof ConnectionEvent.ClusterChanged changed) {
-      discovery.clusterChanged(changed.clusterId());
-    }
+
     events.dispatch(event);
   }
 }

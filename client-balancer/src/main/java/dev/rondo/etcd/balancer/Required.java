@@ -17,7 +17,7 @@ final class Required {
 
   /** Returns the text without white space around it and a byte order mark before it. */
   static String text(String name, String text) {
-    return FileText.trim(value(name, text)).strip();
+    return FileText.strip(value(name, text));
   }
 
   static Path file(String name, Path file) {

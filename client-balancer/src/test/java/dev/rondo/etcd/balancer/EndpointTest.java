@@ -109,7 +109,7 @@ class EndpointTest {
   @ParameterizedTest
   @MethodSource("lists")
   void readsListsAsPeopleWriteThem(String text, String endpoints) {
-    assertThat(Endpoints.parse(List.of(text), false)).hasToString(endpoints);
+    assertThat(Endpoints.parse(List.of(text), false).list()).hasToString(endpoints);
   }
 
   static Stream<Arguments> wrongLists() {

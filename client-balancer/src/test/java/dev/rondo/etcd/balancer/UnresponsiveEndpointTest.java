@@ -138,7 +138,7 @@ class UnresponsiveEndpointTest {
   void aSuspectEndpointIsAvoidedUntilItResponds() {
     Calls calls =
         connect(
-            Connection.builder().keepAlive(Duration.ofMillis(150), Duration.ofMinutes(1)),
+            Connection.builder().liveness(Duration.ofMillis(150), Duration.ofMinutes(1)),
             first,
             second);
     untilTheNextGoesToTheFirst(calls);
@@ -362,7 +362,7 @@ class UnresponsiveEndpointTest {
     Connection made =
         Connection.builder()
             .endpoints(first.endpoint())
-            .keepAlive(Duration.ofMillis(100), Duration.ofSeconds(10))
+            .liveness(Duration.ofMillis(100), Duration.ofSeconds(10))
             .listener(events::add)
             .build();
     connection = made;
@@ -386,9 +386,16 @@ class UnresponsiveEndpointTest {
   @Test
   void theTimesAreChecked() {
     assertThatThrownBy(
-            () -> Connection.builder().keepAlive(Duration.ofMillis(99), Duration.ofSeconds(1)))
+            () -> Connection.builder().liveness(Duration.ofMillis(99), Duration.ofSeconds(1)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("threshold must be PT0.1S to PT1H, was PT0.099S");
+    assertThatThrownBy(() -> Connection.builder().liveness(Duration.ofSeconds(1), Duration.ZERO))
+        .hasMessage("probe must be PT0.1S to PT1H, was PT0S");
+  }
+
+  @Test
+  @SuppressWarnings("deprecation")
+  void keepAliveIsTheSameSetting() {
     assertThatThrownBy(() -> Connection.builder().keepAlive(Duration.ofSeconds(1), Duration.ZERO))
         .hasMessage("probe must be PT0.1S to PT1H, was PT0S");
   }

@@ -7,7 +7,6 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Advice;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -15,25 +14,16 @@ import org.jspecify.annotations.Nullable;
  * The details of a failed call, from which the caller's exception is made.
  *
  * @param request null for a stream
- * @param outcome the outcome of all attempts together
- * @param last the failure of the last attempt; null if none has ended
- * @param earlierFailures the failures of the attempts before the last one; empty if there was no
- *     retry
- * @param wasLastTimedOut whether the attempts before the last one took most of the call's time
  */
 record CallFailure(
     GrpcCalls calls,
     String operation,
     @Nullable Object request,
     int attempts,
-    WriteOutcome outcome,
-    @Nullable AttemptFailure last,
-    List<AttemptFailure> earlierFailures,
-    boolean wasLastTimedOut) {
+    FailedAttempts failures) {
   /** Returns the failure of a stream, or of a wait for one, which has written nothing. */
   static CallFailure ofStream(GrpcCalls calls, String operation, int attempts) {
-    return new CallFailure(
-        calls, operation, null, attempts, WriteOutcome.NOT_APPLIED, null, List.of(), false);
+    return new CallFailure(calls, operation, null, attempts, FailedAttempts.NONE);
   }
 
   /** Returns the exception for a call that ended with {@code ended}. */
@@ -46,9 +36,21 @@ record CallFailure(
     return withEarlier(clientClosed(), null);
   }
 
+  /** Returns the exception for a call whose response was a refusal. */
+  EtcdException refused(EtcdException refusal) {
+    if (failures.outcome() != WriteOutcome.UNKNOWN) {
+      return refusal;
+    }
+    String detail =
+        "was refused, but an earlier attempt may have been applied: " + refusal.reason();
+    return EtcdException.of(refusal.code(), WriteOutcome.UNKNOWN, operation, detail, refusal);
+  }
+
   /** Attaches the failures of earlier attempts, except the one that {@code exception} describes. */
   private EtcdException withEarlier(EtcdException exception, @Nullable AttemptFailure told) {
-    earlierFailures.stream().filter(failure -> failure != told).forEach(exception::addSuppressed);
+    failures.retried().stream()
+        .filter(failure -> failure != told)
+        .forEach(exception::addSuppressed);
     return exception;
   }
 
@@ -81,29 +83,31 @@ record CallFailure(
       if (!calls.context().reachability().isConnected()) {
         return hasLostChannel() ? timedOutAfterFailure() : unreachable(timeout);
       }
-      return earlierFailures.isEmpty() ? noLeader() : timedOutAfterFailure();
+      return failures.retried().isEmpty() ? noLeader() : timedOutAfterFailure();
     }
-    return wasLastTimedOut && outcome != WriteOutcome.UNKNOWN
+    return failures.tookMostTime() && failures.outcome() != WriteOutcome.UNKNOWN
         ? timedOutAfterFailure()
         : exception(ended, ended.code(), calls.withReason("no response" + timeout, null));
   }
 
   private EtcdException clientClosed() {
-    return exception(last, Code.CLOSED, InFlightCalls.CLOSED, null);
+    return exception(failures.last(), Code.CLOSED, InFlightCalls.CLOSED, null);
   }
 
   /** Returns whether an earlier attempt failed before gRPC could look for an endpoint. */
   private boolean hasLostChannel() {
-    if (earlierFailures.isEmpty()) {
-      return false;
-    }
-    AttemptFailure before = earlierFailures.get(earlierFailures.size() - 1);
-    return before.endpoint() == null && !before.isLoginFailure();
+    return !failures.retried().isEmpty()
+        && lastRetried().endpoint() == null
+        && !lastRetried().isLoginFailure();
+  }
+
+  private AttemptFailure lastRetried() {
+    return failures.retried().get(failures.retried().size() - 1);
   }
 
   /** Earlier attempts failed, which says more than the timeout of the last one. */
   private EtcdException timedOutAfterFailure() {
-    AttemptFailure before = earlierFailures.get(earlierFailures.size() - 1);
+    AttemptFailure before = lastRetried();
     String detail = before.detail() + ", given up after " + calls.settings().timeout();
     return exception(before, before.code(), detail);
   }
@@ -111,7 +115,7 @@ record CallFailure(
   /** Endpoints were connected, but none could be picked: the policy waited for a leader. */
   private EtcdException noLeader() {
     String detail = "no member named a leader within " + calls.settings().timeout();
-    return exception(last, Code.NO_LEADER, Advice.addTo(detail, Code.NO_LEADER), null);
+    return exception(failures.last(), Code.NO_LEADER, Advice.addTo(detail, Code.NO_LEADER), null);
   }
 
   /**
@@ -122,7 +126,7 @@ record CallFailure(
    */
   EtcdException unreachable(String within) {
     Reachability reachability = calls.context().reachability();
-    return exception(last, reachability.code(), reachability.unreachable(within), null);
+    return exception(failures.last(), reachability.code(), reachability.unreachable(within), null);
   }
 
   /** Returns the exception for a call that did not wait because all endpoints are misconfigured. */
@@ -148,7 +152,7 @@ record CallFailure(
     var call =
         new EtcdException.Call(
             operation, endpoint == null ? loginEndpoint(cause) : endpoint.toString(), attempts);
-    return EtcdException.of(code, outcome, call, detail, cause);
+    return EtcdException.of(code, failures.outcome(), call, detail, cause);
   }
 
   private static @Nullable String loginEndpoint(@Nullable Throwable cause) {

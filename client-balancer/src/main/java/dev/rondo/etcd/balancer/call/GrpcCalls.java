@@ -4,7 +4,6 @@ import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.channel.Reachability;
-import dev.rondo.etcd.balancer.channel.RequireLeader;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.Calls;
@@ -163,11 +162,15 @@ public record GrpcCalls(
 
   @Override
   public Optional<EtcdException> outage(String operation, Duration waited) {
-    var failure = CallFailure.ofStream(this, operation, 0);
     if (!context.reachability().isConnected()) {
-      return Optional.of(failure.unreachable(" within " + waited));
+      return Optional.of(unreachable(operation, " within " + waited));
     }
-    return refusedLogin().map(failure::of);
+    return refusedLogin().map(CallFailure.ofStream(this, operation, 0)::of);
+  }
+
+  /** Returns the exception for a wait in an outage; see {@link CallFailure#unreachable}. */
+  public EtcdException unreachable(String operation, String within) {
+    return CallFailure.ofStream(this, operation, 0).unreachable(within);
   }
 
   @Override
@@ -197,10 +200,7 @@ public record GrpcCalls(
   }
 
   static Metadata headers(Rpc<?, ?> rpc, @Nullable Token token) {
-    Metadata headers = new Metadata();
-    if (rpc.requiresLeader()) {
-      RequireLeader.addTo(headers);
-    }
+    Metadata headers = rpc.headers();
     if (token != null) {
       token.addTo(headers);
     }

@@ -44,7 +44,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R> implements RpcStream
   private volatile @Nullable CompletableFuture<Token> pendingToken;
   private volatile @Nullable Token token;
   private volatile @Nullable ClientCall<Q, R> call; // null until there is a token
-  private volatile String cancelled = "the client was closed";
+  private volatile String cancelled = InFlightCalls.CLOSED;
   private volatile boolean isOver;
 
   /** The queued operations; null once all of them have run. Guarded by this. */

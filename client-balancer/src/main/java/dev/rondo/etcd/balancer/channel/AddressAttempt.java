@@ -57,14 +57,10 @@ final class AddressAttempt {
     ServerStreamLimit streamLimit = new ServerStreamLimit();
     Subchannel subchannel = subchannel(endpoint, address, streamLimit);
     this.connection =
-        new EndpointConnection(
-            endpoint,
-            subchannel,
-            context.livenessMonitor(),
-            streamLimit,
-            connector::unresponsive,
-            connector::streamFreed);
-    context.livenessMonitor().add(connection);
+        context
+            .livenessMonitor()
+            .newConnection(
+                endpoint, subchannel, streamLimit, connector::unresponsive, connector::streamFreed);
     subchannel.start(this::changed);
   }
 
@@ -76,7 +72,7 @@ final class AddressAttempt {
             .set(ProxyHandshake.TARGET, endpoint)
             .set(
                 EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE,
-                context.settings().credentials().get().authority(endpoint))
+                context.channel().credentials().get().authority(endpoint))
             .build();
     return context
         .helper()

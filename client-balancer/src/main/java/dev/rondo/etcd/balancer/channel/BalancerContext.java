@@ -15,7 +15,7 @@ import io.grpc.SynchronizationContext;
  */
 record BalancerContext(
     Helper helper,
-    ChannelSettings settings,
+    ChannelContext channel,
     ContextTimers timers,
     MemberProbes probes,
     LivenessMonitor livenessMonitor,

@@ -6,6 +6,7 @@ import io.grpc.LoadBalancerProvider;
 import io.grpc.LoadBalancerRegistry;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -19,28 +20,31 @@ import org.jspecify.annotations.Nullable;
  * channel registers a provider with a unique name, and removes it when it closes.
  */
 final class BalancerProvider extends LoadBalancerProvider {
+  /** How long gRPC may take to end the remaining calls of a channel that is over. */
+  private static final Duration GRACE = Duration.ofSeconds(1);
+
   private final String name = "dev.rondo.etcd-" + UUID.randomUUID();
-  private final ChannelSettings settings;
+  private final ChannelContext context;
   private final MemberProbes probes;
   private final KnownCluster cluster;
-  private final Consumer<BalancerProvider> onDeadLoop;
+  private final Consumer<BalancerProvider> onOver;
   private volatile @Nullable EndpointBalancer balancer;
   private volatile boolean hasFailed; // so gRPC has given up the channel without a balancer
 
   /**
    * Creates a provider.
    *
-   * @param onDeadLoop runs when gRPC does not end a cancelled call
+   * @param onOver is called at least once when {@link #isOver} has become true
    */
   BalancerProvider(
-      ChannelSettings settings,
+      ChannelContext context,
       MemberProbes probes,
       KnownCluster cluster,
-      Consumer<BalancerProvider> onDeadLoop) {
-    this.settings = settings;
+      Consumer<BalancerProvider> onOver) {
+    this.context = context;
     this.probes = probes;
     this.cluster = cluster;
-    this.onDeadLoop = onDeadLoop;
+    this.onOver = onOver;
   }
 
   /**
@@ -80,11 +84,12 @@ final class BalancerProvider extends LoadBalancerProvider {
   public LoadBalancer newLoadBalancer(LoadBalancer.Helper helper) {
     try {
       EndpointBalancer made =
-          new EndpointBalancer(helper, settings, probes, cluster, () -> onDeadLoop.accept(this));
+          new EndpointBalancer(helper, context, probes, cluster, () -> onOver.accept(this));
       balancer = made;
       return made;
     } catch (RuntimeException | Error e) {
       hasFailed = true;
+      onOver.accept(this);
       throw e;
     }
   }
@@ -118,10 +123,17 @@ final class BalancerProvider extends LoadBalancerProvider {
     return made != null && made.isLeaderless();
   }
 
-  void observeTerm(long seen) {
-    EndpointBalancer made = balancer;
-    if (made != null) {
-      made.observeTerm(seen);
+  /**
+   * Waits for a moment, and then ends the calls that gRPC has left behind. It cannot use a timer:
+   * those of a closed connection never fire, and the JDK's own timer thread would keep the class
+   * loader of an undeployed application in memory.
+   */
+  void endLeftoverCalls() {
+    try {
+      Thread.sleep(GRACE.toMillis());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
+    run(EndpointBalancer::endCalls);
   }
 }

@@ -33,7 +33,7 @@ final class ConnectAttempt {
   private final EndpointConnector connector;
   private final Endpoint peer; // the endpoint, or the proxy before it
   private final BalancerContext context;
-  private final ChannelSettings settings;
+  private final @Nullable HttpProxy proxy;
   private final Queue<SocketAddress> untried = new ArrayDeque<>();
   private final List<AddressAttempt> tried = new ArrayList<>(); // those in flight
   private @Nullable ScheduledHandle next;
@@ -43,13 +43,13 @@ final class ConnectAttempt {
   ConnectAttempt(EndpointConnector connector, BalancerContext context) {
     this.connector = connector;
     this.context = context;
-    this.settings = context.settings();
-    this.peer = settings.proxy() == null ? connector.endpoint() : settings.proxy().address();
+    this.proxy = context.channel().settings().proxy();
+    this.peer = proxy == null ? connector.endpoint() : proxy.address();
   }
 
   void start() {
     if (HostLookup.mayBlock(peer)) {
-      settings.lookupExecutor().execute(this::lookUp);
+      context.channel().blockingExecutor().execute(this::lookUp);
     } else {
       lookUp();
     }
@@ -57,7 +57,7 @@ final class ConnectAttempt {
 
   private void lookUp() {
     try {
-      List<SocketAddress> found = settings.hosts().addresses(peer);
+      List<SocketAddress> found = context.channel().hosts().addresses(peer);
       inContext(() -> connect(found));
     } catch (UnknownHostException e) {
       inContext(
@@ -127,7 +127,7 @@ final class ConnectAttempt {
   private void fail(Status why) {
     if (!isOver) {
       isOver = true;
-      connector.failed(settings.proxy() == null ? why : settings.proxy().explain(why));
+      connector.failed(proxy == null ? why : proxy.explain(why));
     }
   }
 

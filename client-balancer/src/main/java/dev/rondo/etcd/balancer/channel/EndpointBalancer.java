@@ -39,23 +39,21 @@ import org.jspecify.annotations.Nullable;
  * list of unhealthy endpoints: an endpoint is used exactly while it is connected.
  */
 final class EndpointBalancer extends LoadBalancer {
-  /** How long gRPC may take to end the remaining calls after the shutdown. */
-  private static final Duration GRACE = Duration.ofSeconds(1);
 
   private final Helper helper;
-  private final ChannelSettings settings;
+  private final ChannelContext channel;
   private final ContextTimers timers;
   private final LivenessMonitor livenessMonitor;
   private final BalancerContext context;
   private final LeaderProber leaderProber;
   private final Map<RequiredMember, PickStrategy> strategies = new EnumMap<>(RequiredMember.class);
-  private final LeaderTracker leaderTracker = new LeaderTracker();
+  private final LeaderTracker leaderTracker;
+  private final Runnable onOver;
   private volatile Map<Endpoint, EndpointConnector> connectors =
       Map.of(); // in the order of the endpoint list
 
   private final AtomicBoolean isPickDue = new AtomicBoolean();
   private volatile boolean isShutDown;
-  private volatile long probedTerm; // written by many threads; a race only costs a probe
 
   // the following fields are only used in the synchronization context
   private @Nullable PickTargets published;
@@ -66,27 +64,29 @@ final class EndpointBalancer extends LoadBalancer {
   /**
    * Creates a balancer without connections.
    *
-   * @param onDeadLoop runs when gRPC does not end a cancelled call
+   * @param onOver runs when gRPC has shut the balancer down, or has no event loop left
    */
   EndpointBalancer(
       Helper helper,
-      ChannelSettings settings,
+      ChannelContext channel,
       MemberProbes probes,
       KnownCluster cluster,
-      Runnable onDeadLoop) {
+      Runnable onOver) {
     this.helper = helper;
-    this.settings = settings;
-    this.timers = new ContextTimers(helper.getSynchronizationContext(), settings.scheduler());
+    this.channel = channel;
+    this.onOver = onOver;
+    this.leaderTracker = cluster.handOverLeader();
+    this.timers = new ContextTimers(helper.getSynchronizationContext(), channel.scheduler());
     leaderProber =
         new LeaderProber(timers, probes, leaderTracker, () -> connectors.values(), this::publish);
-    livenessMonitor = new LivenessMonitor(timers, settings.liveness(), new Liveness(onDeadLoop));
+    livenessMonitor = new LivenessMonitor(timers, channel.settings().liveness(), new Liveness());
     ClusterAdmission admission =
-        new ClusterAdmission(cluster, timers, settings.allowsNewCluster(), this::clusterChanged);
+        new ClusterAdmission(cluster, timers, channel.allowsNewCluster(), this::clusterChanged);
     context =
-        new BalancerContext(helper, settings, timers, probes, livenessMonitor, cluster, admission);
+        new BalancerContext(helper, channel, timers, probes, livenessMonitor, cluster, admission);
     for (RequiredMember requiredMember :
         RequiredMember.values()) { // separate cursors, so that calls of each kind are spread evenly
-      strategies.put(requiredMember, strategy(settings.policy()));
+      strategies.put(requiredMember, strategy(channel.settings().policy()));
     }
   }
 
@@ -145,7 +145,10 @@ final class EndpointBalancer extends LoadBalancer {
   /** Handles a change of the state of a connector. */
   void changed() {
     publish();
-    settings.listener().onChange();
+    channel.listener().onChange();
+    if (hasNoEventLoops()) {
+      onOver.run();
+    }
   }
 
   private void publish() {
@@ -221,7 +224,7 @@ final class EndpointBalancer extends LoadBalancer {
     List<EndpointConnection> voting = voters.isEmpty() ? all : trusted(voters);
     List<EndpointConnection> leader =
         voters.isEmpty() ? all : trusted(leaderTracker.leaderTargets(voters));
-    return switch (settings.policy()) {
+    return switch (channel.settings().policy()) {
       case ROUND_ROBIN, LEAST_BUSY -> new PickTargets(voting, voting, voting, all);
       case LEADER_FOR_WRITES -> new PickTargets(leader, voting, voting, all);
       case LEADER_FIRST -> new PickTargets(leader, leader, voting, all);
@@ -249,15 +252,14 @@ final class EndpointBalancer extends LoadBalancer {
 
   private void clusterChanged(ConnectionEvent.ClusterChanged change) {
     leaderTracker.reset();
-    probedTerm = 0;
-    settings.listener().onEvent(change);
+    channel.listener().onEvent(change);
   }
 
   /** Handles a report of a member. */
   void reportReceived(MemberReport report) {
     if (leaderTracker.reportReceived(report)) {
       if (report.leaderId() != 0) {
-        settings
+        channel
             .listener()
             .onEvent(new ConnectionEvent.LeaderSeen(MemberId.of(report.leaderId()), report.term()));
       }
@@ -271,22 +273,13 @@ final class EndpointBalancer extends LoadBalancer {
     leaderTracker.memberDisconnected(member);
     if (connectors.values().stream().noneMatch(EndpointConnector::isConnected)) {
       leaderTracker.allDisconnected();
-      probedTerm = 0;
     }
     probeAll(); // the other members notice first if this one is down
   }
 
-  private void probeAll() {
+  /** Requests the status of all connected members. */
+  void probeAll() {
     connectors.values().forEach(EndpointConnector::probe);
-  }
-
-  /** Handles the Raft term of a response. Called on any thread, for every response. */
-  void observeTerm(long seen) {
-    // only once per term, because some servers, such as proxies, never report it
-    if (seen > leaderTracker.term() && seen > probedTerm) {
-      probedTerm = seen;
-      synchronization().execute(this::probeAll);
-    }
   }
 
   /** Handles a new token, with which members may report more. */
@@ -374,7 +367,7 @@ final class EndpointBalancer extends LoadBalancer {
   public void handleNameResolutionError(Status error) {
     published = null;
     helper.updateBalancingState(ConnectivityState.TRANSIENT_FAILURE, dropping(error));
-    settings.listener().onChange();
+    channel.listener().onChange();
   }
 
   /** Ends all remaining calls, because gRPC has no thread left that would. */
@@ -389,16 +382,11 @@ final class EndpointBalancer extends LoadBalancer {
     livenessMonitor.stop();
     leaderProber.stop();
     context.admission().stop();
-    var unused = timers.schedule(livenessMonitor::endCalls, GRACE);
+    onOver.run();
   }
 
   /** Does what the liveness monitor requires. */
   private final class Liveness implements LivenessActions {
-    private final Runnable onDeadLoop;
-
-    Liveness(Runnable onDeadLoop) {
-      this.onDeadLoop = onDeadLoop;
-    }
 
     @Override
     public void probe(EndpointConnection connection) {
@@ -424,11 +412,6 @@ final class EndpointBalancer extends LoadBalancer {
     @Override
     public boolean canServe(RequiredMember requiredMember) {
       return published != null && !published.of(requiredMember).isEmpty();
-    }
-
-    @Override
-    public void foundDeadLoop() {
-      onDeadLoop.run();
     }
   }
 }

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -51,6 +52,9 @@ public final class EndpointChannel extends Channel {
 
   /** The maximum time for which a channel that fails at once is kept, with gRPC's reason. */
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
+
+  /** How soon a channel that is over is replaced if no call needs it. */
+  private static final long IDLE_REPLACE_MILLIS = 100;
 
   /**
    * A {@link ManagedChannel} with all that belongs to it.
@@ -98,7 +102,7 @@ public final class EndpointChannel extends Channel {
     }
   }
 
-  private final ChannelSettings settings;
+  private final ChannelContext context;
   private final KnownCluster cluster = new KnownCluster();
   private final ReentrantLock lock = new ReentrantLock();
   private final Backoff backoff = // guarded by the lock
@@ -114,10 +118,10 @@ public final class EndpointChannel extends Channel {
    *
    * @param endpoints may be empty; calls then wait for {@link #endpoints(List)}
    */
-  public EndpointChannel(ChannelSettings settings, List<Endpoint> endpoints) {
-    this.settings = settings;
+  public EndpointChannel(ChannelContext context, List<Endpoint> endpoints) {
+    this.context = context;
     this.endpoints = endpoints;
-    boolean isSocketFile = settings.scheme().isSocketFile();
+    boolean isSocketFile = context.scheme().isSocketFile();
     this.sharedLoops = isSocketFile ? null : SharedEventLoops.open();
     try {
       this.current = open(isSocketFile ? EventLoops.one("rondo-socket-file") : null, Duration.ZERO);
@@ -130,9 +134,9 @@ public final class EndpointChannel extends Channel {
   }
 
   private Generation open(@Nullable EventLoopGroup ownLoops, Duration replaceableAfter) {
-    MemberProbes probes = new MemberProbes(settings.scheduler(), settings.addToken());
-    BalancerProvider balancer = new BalancerProvider(settings, probes, cluster, this::replaceDead);
-    boolean isSocketFile = settings.scheme().isSocketFile();
+    MemberProbes probes = new MemberProbes(context.scheduler(), context.addToken());
+    BalancerProvider balancer = new BalancerProvider(context, probes, cluster, this::over);
+    boolean isSocketFile = context.scheme().isSocketFile();
     NettyChannelBuilder builder = builder();
     if (isSocketFile) {
       builder
@@ -148,17 +152,17 @@ public final class EndpointChannel extends Channel {
         .disableServiceConfigLookUp()
         .disableRetry() // see RetryRules; gRPC's own layer takes 1.4 kB for each call
         .directExecutor() // our listeners never block; code that may has its own executor
-        .offloadExecutor(settings.lookupExecutor())
+        .offloadExecutor(context.blockingExecutor())
         .idleTimeout(Integer.MAX_VALUE, TimeUnit.DAYS) // endpoints stay connected between calls
-        .maxInboundMessageSize(settings.maxResponseBytes());
-    settings.tuning().channel().accept(builder);
+        .maxInboundMessageSize(context.settings().maxResponseBytes());
+    context.settings().tuning().channel().accept(builder);
     if (ownLoops != null && !isSocketFile) { // the shared ones have ended or are blocked
       builder.eventLoopGroup(ownLoops).channelType(NioSocketChannel.class, InetSocketAddress.class);
     }
     ManagedChannel channel = ContextClassLoaderGuard.start(() -> balancer.build(builder));
     Channel intercepted =
         new InterceptedChannel(
-            channel, settings.tuning().interceptors(), () -> replaceDead(balancer));
+            channel, context.settings().tuning().interceptors(), () -> eventLoopEnded(balancer));
     probes.setChannel(intercepted);
     return new Generation(
         channel, intercepted, balancer, ownLoops, System.nanoTime(), replaceableAfter);
@@ -171,9 +175,10 @@ public final class EndpointChannel extends Channel {
   @SuppressWarnings("deprecation") // the replacement is missing before gRPC 1.83
   private NettyChannelBuilder builder() {
     ChannelCredentials credentials =
-        ServerStreamLimit.observedBy(CredentialBundle.following(settings.credentials()));
-    if (settings.proxy() != null) {
-      credentials = ProxyHandshake.before(credentials, settings.proxy());
+        ServerStreamLimit.observedBy(CredentialBundle.following(context.credentials()));
+    HttpProxy proxy = context.settings().proxy();
+    if (proxy != null) {
+      credentials = ProxyHandshake.before(credentials, proxy);
     }
     return NettyChannelBuilder.forTarget("rondo:///etcd", credentials)
         .nameResolverFactory(new EndpointResolver.Provider(() -> endpoints));
@@ -184,7 +189,8 @@ public final class EndpointChannel extends Channel {
     current.start();
   }
 
-  private Generation current() {
+  /** Returns the current channel, after replacing it if it is over. */
+  private Generation replaceIfOver() {
     Generation now = current;
     if (!now.balancer().isOver() || isClosed) {
       return now;
@@ -196,13 +202,37 @@ public final class EndpointChannel extends Channel {
     }
   }
 
+  /** Handles a channel that gRPC has shut down, or that has no event loop left. */
+  private void over(BalancerProvider balancer) {
+    if (!isClosed) {
+      replaceLater(balancer);
+      context.blockingExecutor().execute(balancer::endLeftoverCalls);
+    }
+  }
+
+  /** Tries to replace a channel that is over, until this or a call has replaced it. */
+  private void replaceLater(BalancerProvider gone) {
+    Runnable replace =
+        () -> {
+          if (!isClosed && replaceIfOver().balancer().equals(gone)) {
+            replaceLater(gone);
+          }
+        };
+    try {
+      var unused =
+          context.scheduler().schedule(replace, IDLE_REPLACE_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException e) {
+      // the connection is closed, and needs no channel
+    }
+  }
+
   /**
    * Replaces the channel with this balancer, because one of its event loops has ended or is
    * blocked. Called on any thread.
    */
-  private void replaceDead(BalancerProvider balancer) {
-    settings
-        .lookupExecutor()
+  private void eventLoopEnded(BalancerProvider balancer) {
+    context
+        .blockingExecutor()
         .execute(
             () -> {
               Generation now = current;
@@ -235,7 +265,7 @@ public final class EndpointChannel extends Channel {
       lock.unlock();
     }
     log.warn("gRPC gave up its channel after a failure that it has logged; connecting again");
-    settings.listener().onEvent(new ConnectionEvent.ChannelReplaced());
+    context.listener().onEvent(new ConnectionEvent.ChannelReplaced());
     next.start();
     gone.shutDown();
     EventLoops.close(gone.ownLoops());
@@ -250,12 +280,12 @@ public final class EndpointChannel extends Channel {
   public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
     Context callers = Context.current();
     if (callers == Context.ROOT) {
-      return current().intercepted().newCall(method, options);
+      return replaceIfOver().intercepted().newCall(method, options);
     }
     Context lasting = callers.fork();
     Context before = lasting.attach();
     try {
-      return current().intercepted().newCall(method, options);
+      return replaceIfOver().intercepted().newCall(method, options);
     } finally {
       lasting.detach(before);
     }
@@ -275,7 +305,8 @@ public final class EndpointChannel extends Channel {
     isIncompatible = false;
     CountDownLatch inUse = new CountDownLatch(1);
     ContextClassLoaderGuard.start(
-        () -> current().balancer().run(balancer -> balancer.updateEndpoints(inUse::countDown)));
+        () ->
+            replaceIfOver().balancer().run(balancer -> balancer.updateEndpoints(inUse::countDown)));
     try {
       var unused = inUse.await(1, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
@@ -287,7 +318,7 @@ public final class EndpointChannel extends Channel {
   public void fail(LinkageError error) {
     isIncompatible = true;
     Status failure = FailureReason.incompatibleLibrary(error);
-    current().balancer().run(balancer -> balancer.handleNameResolutionError(failure));
+    replaceIfOver().balancer().run(balancer -> balancer.handleNameResolutionError(failure));
   }
 
   /** Returns whether no endpoint can be found because a library is missing or incompatible. */
@@ -306,12 +337,12 @@ public final class EndpointChannel extends Channel {
    */
   public void replaceConnections() {
     ContextClassLoaderGuard.start(
-        () -> current().balancer().run(EndpointBalancer::replaceConnections));
+        () -> replaceIfOver().balancer().run(EndpointBalancer::replaceConnections));
   }
 
   /** Returns the status of all endpoints, in the order of the endpoint list. */
   public List<EndpointStatus> statuses() {
-    return current().balancer().statuses();
+    return current.balancer().statuses();
   }
 
   /**
@@ -327,13 +358,19 @@ public final class EndpointChannel extends Channel {
     }
   }
 
+  public KnownCluster cluster() {
+    return cluster;
+  }
+
   boolean isLeaderless() {
     return current.balancer().isLeaderless();
   }
 
   /** Handles the Raft term of a response. */
   public void observeTerm(long seen) {
-    current.balancer().observeTerm(seen);
+    if (cluster.leader().isNewTerm(seen)) {
+      current.balancer().run(EndpointBalancer::probeAll);
+    }
   }
 
   /** Handles a new token, with which members may report more. */
@@ -346,9 +383,9 @@ public final class EndpointChannel extends Channel {
     current.balancer().run(balancer -> balancer.refused(endpoint, code));
   }
 
-  /** Ends the calls that gRPC has not ended after {@link #close}, because it has no thread left. */
-  public void endCalls() {
-    current.balancer().run(EndpointBalancer::endCalls);
+  /** Blocks for a moment, and then ends the calls that gRPC has not ended after {@link #close}. */
+  public void endLeftoverCalls() {
+    current.balancer().endLeftoverCalls();
   }
 
   /**

@@ -83,7 +83,7 @@ final class EndpointConnector {
     this.endpoint = endpoint;
     this.context = context;
     this.balancer = balancer;
-    this.schemeProbe = new SchemeProbe(endpoint, context.settings());
+    this.schemeProbe = new SchemeProbe(endpoint, context.channel());
   }
 
   Endpoint endpoint() {
@@ -193,7 +193,7 @@ final class EndpointConnector {
       watchPromotion();
     }
     if (before == null) {
-      context.settings().listener().onEvent(new ConnectionEvent.Connected(endpoint));
+      context.channel().listener().onEvent(new ConnectionEvent.Connected(endpoint));
     }
     balancer.changed(); // before drain(): evicted streams must find the new connection
     if (before != null) {
@@ -208,7 +208,7 @@ final class EndpointConnector {
   /** Handles a failed attempt. */
   void failed(Status reason) {
     attemptEnded();
-    Status why = context.settings().credentials().get().explain(reason);
+    Status why = context.channel().credentials().get().explain(reason);
     if (connection != null) {
       keepCurrent(why);
       return;
@@ -291,7 +291,7 @@ final class EndpointConnector {
       if (now.code() == Code.CLUSTER_ID_MISMATCH) {
         log.warn("{} is not used: {}", endpoint, now.reason());
       }
-      context.settings().listener().onEvent(new ConnectionEvent.Disconnected(endpoint, now));
+      context.channel().listener().onEvent(new ConnectionEvent.Disconnected(endpoint, now));
     }
   }
 
@@ -325,7 +325,7 @@ final class EndpointConnector {
           .probes()
           .status(
               asked,
-              context.settings().liveness().maxProbeTimeout(),
+              context.channel().settings().liveness().maxProbeTimeout(),
               (said, status) -> {
                 Duration took = Duration.ofNanos(System.nanoTime() - start);
                 context.synchronization().execute(() -> probeCompleted(asked, said, took));

@@ -20,7 +20,7 @@ enum FailureKind {
   PROXY_DOWN(false, "Check that the proxy runs there"),
   PROXY_DENIES(true, "Correct httpProxy(...) or the rules of the proxy"),
   REFUSED(false, "Check that etcd runs there; its client port is usually 2379"),
-  SILENT(false, "Check the address, the firewall and the member"),
+  UNRESPONSIVE(false, "Check the address, the firewall and the member"),
   UNKNOWN_HOST(true, "Correct the host name, or wait for it with awaitReady(...)"),
   WRONG_SCHEME(true, "Change the scheme of the endpoints"),
   NOT_ETCD(true, "Use one of etcd's --advertise-client-urls"),
@@ -65,7 +65,7 @@ enum FailureKind {
       case PROXY_DOWN -> REFUSED.matches(failure) && reason.contains(HttpProxy.THROUGH);
       case PROXY_DENIES -> PROXY_DENIAL.matcher(reason).find();
       case REFUSED -> reason.contains("Connection refused");
-      case SILENT -> reason.startsWith(AddressAttempt.NOT_ANSWERED.getDescription());
+      case UNRESPONSIVE -> reason.startsWith(AddressAttempt.NOT_ANSWERED.getDescription());
       case UNKNOWN_HOST -> failure.cause().filter(HostLookup::isNoSuchName).isPresent();
       case WRONG_SCHEME -> reason.startsWith(SchemeProbe.EXPECTS);
       case NOT_ETCD -> failure.code() == Code.NOT_ETCD && !PROXY_ERROR.matcher(reason).find();

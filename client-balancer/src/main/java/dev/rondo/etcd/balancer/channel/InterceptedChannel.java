@@ -22,17 +22,18 @@ import java.util.concurrent.RejectedExecutionException;
 final class InterceptedChannel extends Channel {
   private final Channel channel;
   private final List<ClientInterceptor> interceptors;
-  private final Runnable onDeadLoop;
+  private final Runnable onEventLoopEnded;
 
   /**
    * Adds {@code interceptors} to {@code channel}; the last one is called first.
    *
-   * @param onDeadLoop runs when gRPC has no event loop left for the connection of a call
+   * @param onEventLoopEnded runs when the event loop of a call has ended or is blocked
    */
-  InterceptedChannel(Channel channel, List<ClientInterceptor> interceptors, Runnable onDeadLoop) {
+  InterceptedChannel(
+      Channel channel, List<ClientInterceptor> interceptors, Runnable onEventLoopEnded) {
     this.channel = channel;
     this.interceptors = interceptors;
-    this.onDeadLoop = onDeadLoop;
+    this.onEventLoopEnded = onEventLoopEnded;
   }
 
   @Override
@@ -52,7 +53,7 @@ final class InterceptedChannel extends Channel {
     }
     CallAttempt attempt = CallAttempt.of(options);
     if (attempt != null) {
-      attempt.setCall(call);
+      attempt.setCall(call, onEventLoopEnded);
     }
     return call;
   }
@@ -69,7 +70,7 @@ final class InterceptedChannel extends Channel {
 
   private Status grpcFailed(Throwable thrown) {
     if (thrown instanceof RejectedExecutionException) {
-      onDeadLoop.run();
+      onEventLoopEnded.run();
       return Status.UNAVAILABLE.withDescription("gRPC's event loop has ended").withCause(thrown);
     }
     return Status.CANCELLED.withDescription("the call could not be made").withCause(thrown);

@@ -1,22 +1,53 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import java.util.Collections;
 import java.util.Set;
 
 /**
- * The cluster that a connection uses. It outlives gRPC's channels and their balancers, so that a
- * new channel does not choose again. Thread-safe.
+ * All that a connection knows about its cluster: the ID, the term and the leader, and how far the
+ * store has come. It outlives gRPC's channels and their balancers. Thread-safe.
  */
-final class KnownCluster {
+public final class KnownCluster {
+  private final RestoreDetector store = new RestoreDetector();
+  private volatile LeaderTracker leader = new LeaderTracker();
+
+  // guarded by this
   private long id;
   private boolean isChosen;
   private boolean wasReached;
   private Set<Endpoint> endpoints = Set.of();
 
-  /** Returns the ID of the cluster that was chosen last; 0 before the first choice. */
-  synchronized long id() {
+  /** Returns the detector that sees the headers of all responses. */
+  public RestoreDetector store() {
+    return store;
+  }
+
+  LeaderTracker leader() {
+    return leader;
+  }
+
+  /**
+   * Hands the term and the leader to the balancer of a new channel. The previous balancer, which
+   * may still run on another thread, cannot change them any more.
+   */
+  synchronized LeaderTracker handOverLeader() {
+    LeaderTracker next = leader.successor();
+    leader = next;
+    return next;
+  }
+
+  /** Returns the ID of the cluster; 0 while it is unknown. */
+  public synchronized long id() {
     return id;
+  }
+
+  /** Takes the ID from a member list if none is known. Proxies may tell it in no other way. */
+  public synchronized void listed(long clusterId) {
+    if (id == 0) {
+      id = clusterId;
+    }
   }
 
   /** Returns whether a cluster was chosen for the current endpoints. */

@@ -88,7 +88,7 @@ final class LeaderProber {
       return;
     }
     EndpointConnection connection = connector.connection();
-    if (!connection.tryStartQuorumProbe()) {
+    if (!connection.quorum().tryStartProbe()) {
       return;
     }
     boolean wasMissing = leaderTracker.isMissing();
@@ -101,7 +101,7 @@ final class LeaderProber {
                 .context()
                 .execute(
                     () -> {
-                      connection.quorumProbeCompleted(isThere);
+                      connection.quorum().probeCompleted(isThere);
                       if (isThere && wasMissing && term == leaderTracker.term()) {
                         leaderTracker.quorumConfirmed();
                         onFound.run();

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the leader of the cluster from the reports of its members. Used in gRPC's synchronization
- * context, except for {@link #term} and {@link #leaderId}.
+ * context, except for {@link #term}, {@link #leaderId}, {@link #isNewTerm} and {@link #successor}.
  */
 final class LeaderTracker {
   private volatile long term;
@@ -13,6 +13,28 @@ final class LeaderTracker {
   private boolean isLost; // the leader was disconnected from this client
   private boolean isQuorumConfirmed; // a quorum has responded since, so the leader is alive
   private boolean mayBeRestored; // from a backup, which may reset the term
+  private volatile long probedTerm; // written by many threads; a race only costs a probe
+
+  /** Returns a tracker with the same term and leader, for a channel that is not connected yet. */
+  LeaderTracker successor() {
+    LeaderTracker next = new LeaderTracker();
+    next.term = term;
+    next.leaderId = leaderId;
+    next.allDisconnected();
+    return next;
+  }
+
+  /**
+   * Returns whether a response shows a term that no member has reported. True only once per term,
+   * because some servers, such as proxies, never report it.
+   */
+  boolean isNewTerm(long seen) {
+    if (seen <= term || seen <= probedTerm) {
+      return false;
+    }
+    probedTerm = seen;
+    return true;
+  }
 
   /** Returns the latest term that a member has reported. */
   long term() {
@@ -60,10 +82,12 @@ final class LeaderTracker {
   /** Handles the disconnect of the last member. */
   void allDisconnected() {
     mayBeRestored = true;
+    probedTerm = 0;
   }
 
   /** Forgets the term and the leader, because the cluster has changed. */
   void reset() {
+    probedTerm = 0;
     term = 0;
     leaderId = 0;
     isLost = false;

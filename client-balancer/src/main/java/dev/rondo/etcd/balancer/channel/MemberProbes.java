@@ -2,11 +2,13 @@ package dev.rondo.etcd.balancer.channel;
 
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.MemberProbe;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
+import dev.rondo.etcd.wire.RangeResponse;
 import dev.rondo.etcd.wire.StatusRequest;
 import dev.rondo.etcd.wire.WatchCreateRequest;
 import dev.rondo.etcd.wire.WatchGrpc;
@@ -30,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * application's interceptors must not run in gRPC's synchronization context.
  */
 final class MemberProbes {
+  private static final Rpc<RangeRequest, RangeResponse> QUORUM_READ =
+      Rpc.read("quorum probe", KVGrpc.getRangeMethod(), RangeResponse::getHeader);
+
   /** A linearizable read that returns no keys. */
   private static final RangeRequest EMPTY_READ =
       RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[1])).setCountOnly(true).build();
@@ -152,13 +157,12 @@ final class MemberProbes {
    * quorum as well. Others do not: a learner, or a member that is starting, sends them by itself.
    */
   void quorum(EndpointConnection connection, Duration limit, Consumer<Boolean> then) {
-    Metadata headers = new Metadata();
-    RequireLeader.addTo(headers);
+
     send(
         connection,
-        KVGrpc.getRangeMethod(),
+        QUORUM_READ.method(),
         EMPTY_READ,
-        headers,
+        QUORUM_READ.headers(),
         limit,
         (answer, status) -> then.accept(status.isOk() || AUTH_REFUSALS.contains(status.getCode())));
   }

@@ -38,25 +38,25 @@ final class SchemeProbe {
   private static final int HTTP2_SETTINGS = 4; // the fourth byte of a frame
 
   private final Endpoint endpoint;
-  private final ChannelSettings settings;
+  private final ChannelContext channel;
   private long nextProbe = System.nanoTime();
   private volatile boolean isSchemeWrong;
 
-  SchemeProbe(Endpoint endpoint, ChannelSettings settings) {
+  SchemeProbe(Endpoint endpoint, ChannelContext channel) {
     this.endpoint = endpoint;
-    this.settings = settings;
+    this.channel = channel;
   }
 
   /** Returns a failure with what the last probe has found, and starts another one if it is due. */
   Status explain(Status failure) {
-    boolean isDirectTcp = !endpoint.scheme().isSocketFile() && settings.proxy() == null;
+    boolean isDirectTcp = !endpoint.scheme().isSocketFile() && channel.settings().proxy() == null;
     if (!isDirectTcp || !FailureReason.isClosedWithoutResponse(failure)) {
       return failure;
     }
     long now = System.nanoTime();
     if (now - nextProbe >= 0) {
       nextProbe = now + INTERVAL;
-      settings.lookupExecutor().execute(() -> isSchemeWrong = speaksOtherScheme());
+      channel.blockingExecutor().execute(() -> isSchemeWrong = speaksOtherScheme());
     }
     return isSchemeWrong
         ? Status.UNAVAILABLE.withDescription(EXPECTS + FailureReason.otherScheme(endpoint))
@@ -65,7 +65,7 @@ final class SchemeProbe {
 
   private boolean speaksOtherScheme() {
     try {
-      return settings.hosts().addresses(endpoint).stream().anyMatch(this::speaksOtherScheme);
+      return channel.hosts().addresses(endpoint).stream().anyMatch(this::speaksOtherScheme);
     } catch (UnknownHostException e) {
       return false; // the next attempt to connect reports it
     }

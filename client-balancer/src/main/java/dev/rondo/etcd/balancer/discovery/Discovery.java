@@ -49,7 +49,6 @@ public final class Discovery {
   private final EndpointChannel channel;
   private final Consumer<ConnectionEvent> events;
   private final List<PeriodicRefresh> refreshes = new ArrayList<>();
-  private final @Nullable MemberLookup lookup;
 
   private final ActiveEndpointGroups groups = new ActiveEndpointGroups(System.nanoTime());
   private final Map<String, String> failures = new HashMap<>(); // by source, since its last success
@@ -96,12 +95,10 @@ public final class Discovery {
     if (source.members() != null) {
       Duration interval = source.members().interval();
       MemberLookup members =
-          new MemberLookup(source.members().mapping(), source.scheme(), this::areSeedsLocal);
-      lookup = members;
+          new MemberLookup(
+              source.members().mapping(), source.scheme(), this::areSeedsLocal, channel.cluster());
       Duration afterFailure = shorter(INTERVAL_WHILE_DISCONNECTED, interval);
       refreshes.add(refresh(afterFailure, () -> fetchMemberList(members, interval, afterFailure)));
-    } else {
-      lookup = null;
     }
   }
 
@@ -144,13 +141,6 @@ public final class Discovery {
   /** Returns why DNS has no endpoint, or cannot be queried; empty if the last lookup succeeded. */
   public Optional<String> dnsFailure() {
     return dnsFailure.isEmpty() || isStopped ? Optional.empty() : Optional.of(dnsFailure);
-  }
-
-  /** Accepts the member list of another cluster from now on. */
-  public void clusterChanged(long clusterId) {
-    if (lookup != null) {
-      lookup.expectCluster(clusterId);
-    }
   }
 
   /** Called on any thread when the status of an endpoint has changed. */

@@ -1,7 +1,6 @@
 package dev.rondo.etcd.balancer.discovery;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param fixed the configured endpoints; empty if {@code srv} finds them
  * @param srv finds the endpoints in DNS; null if they are configured
  * @param members how to follow the member list; null if it is not used
- * @param dnsServers the DNS servers; empty for those of the operating system
  * @param allowsNewCluster whether a single endpoint may change its cluster id
  */
 public record EndpointSource(
@@ -23,8 +21,12 @@ public record EndpointSource(
     List<Endpoint> fixed,
     @Nullable Srv srv,
     @Nullable Members members,
-    List<InetSocketAddress> dnsServers,
     boolean allowsNewCluster) {
+  /** Returns a source of just these endpoints, of which there is at least one. */
+  public static EndpointSource of(List<Endpoint> fixed) {
+    return new EndpointSource(fixed.get(0).scheme(), fixed, null, null, false);
+  }
+
   /**
    * The SRV records of a cluster.
    *

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.discovery;
 
+import dev.rondo.etcd.balancer.channel.KnownCluster;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
@@ -28,7 +29,8 @@ final class MemberLookup {
   private final Function<String, Optional<String>> mapping;
   private final Endpoint.Scheme scheme;
   private final BooleanSupplier mayBeLocal;
-  private volatile long clusterId; // 0 until a member has answered
+  private final KnownCluster cluster;
+  private volatile boolean isIdRequired; // once a list had one; those of etcd's proxy may not
 
   /**
    * Creates a lookup.
@@ -39,10 +41,12 @@ final class MemberLookup {
   MemberLookup(
       Function<String, Optional<String>> mapping,
       Endpoint.Scheme scheme,
-      BooleanSupplier mayBeLocal) {
+      BooleanSupplier mayBeLocal,
+      KnownCluster cluster) {
     this.mapping = mapping;
     this.scheme = scheme;
     this.mayBeLocal = mayBeLocal;
+    this.cluster = cluster;
   }
 
   /** The member list is from another cluster than before. */
@@ -56,11 +60,6 @@ final class MemberLookup {
               + ", was "
               + Long.toHexString(seen));
     }
-  }
-
-  /** Accepts only member lists of this cluster from now on. */
-  void expectCluster(long clusterId) {
-    this.clusterId = clusterId;
   }
 
   /** Requests the member list. Cancelling the future cancels the call. */
@@ -78,8 +77,9 @@ final class MemberLookup {
    */
   List<Endpoint> endpoints(MemberListResponse answer) {
     long seen = answer.getHeader().getClusterId();
-    if (clusterId != 0 && seen != clusterId) {
-      throw new MemberListMismatchException(clusterId, seen);
+    long known = cluster.id();
+    if (known != 0 && seen != known && (seen != 0 || isIdRequired)) {
+      throw new MemberListMismatchException(known, seen);
     }
     List<Endpoint> endpoints =
         answer.getMembersList().stream()
@@ -97,7 +97,8 @@ final class MemberLookup {
               + ": "
               + answer.getMembersList().stream().map(Member::getClientURLsList).toList());
     }
-    clusterId = seen;
+    cluster.listed(seen);
+    isIdRequired = seen != 0;
     return endpoints;
   }
 

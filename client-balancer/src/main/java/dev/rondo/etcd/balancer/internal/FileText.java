@@ -42,4 +42,9 @@ public final class FileText {
   public static String trim(String text) {
     return new String(trim(CharBuffer.wrap(text)));
   }
+
+  /** Returns the text without white space around it and a byte order mark before it. */
+  public static String strip(String text) {
+    return trim(text).strip();
+  }
 }

@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.internal;
 
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.ResponseHeader;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import java.util.function.Function;
 
@@ -37,6 +38,17 @@ public record Rpc<Q, R>(
   }
 
   private static final String KV = KVGrpc.SERVICE_NAME + "/";
+  private static final Metadata.Key<String> HAS_LEADER =
+      Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
+  /** Returns new headers for a call of this RPC. */
+  public Metadata headers() {
+    Metadata headers = new Metadata();
+    if (requiresLeader) {
+      headers.put(HAS_LEADER, "true");
+    }
+    return headers;
+  }
 
   /**
    * Whether a quorum has confirmed the revision in the response header. Only the KV service

@@ -100,7 +100,7 @@ public record UserCredentials(String name, BiFunction<Calls, Runnable, TokenSour
   }
 
   private static String validToken(String name, String given) {
-    String text = FileText.trim(given).strip();
+    String text = FileText.strip(given);
     if (text.isEmpty()) {
       throw new InvalidCredentialsException(name + " must have at least one character, was empty");
     }

@@ -38,6 +38,7 @@ public final class CallAttempt extends ClientStreamTracer {
   private final PickRequest request;
   private final Kind kind;
   private @Nullable GuardedCall<?, ?> call; // set before the attempt starts
+  private @Nullable Runnable onEventLoopEnded; // set with the call
   private volatile @Nullable EndpointConnection connection;
   private volatile @Nullable EndpointConnection streamSource;
   private volatile boolean hasWaited;
@@ -47,7 +48,7 @@ public final class CallAttempt extends ClientStreamTracer {
   private volatile boolean areHeadersSent;
   private volatile boolean isRefused;
   private boolean isAnswered; // used on the event loop only
-  private volatile int start; // in ticks of the liveness monitor
+  private volatile int start; // in ticks
   private volatile int requestBytes; // 0 once the response begins
   private volatile int receivingSince =
       -1; // the tick in which the current message began to arrive; -1 for none
@@ -64,9 +65,14 @@ public final class CallAttempt extends ClientStreamTracer {
     this.kind = kind;
   }
 
-  /** Sets the call to cancel when the attempt is evicted. */
-  public void setCall(GuardedCall<?, ?> call) {
+  /**
+   * Sets the call to cancel when the attempt is evicted.
+   *
+   * @param onEventLoopEnded runs if gRPC does not end the cancelled call
+   */
+  public void setCall(GuardedCall<?, ?> call, Runnable onEventLoopEnded) {
     this.call = call;
+    this.onEventLoopEnded = onEventLoopEnded;
   }
 
   /** Returns options that carry this attempt to the balancer. */
@@ -179,6 +185,11 @@ public final class CallAttempt extends ClientStreamTracer {
     return requestBytes;
   }
 
+  /** Returns whether this is a read that another endpoint may serve, with no response arriving. */
+  boolean mayMove(int now) {
+    return kind == Kind.READ && request.pinned() == null && receivingTicks(now) < 0;
+  }
+
   /** Returns for how many ticks a message has been arriving; -1 for none. */
   int receivingTicks(int now) {
     int since = receivingSince;
@@ -210,7 +221,7 @@ public final class CallAttempt extends ClientStreamTracer {
     evictionAttempts++;
     if (evictionAttempts > GRACE_TICKS) {
       end(why);
-      Objects.requireNonNull(connection).foundDeadLoop();
+      Objects.requireNonNull(onEventLoopEnded).run();
     } else if (call != null) {
       evictionReason(why);
       call.cancel(FailureReason.of(why), null);

@@ -23,48 +23,43 @@ public final class EndpointConnection {
   private static final Status CHANNEL_ENDED =
       Status.UNAVAILABLE.withDescription("gRPC ended its channel");
 
+  /** A message that takes longer to arrive is assumed to saturate the network. */
+  private static final int LONG_TRANSFER_TICKS = LivenessSettings.ticks(Duration.ofMillis(200));
+
   private final Endpoint endpoint;
   private final Subchannel subchannel;
-  private final LivenessMonitor livenessMonitor;
+  private final LivenessContext context;
   private final PickResult pick;
   private final Set<CallAttempt> attempts = ConcurrentHashMap.newKeySet();
   private final AtomicInteger blocking =
       new AtomicInteger(); // the number of attempts that block the member
   private final LivenessState liveness;
+  private final QuorumState quorum;
   private final Consumer<EndpointConnection> onUnresponsive;
   private final ServerStreamLimit streamLimit;
   private final Runnable onStreamFree;
   private volatile StreamPermits permits = new StreamPermits(Integer.MAX_VALUE);
   private volatile boolean hasReceivedData;
   private volatile boolean isResponseDue; // to a message that a stream has sent
-  private volatile int lastQuorumTick = -1; // when a quorum was last confirmed
 
   private volatile @Nullable Status end; // why the connection has ended; null before
   private boolean isForAll; // whether the end evicts all attempts, not only streams
   private boolean isReady;
   private boolean isSuspect;
   private boolean isProbeInFlight;
-  private boolean isQuorumProbeInFlight;
-  private int quorumProbedSince = -1; // the first quorum probe after lastQuorumTick, in ticks
 
-  /**
-   * Creates a connection that is not ready.
-   *
-   * @param streamLimit known once the subchannel is connected
-   * @param onUnresponsive runs when the member does not respond to a probe
-   * @param onStreamFree runs on any thread when attempts that have waited for a stream may start
-   */
-  public EndpointConnection(
+  EndpointConnection(
       Endpoint endpoint,
       Subchannel subchannel,
-      LivenessMonitor livenessMonitor,
+      LivenessContext context,
       ServerStreamLimit streamLimit,
       Consumer<EndpointConnection> onUnresponsive,
       Runnable onStreamFree) {
     this.endpoint = endpoint;
     this.subchannel = subchannel;
-    this.livenessMonitor = livenessMonitor;
-    this.liveness = livenessMonitor.newLivenessState();
+    this.context = context;
+    this.liveness = new LivenessState(context.limits());
+    this.quorum = new QuorumState(context.clock());
     this.streamLimit = streamLimit;
     this.onUnresponsive = onUnresponsive;
     this.onStreamFree = onStreamFree;
@@ -141,10 +136,10 @@ public final class EndpointConnection {
     return bytes;
   }
 
-  /** Returns whether any message has been arriving for at least {@code ticks}. */
-  boolean isReceivingFor(int ticks, int now) {
+  /** Returns whether a message has been arriving for so long that it may saturate the network. */
+  boolean isSaturated(int now) {
     for (CallAttempt attempt : attempts) {
-      if (attempt.receivingTicks(now) >= ticks) {
+      if (attempt.receivingTicks(now) >= LONG_TRANSFER_TICKS) {
         return true;
       }
     }
@@ -182,7 +177,7 @@ public final class EndpointConnection {
     if (attempts.add(attempt) && attempt.kind() == CallAttempt.Kind.BLOCKING) {
       blocking.incrementAndGet();
     }
-    livenessMonitor.startTicking();
+    context.clock().start();
   }
 
   void remove(CallAttempt attempt, Status status) {
@@ -193,26 +188,21 @@ public final class EndpointConnection {
       releaseStream(attempt);
     }
     if (status.isOk() && attempt.kind() == CallAttempt.Kind.READ) {
-      livenessMonitor.readCompleted(attempt);
+      context.slowReads().readCompleted(attempt.age(now()));
       if (attempt.request().requiredMember() == RequiredMember.QUORUM) {
-        lastQuorumTick = livenessMonitor.now();
+        quorum.confirm();
       }
     }
   }
 
   /** Returns the current tick. */
   int now() {
-    return livenessMonitor.now();
+    return context.clock().now();
   }
 
   /** Records that the response to an attempt begins, so its whole request has arrived. */
   void received(CallAttempt attempt) {
-    livenessMonitor.received(attempt);
-  }
-
-  /** Reports that gRPC did not end a cancelled attempt. */
-  void foundDeadLoop() {
-    livenessMonitor.foundDeadLoop();
+    context.throughput().requestArrived(attempt.requestBytes(), attempt.age(now()));
   }
 
   /** Records that data has arrived. Called for every response, so it avoids volatile writes. */
@@ -278,36 +268,8 @@ public final class EndpointConnection {
     }
   }
 
-  /** As {@link #tryStartProbe}, for a quorum probe. */
-  public boolean tryStartQuorumProbe() {
-    boolean may = !isQuorumProbeInFlight;
-    isQuorumProbeInFlight = true;
-    if (quorumProbedSince <= lastQuorumTick) {
-      quorumProbedSince = livenessMonitor.now();
-    }
-    return may;
-  }
-
-  /**
-   * Records the end of a quorum probe.
-   *
-   * @param isThere whether the member has confirmed a quorum; false after a timeout
-   */
-  public void quorumProbeCompleted(boolean isThere) {
-    isQuorumProbeInFlight = false;
-    if (isThere) {
-      lastQuorumTick = livenessMonitor.now();
-    }
-  }
-
-  /** Returns the tick in which a read or a probe last confirmed a quorum; -1 for none. */
-  int lastQuorumTick() {
-    return lastQuorumTick;
-  }
-
-  /** Returns the tick of the first quorum probe since a quorum was last confirmed; -1 for none. */
-  int lostQuorumSince() {
-    return quorumProbedSince > lastQuorumTick ? quorumProbedSince : -1;
+  public QuorumState quorum() {
+    return quorum;
   }
 
   /** Accepts no more attempts, and evicts streams. Other attempts may complete. */
@@ -377,7 +339,7 @@ public final class EndpointConnection {
         ClientStreamTracer.StreamInfo info, Metadata headers) {
       CallAttempt attempt = CallAttempt.of(info.getCallOptions());
       if (attempt != null) {
-        attempt.startedOn(EndpointConnection.this, livenessMonitor.now());
+        attempt.startedOn(EndpointConnection.this, now());
         return attempt;
       }
       MemberProbe<?> probe = MemberProbe.of(info.getCallOptions());

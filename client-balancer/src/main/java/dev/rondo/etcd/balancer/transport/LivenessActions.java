@@ -13,7 +13,4 @@ public interface LivenessActions {
 
   /** Returns whether there is an endpoint that can serve such an attempt and is not suspect. */
   boolean canServe(RequiredMember requiredMember);
-
-  /** Handles a cancelled call that gRPC does not end. */
-  void foundDeadLoop();
 }

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer.transport;
 
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import io.grpc.LoadBalancer.Subchannel;
 import io.grpc.Status;
 import io.grpc.SynchronizationContext.ScheduledHandle;
 import java.time.Duration;
@@ -8,60 +10,68 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Detects unresponsive endpoints. While attempts are in flight, it checks all connections 20 times
  * a second. It probes endpoints that are quiet while a response is due, avoids those that let the
- * probe wait, disconnects those that do not respond to it, and moves reads from members that cannot
- * serve them to those that can.
+ * probe wait, disconnects those that do not respond to it, and moves their reads.
  *
- * <p>Late ticks are ignored: this process had no CPU time meanwhile, so missing responses prove
- * nothing.
+ * <p>Runs in gRPC's synchronization context.
  */
 public final class LivenessMonitor {
-  private static final long TICK_NANOS = LivenessSettings.TICK.toNanos();
 
   /** NATs and firewalls drop connections that are idle for more than a few minutes. */
   private static final Duration KEEP_WARM_INTERVAL = Duration.ofMinutes(1);
 
-  /** A message that takes longer to arrive is assumed to saturate the network. */
-  private static final int LONG_TRANSFER_TICKS = LivenessSettings.ticks(Duration.ofMillis(200));
-
   private final ContextTimers timers;
-  private final LivenessSettings limits;
   private final LivenessActions actions;
-  private final SlowReadThreshold slowReadThreshold = new SlowReadThreshold();
-  private final RequestThroughput throughput = new RequestThroughput();
-  private final AtomicBoolean isRunning = new AtomicBoolean();
-  private final Set<EndpointConnection> connections =
-      new LinkedHashSet<>(); // in the synchronization context
-  private long lastNanos; // in the synchronization context
-  private @Nullable ScheduledHandle timer; // in the synchronization context
-  private @Nullable ScheduledHandle warmTimer; // in the synchronization context
-  private boolean isStopped; // in the synchronization context
-  private volatile int now;
-  private volatile long bytesInFlight; // of requests, at the last tick
+  private final Set<EndpointConnection> connections = new LinkedHashSet<>();
+  private final LivenessContext context;
+  private final SlowReadMover slowReads;
+  private @Nullable ScheduledHandle warmTimer;
 
   /** Creates a monitor without connections. */
   public LivenessMonitor(ContextTimers timers, LivenessSettings limits, LivenessActions actions) {
     this.timers = timers;
-    this.limits = limits;
     this.actions = actions;
+    TickClock clock = new TickClock(timers, this::checkAll, this::isIdle);
+    this.context =
+        new LivenessContext(limits, clock, new SlowReadThreshold(), new RequestThroughput());
+    this.slowReads = new SlowReadMover(context, connections, actions::probeQuorum);
   }
 
-  LivenessState newLivenessState() {
-    return new LivenessState(limits);
-  }
-
-  public void add(EndpointConnection connection) {
-    connections.removeIf(
-        each -> each.isEnded() && each.isIdle()); // there may be no ticks that would remove them
+  /**
+   * Returns a monitored connection that is not ready.
+   *
+   * @param streamLimit known once the subchannel is connected
+   * @param onUnresponsive runs when the member does not respond to a probe
+   * @param onStreamFree runs on any thread when attempts that have waited for a stream may start
+   */
+  public EndpointConnection newConnection(
+      Endpoint endpoint,
+      Subchannel subchannel,
+      ServerStreamLimit streamLimit,
+      Consumer<EndpointConnection> onUnresponsive,
+      Runnable onStreamFree) {
+    var connection =
+        new EndpointConnection(
+            endpoint, subchannel, context, streamLimit, onUnresponsive, onStreamFree);
+    removeEnded(); // there may be no ticks that would
     connections.add(connection);
     if (warmTimer == null) {
       keepWarm();
     }
+    return connection;
+  }
+
+  private void removeEnded() {
+    connections.removeIf(connection -> connection.isEnded() && connection.isIdle());
+  }
+
+  private boolean isIdle() {
+    return connections.stream().allMatch(EndpointConnection::isIdle);
   }
 
   /**
@@ -75,7 +85,7 @@ public final class LivenessMonitor {
             .toList();
     if (!idle.isEmpty()) {
       idle.forEach(this::probe);
-      startTicking();
+      context.clock().start();
     }
     warmTimer = timers.schedule(this::keepWarm, KEEP_WARM_INTERVAL);
   }
@@ -85,43 +95,9 @@ public final class LivenessMonitor {
     actions.probe(connection);
   }
 
-  /** Returns the current tick. Called on any thread. */
-  int now() {
-    return now;
-  }
-
-  /** Starts the ticks unless they are running. Called on any thread, for every attempt. */
-  void startTicking() {
-    if (!isRunning.get() && isRunning.compareAndSet(false, true)) {
-      timers
-          .context()
-          .execute(
-              () -> {
-                lastNanos = System.nanoTime();
-                next();
-              });
-    }
-  }
-
-  /** Records a completed read. Called on any thread. */
-  void readCompleted(CallAttempt attempt) {
-    slowReadThreshold.readCompleted(attempt.age(now));
-  }
-
-  /** Records that a whole request has arrived. Called on any thread. */
-  void received(CallAttempt attempt) {
-    throughput.requestArrived(attempt.requestBytes(), bytesInFlight, attempt.age(now));
-  }
-
-  /** Reports that gRPC did not end a cancelled call. */
-  void foundDeadLoop() {
-    actions.foundDeadLoop();
-  }
-
   /** Stops the ticks, because the channel is closed. */
   public void stop() {
-    isStopped = true;
-    ContextTimers.cancel(timer);
+    context.clock().stop();
     ContextTimers.cancel(warmTimer);
   }
 
@@ -130,35 +106,7 @@ public final class LivenessMonitor {
     connections.forEach(EndpointConnection::endCalls);
   }
 
-  private void next() {
-    if (!isStopped) {
-      timer = timers.schedule(this::tick, LivenessSettings.TICK);
-    }
-  }
-
-  private void tick() {
-    long nanos = System.nanoTime();
-    boolean isLate = nanos - lastNanos > 2 * TICK_NANOS;
-    lastNanos = nanos;
-    if (!isLate) {
-      checkAll();
-    }
-    connections.removeIf(connection -> connection.isEnded() && connection.isIdle());
-    if (connections.stream().allMatch(EndpointConnection::isIdle)) {
-      isRunning.set(false);
-      if (connections.stream().allMatch(EndpointConnection::isIdle)) {
-        return; // the next attempt starts the ticks again
-      }
-      if (!isRunning.compareAndSet(false, true)) {
-        return; // another thread has started the ticks
-      }
-    }
-    next();
-  }
-
-  private void checkAll() {
-    int tick = now + 1;
-    now = tick; // no other thread writes it
+  private void checkAll(int tick) {
     List<EndpointConnection> responsive = new ArrayList<>();
     for (EndpointConnection connection : connections) {
       connection.evictAttempts();
@@ -166,10 +114,10 @@ public final class LivenessMonitor {
         responsive.add(connection);
       }
     }
-    bytesInFlight = connections.stream().mapToLong(EndpointConnection::requestBytes).sum();
-    boolean isSlow =
-        connections.stream()
-            .anyMatch(connection -> connection.isReceivingFor(LONG_TRANSFER_TICKS, tick));
+    RequestThroughput throughput = context.throughput();
+    throughput.setBytesInFlight(
+        connections.stream().mapToLong(EndpointConnection::requestBytes).sum());
+    boolean isSlow = connections.stream().anyMatch(connection -> connection.isSaturated(tick));
     List<EndpointConnection> unresponsive = new ArrayList<>();
     for (EndpointConnection connection : connections) {
       switch (check(connection, responsive, isSlow)) {
@@ -179,13 +127,14 @@ public final class LivenessMonitor {
             connections.stream().filter(EndpointConnection::isFree).forEach(this::probe);
         case DISCONNECT -> unresponsive.add(connection);
       }
-      retrySlowReadsElsewhere(connection, tick);
+      slowReads.check(connection, tick);
     }
     updateSuspicion(tick);
     for (EndpointConnection connection : unresponsive) {
       connection.attempts().forEach(attempt -> throughput.requestLost(attempt.requestBytes()));
       connection.unresponsive();
     }
+    removeEnded();
   }
 
   /**
@@ -216,7 +165,7 @@ public final class LivenessMonitor {
             hasCalls,
             hasStreams,
             isDataReceivedElsewhere,
-            throughput.ticks(bytesInFlight));
+            context.throughput().ticksInFlight());
   }
 
   private void updateSuspicion(int tick) {
@@ -235,63 +184,11 @@ public final class LivenessMonitor {
   /** Moves reads away from a suspect member, if another one can serve them. */
   private void retryReadsElsewhere(EndpointConnection suspect, int tick) {
     for (CallAttempt attempt : suspect.attempts()) {
-      if (mayMove(attempt, tick) && actions.canServe(attempt.request().requiredMember())) {
+      if (attempt.mayMove(tick) && actions.canServe(attempt.request().requiredMember())) {
         attempt.evict(
             Status.UNAVAILABLE.withDescription(
                 "the member has not responded to a probe yet, but another endpoint has"));
       }
     }
-  }
-
-  private static boolean mayMove(CallAttempt attempt, int tick) {
-    return attempt.kind() == CallAttempt.Kind.READ
-        && attempt.request().pinned() == null
-        && attempt.receivingTicks(tick) < 0;
-  }
-
-  /**
-   * Moves slow reads away from a member that cannot serve them. Slow reads start quorum probes of
-   * all members. If their own member does not confirm a quorum and another one does, they are
-   * evicted. Reads stay while a large response is arriving on their connection, and while there is
-   * no leader, because no other endpoint could serve them.
-   */
-  private void retrySlowReadsElsewhere(EndpointConnection connection, int tick) {
-    if (connection.isReceivingFor(LONG_TRANSFER_TICKS, tick)) {
-      return;
-    }
-    int limit = slowReadThreshold.ticks() + throughput.ticks(bytesInFlight);
-    int suspicious = limit - limits.probeTimeoutTicks();
-    boolean isSuspected = false;
-    boolean isStuck = isStuck(connection, tick);
-    for (CallAttempt attempt : connection.attempts()) {
-      if (!mayMove(attempt, tick)) {
-        continue;
-      }
-      isSuspected |= attempt.age(tick) >= suspicious;
-      if (isStuck && attempt.age(tick) >= limit) {
-        attempt.evict(
-            Status.UNAVAILABLE.withDescription(
-                "the member cannot serve reads, but other endpoints can"));
-      }
-    }
-    if (isSuspected) {
-      connections.stream()
-          .filter(
-              each -> each.isReady() && tick - each.lastQuorumTick() >= limits.probeTimeoutTicks())
-          .forEach(actions::probeQuorum);
-    }
-  }
-
-  /**
-   * Returns whether the member has failed to confirm a quorum for too long, while another one has
-   * confirmed it.
-   */
-  private boolean isStuck(EndpointConnection connection, int tick) {
-    int since = connection.lostQuorumSince();
-    return since >= 0
-        && tick - since >= limits.probeTimeoutTicks()
-        && connections.stream()
-            .anyMatch(
-                each -> each != connection && each.isReady() && each.lastQuorumTick() >= since);
   }
 }

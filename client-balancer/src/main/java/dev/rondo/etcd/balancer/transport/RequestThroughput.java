@@ -22,20 +22,25 @@ final class RequestThroughput {
   private static final double WEIGHT = 1.0 / 4; // of a request that was faster than the estimate
 
   private volatile double bytesPerTick = INITIAL_RATE;
+  private volatile long bytesInFlight;
+
+  /** Sets the total size of the requests in flight on all connections. Called at each tick. */
+  void setBytesInFlight(long bytes) {
+    bytesInFlight = bytes;
+  }
 
   /**
    * Records that a request has arrived.
    *
    * @param bytes the size of the request
-   * @param onTheWay the total size of all requests that were in flight with it
    * @param ticks how long the request took
    */
-  void requestArrived(int bytes, long onTheWay, int ticks) {
+  void requestArrived(int bytes, int ticks) {
     if (bytes < LARGE) {
       return;
     }
     double before = bytesPerTick;
-    double seen = (double) Math.max(bytes, onTheWay) / Math.max(1, ticks);
+    double seen = (double) Math.max(bytes, bytesInFlight) / Math.max(1, ticks);
     bytesPerTick = seen < before ? seen : before + WEIGHT * (seen - before);
   }
 
@@ -51,8 +56,8 @@ final class RequestThroughput {
     }
   }
 
-  /** Returns the number of ticks after which requests of this size should have arrived. */
-  int ticks(long bytes) {
-    return (int) Math.min(MARGIN * bytes / bytesPerTick, MAX_TICKS);
+  /** Returns the number of ticks after which the requests in flight should have arrived. */
+  int ticksInFlight() {
+    return (int) Math.min(MARGIN * bytesInFlight / bytesPerTick, MAX_TICKS);
   }
 }

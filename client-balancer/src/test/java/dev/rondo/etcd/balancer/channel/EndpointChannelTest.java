@@ -3,11 +3,15 @@ package dev.rondo.etcd.balancer.channel;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.etcd.api.CallSettings;
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.dns.DnsClient;
 import dev.rondo.etcd.balancer.dns.HostLookup;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
@@ -15,8 +19,11 @@ import dev.rondo.etcd.balancer.transport.LivenessSettings;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.wire.KVGrpc;
+import dev.rondo.etcd.wire.MaintenanceGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
+import dev.rondo.etcd.wire.ResponseHeader;
+import dev.rondo.etcd.wire.StatusResponse;
 import io.grpc.CallOptions;
 import io.grpc.stub.ClientCalls;
 import java.util.List;
@@ -45,20 +52,25 @@ class EndpointChannelTest {
 
   private final EndpointChannel channel =
       new EndpointChannel(
-          new ChannelSettings(
+          new ChannelContext(
+              new ConnectionSettings(
+                  CallSettings.DEFAULT,
+                  1_000,
+                  null,
+                  PickPolicy.ROUND_ROBIN,
+                  LivenessSettings.DEFAULT,
+                  GrpcTuning.builder().build(),
+                  null,
+                  null,
+                  List.of()),
               Endpoint.Scheme.HTTP,
               CredentialBundle::plaintext,
-              1_000,
               new Listener(),
               new HostLookup(dns),
-              null,
               threads,
               threads,
-              PickPolicy.ROUND_ROBIN,
-              LivenessSettings.DEFAULT,
               headers -> {},
-              false,
-              GrpcTuning.builder().build()),
+              false),
           List.of(Endpoint.parse(server.endpoint())));
 
   private final class Listener implements ChannelListener {
@@ -106,17 +118,77 @@ class EndpointChannelTest {
     channel.start();
     get();
 
+    stopServerAndBreakChannel();
+    server.restart();
+
+    assertThat(get()).isEqualTo(RangeResponse.getDefaultInstance());
+    assertThat(events).containsOnlyOnce(new ConnectionEvent.ChannelReplaced());
+    await().until(this::isConnected);
+  }
+
+  private void stopServerAndBreakChannel() {
     onNextChange =
         () -> {
           throw new OutOfMemoryError("thrown by the test");
         };
     server.stop(); // triggers onNextChange
     await().until(() -> onNextChange == null);
+  }
+
+  @Test
+  void aChannelIsReplacedWithoutACallAndNothingAboutTheClusterIsForgotten() {
+    KnownCluster cluster = channel.cluster();
+    ResponseHeader header = leads(0xc1, 5, 7);
+    channel.start();
+    get();
+    cluster.store().observe(cluster.store().latest(), header, true);
+
+    stopServerAndBreakChannel();
+    await().until(() -> events.contains(new ConnectionEvent.ChannelReplaced()));
+    leads(0xc2, 6, 9);
     server.restart();
 
-    assertThat(get()).isEqualTo(RangeResponse.getDefaultInstance());
-    assertThat(events).containsOnlyOnce(new ConnectionEvent.ChannelReplaced());
-    await().until(this::isConnected);
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(channel.statuses())
+                    .anySatisfy(
+                        status ->
+                            assertThat(status.lastFailure().map(EndpointFailure::code))
+                                .contains(Code.CLUSTER_ID_MISMATCH)));
+    KnownCluster after = channel.cluster();
+    assertThat(after.id()).isEqualTo(0xc1);
+    assertThat(after.leader().leaderId()).isEqualTo(5);
+    assertThat(after.leader().term()).isEqualTo(7);
+    assertThat(after.store().latest().revision()).isEqualTo(header.getRevision());
+  }
+
+  @Test
+  void aClusterThatWasRestoredWhileTheChannelWasReplacedMayHaveAnEarlierTerm() {
+    leads(0xc1, 5, 7);
+    channel.start();
+    get();
+
+    leads(0xc1, 6, 2);
+    channel.replaceStuck(0);
+
+    await().until(() -> events.contains(new ConnectionEvent.LeaderSeen(MemberId.of(6), 2)));
+  }
+
+  /** Lets the server lead a cluster and serve reads, and returns the header of its status. */
+  private ResponseHeader leads(long clusterId, long memberId, long term) {
+    ResponseHeader header =
+        ResponseHeader.newBuilder()
+            .setClusterId(clusterId)
+            .setMemberId(memberId)
+            .setRevision(100)
+            .build();
+    StatusResponse status =
+        StatusResponse.newBuilder().setHeader(header).setLeader(memberId).setRaftTerm(term).build();
+    server.on(MaintenanceGrpc.getStatusMethod(), (request, call) -> call.reply(status));
+    server.on(
+        KVGrpc.getRangeMethod(), (request, call) -> call.reply(RangeResponse.getDefaultInstance()));
+    return header;
   }
 
   /** The files with the credentials may have changed just before the close. */

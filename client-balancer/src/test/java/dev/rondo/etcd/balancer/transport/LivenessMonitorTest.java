@@ -22,8 +22,8 @@ class LivenessMonitorTest {
             throw new AssertionError(failure);
           });
   private final List<EndpointConnection> asked = new ArrayList<>();
-  private final List<EndpointConnection> silent = new ArrayList<>();
-  private final LivenessMonitor watch =
+  private final List<EndpointConnection> unresponsive = new ArrayList<>();
+  private final LivenessMonitor monitor =
       new LivenessMonitor(
           new ContextTimers(context, time), LivenessSettings.DEFAULT, new RecordedActions());
 
@@ -43,9 +43,6 @@ class LivenessMonitorTest {
     public boolean canServe(RequiredMember requiredMember) {
       return false;
     }
-
-    @Override
-    public void foundDeadLoop() {}
   }
 
   /** A subchannel without a connection. */
@@ -69,14 +66,12 @@ class LivenessMonitorTest {
 
   private EndpointConnection connected() {
     EndpointConnection connection =
-        new EndpointConnection(
+        monitor.newConnection(
             Endpoint.parse("http://member:2379"),
             new Unconnected(),
-            watch,
             new ServerStreamLimit(),
-            silent::add,
+            unresponsive::add,
             () -> {});
-    watch.add(connection);
     connection.becomeReady(Duration.ZERO);
     return connection;
   }
@@ -92,7 +87,7 @@ class LivenessMonitorTest {
     time.advance(Duration.ofSeconds(59));
 
     assertThat(asked).containsExactly(connection);
-    assertThat(silent).isEmpty();
+    assertThat(unresponsive).isEmpty();
   }
 
   @Test
@@ -101,7 +96,7 @@ class LivenessMonitorTest {
 
     time.advance(Duration.ofSeconds(64));
 
-    assertThat(silent).contains(connection);
+    assertThat(unresponsive).contains(connection);
   }
 
   @Test
@@ -116,6 +111,6 @@ class LivenessMonitorTest {
       time.advance(LivenessSettings.TICK);
     }
 
-    assertThat(silent).isEmpty();
+    assertThat(unresponsive).isEmpty();
   }
 }

@@ -12,61 +12,71 @@ class RequestThroughputTest {
 
   @Test
   void allowsForOneMegabitASecondAtFirst() {
-    assertThat(rate.ticks(MEGABYTE)).isEqualTo(3 * 160);
-    assertThat(rate.ticks(100)).isZero();
+    assertThat(ticks(MEGABYTE)).isEqualTo(3 * 160);
+    assertThat(ticks(100)).isZero();
   }
 
   @Test
   void learnsThatTheNetworkIsFast() {
     for (int i = 0; i < 10; i++) {
-      rate.requestArrived(MEGABYTE, MEGABYTE, 0);
+      arrived(MEGABYTE, MEGABYTE, 0);
     }
 
-    assertThat(rate.ticks(MEGABYTE)).isLessThanOrEqualTo(3);
+    assertThat(ticks(MEGABYTE)).isLessThanOrEqualTo(3);
   }
 
   @Test
   void learnsAtOnceThatItIsSlow() {
     for (int i = 0; i < 10; i++) {
-      rate.requestArrived(MEGABYTE, MEGABYTE, 0);
+      arrived(MEGABYTE, MEGABYTE, 0);
     }
 
-    rate.requestArrived(MEGABYTE, MEGABYTE, 20);
+    arrived(MEGABYTE, MEGABYTE, 20);
 
-    assertThat(rate.ticks(MEGABYTE)).isEqualTo(3 * 20);
+    assertThat(ticks(MEGABYTE)).isEqualTo(3 * 20);
   }
 
   @Test
   void beginsAnewAfterItWasWrong() {
-    rate.requestArrived(MEGABYTE, MEGABYTE, 0);
+    arrived(MEGABYTE, MEGABYTE, 0);
 
     rate.requestLost(MEGABYTE);
 
-    assertThat(rate.ticks(MEGABYTE)).isEqualTo(3 * 160);
+    assertThat(ticks(MEGABYTE)).isEqualTo(3 * 160);
   }
 
   @Test
   void isNotWrongBecauseAMemberIsGoneThatGotSmallRequests() {
-    rate.requestArrived(MEGABYTE, MEGABYTE, 0);
-    int before = rate.ticks(MEGABYTE);
+    arrived(MEGABYTE, MEGABYTE, 0);
+    int before = ticks(MEGABYTE);
 
     rate.requestLost(100);
 
-    assertThat(rate.ticks(MEGABYTE)).isEqualTo(before);
+    assertThat(ticks(MEGABYTE)).isEqualTo(before);
   }
 
   @Test
   void knowsThatRequestsShareTheWay() {
-    rate.requestArrived(MEGABYTE, 10 * MEGABYTE, 40);
-    rate.requestArrived(MEGABYTE, 10 * MEGABYTE, 1_600);
+    arrived(MEGABYTE, 10 * MEGABYTE, 40);
+    arrived(MEGABYTE, 10 * MEGABYTE, 1_600);
 
-    assertThat(rate.ticks(10 * MEGABYTE)).isEqualTo(3 * 1_600);
+    assertThat(ticks(10 * MEGABYTE)).isEqualTo(3 * 1_600);
   }
 
   @Test
   void takesNothingFromSmallRequests() {
-    rate.requestArrived(100, 100, 0);
+    arrived(100, 100, 0);
 
-    assertThat(rate.ticks(MEGABYTE)).isEqualTo(3 * 160);
+    assertThat(ticks(MEGABYTE)).isEqualTo(3 * 160);
+  }
+
+  private void arrived(int bytes, long inFlight, int ticks) {
+    rate.setBytesInFlight(inFlight);
+    rate.requestArrived(bytes, ticks);
+  }
+
+  private int ticks(long inFlight) {
+    rate.setBytesInFlight(inFlight);
+    return rate.ticksInFlight();
   }
 }

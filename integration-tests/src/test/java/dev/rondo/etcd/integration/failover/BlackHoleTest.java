@@ -114,7 +114,7 @@ class BlackHoleTest {
         Etcd.builder()
             .endpoints(a.endpoint(), b.endpoint())
             .policy(PickPolicy.ROUND_ROBIN)
-            .keepAlive(Duration.ofMillis(100), Duration.ofSeconds(3))
+            .liveness(Duration.ofMillis(100), Duration.ofSeconds(3))
             .build()) {
       await().atMost(PATIENCE).until(() -> AllConnected.of(patient.connection()));
 

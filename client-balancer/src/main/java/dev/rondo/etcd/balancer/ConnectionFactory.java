@@ -1,0 +1,76 @@
+package dev.rondo.etcd.balancer;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.channel.ConnectionSettings;
+import dev.rondo.etcd.balancer.channel.LibraryCheck;
+import dev.rondo.etcd.balancer.discovery.EndpointSource;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.ConnectionLog;
+import dev.rondo.etcd.balancer.login.UserCredentials;
+import dev.rondo.etcd.balancer.transport.FailureReason;
+import org.jspecify.annotations.Nullable;
+
+/** Checks that settings and libraries fit together, and opens a connection. */
+final class ConnectionFactory {
+  private ConnectionFactory() {}
+
+  /** See {@link ConnectionBuilder#build}. */
+  static Connection open(
+      ConnectionSettings settings,
+      EndpointSource source,
+      @Nullable Tls tls,
+      ConnectionListener listener) {
+    for (Endpoint endpoint : source.fixed()) {
+      checkTls(tls, endpoint.scheme(), endpoint);
+      checkTcp("followMembers", source.members(), endpoint);
+      checkTcp("httpProxy", settings.proxy(), endpoint);
+    }
+    Endpoints.checkNames(source.fixed(), tls);
+    warnIfReadable(settings.user(), source.scheme());
+    ConnectionThreads threads = new ConnectionThreads();
+    try {
+      LibraryCheck.run();
+      return new GrpcConnection(settings, source, tls, listener, threads);
+    } catch (LinkageError e) {
+      threads.close();
+      throw EtcdException.of(
+          Code.INCOMPATIBLE_LIBRARY,
+          WriteOutcome.NOT_APPLIED,
+          new EtcdException.Call("connect", null, 0),
+          FailureReason.ofIncompatibleLibrary(e),
+          e);
+    } catch (RuntimeException | Error e) { // such as one of the gRPC settings
+      threads.close();
+      throw e;
+    }
+  }
+
+  /** Checks that there are no TLS settings for plaintext; {@code given} names the endpoints. */
+  static void checkTls(@Nullable Tls tls, Endpoint.Scheme scheme, Object given) {
+    if (tls != null && !scheme.isSecure()) {
+      throw new IllegalStateException(
+          "tls settings need endpoints with https or unixs, was given " + given);
+    }
+  }
+
+  private static void checkTcp(String name, @Nullable Object setting, Endpoint endpoint) {
+    if (setting != null && endpoint.scheme().isSocketFile()) {
+      throw new IllegalStateException(
+          name + " needs endpoints with http or https, was given " + endpoint);
+    }
+  }
+
+  /**
+   * Warns if credentials are sent without TLS. Data on a Unix domain socket does not leave the
+   * machine.
+   */
+  private static void warnIfReadable(@Nullable UserCredentials user, Endpoint.Scheme scheme) {
+    if (user != null && !scheme.isSecure() && !scheme.isSocketFile()) {
+      ConnectionLog.get()
+          .warn(
+              "{} is sent without TLS, where others may read it: use https endpoints", user.name());
+    }
+  }
+}

@@ -1,0 +1,205 @@
+package dev.rondo.etcd.balancer.call;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.login.Token;
+import dev.rondo.etcd.balancer.transport.CallAttempt;
+import dev.rondo.etcd.balancer.transport.PickRequest;
+import dev.rondo.etcd.balancer.transport.RequiredMember;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Deadline;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the attempts of one unary call, and records how they fail.
+ *
+ * <p>Attempts are made one after the other, so only one thread writes at a time. Any thread may
+ * read and cancel.
+ */
+final class AttemptSender<Q, R> {
+  private final GrpcCalls calls;
+  private final Rpc<Q, R> rpc;
+  private final Q request;
+  private final Future<?> result;
+  private final Deadline deadline;
+  private volatile @Nullable ClientCall<Q, R> current; // null between two attempts
+  private volatile int attempts;
+  private volatile FailedAttempts failures = FailedAttempts.NONE;
+
+  /**
+   * Starts the deadline of a call.
+   *
+   * @param result done once the caller needs no further attempt
+   */
+  AttemptSender(GrpcCalls calls, Rpc<Q, R> rpc, Q request, Future<?> result) {
+    this.calls = calls;
+    this.rpc = rpc;
+    this.request = request;
+    this.result = result;
+    this.deadline = Deadline.after(calls.timeoutNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /** Makes one attempt, at another endpoint than the avoided ones if there is one. */
+  void send(Set<Endpoint> avoided, @Nullable Token token, AttemptCallback<R> callback) {
+    int earlier = attempts;
+    CallAttempt attempt =
+        new CallAttempt(
+            new PickRequest(
+                requiredMember(),
+                earlier,
+                avoided,
+                calls.pinned(),
+                calls.settings().isWaitForReady()),
+            switch (rpc.kind()) {
+              case READ, REPEATABLE -> CallAttempt.Kind.READ;
+              case BLOCKING -> CallAttempt.Kind.BLOCKING;
+              case WRITE -> CallAttempt.Kind.WRITE;
+            });
+    attempts = earlier + 1;
+    CallOptions options = attempt.addTo(GrpcCalls.OPTIONS.withDeadline(deadline));
+    ClientCall<Q, R> call = calls.context().channel().newCall(rpc.method(), options);
+    current = call;
+    // A stream of requests stays open until the response: etcd's grpc-proxy drops the responses of
+    // one that has ended.
+    boolean isStream = !rpc.method().getType().clientSendsOneMessage();
+    call.start(
+        new ResponseListener(attempt, callback, isStream ? call::halfClose : null),
+        GrpcCalls.headers(rpc, token));
+    call.request(2); // one response, and another one to detect a server that sends too many
+    call.sendMessage(request);
+    if (!isStream) {
+      call.halfClose();
+    }
+    if (isGivenUp()) {
+      // between two attempts, cancel() had nothing to cancel
+      call.cancel("the caller gave up", null);
+    }
+  }
+
+  private RequiredMember requiredMember() {
+    if (rpc.requiresLeader()) {
+      return rpc.kind() == Rpc.Idempotency.READ ? RequiredMember.QUORUM : RequiredMember.LEADER;
+    }
+    return rpc.isServedByLearners() ? RequiredMember.ANY : RequiredMember.VOTERS;
+  }
+
+  /** Records the failure of the attempt in flight. Recording it again changes nothing. */
+  void failed(AttemptFailure failure) {
+    if (failure != failures.last() && failure.endpoint() != null) {
+      refused(failure.endpoint(), failure.code());
+    }
+    boolean isRead = rpc.kind() == Rpc.Idempotency.READ;
+    ended(failure, isRead ? WriteOutcome.NOT_APPLIED : failure.outcome(request));
+  }
+
+  /** Records that the attempt in flight has ended with this outcome. */
+  void ended(AttemptFailure failure, WriteOutcome outcome) {
+    update(before -> before.with(failure, outcome));
+    current = null; // last: whoever sees no attempt in flight also sees its outcome
+  }
+
+  /** Reports refusals that show a change of the member: it is a learner, or has no leader. */
+  private void refused(Endpoint endpoint, Code code) {
+    if (code == Code.NOT_SUPPORTED_FOR_LEARNER || code == Code.NO_LEADER) {
+      calls.context().channel().refused(endpoint, code);
+    }
+    if (code == Code.NOT_SUPPORTED_FOR_LEARNER
+        && calls.context().reachability().isConnectedBeyond(Set.of(endpoint))) {
+      int counted = attempts;
+      attempts = counted - 1; // attempts at learners do not count
+    }
+  }
+
+  void update(UnaryOperator<FailedAttempts> change) {
+    FailedAttempts before = failures;
+    failures = change.apply(before);
+  }
+
+  /** Notifies the connection's listener that another attempt follows {@code failure}. */
+  void announceRetry(AttemptFailure failure) {
+    calls
+        .context()
+        .events()
+        .accept(new ConnectionEvent.Retried(rpc.operation(), attempts + 1, failure.code()));
+  }
+
+  /** Cancels the attempt in flight, if there is one. */
+  void cancel(String reason) {
+    ClientCall<Q, R> call = current;
+    if (call != null) {
+      call.cancel(reason, null);
+    }
+  }
+
+  /** Returns whether the caller, the deadline and the connection allow another attempt. */
+  boolean mayContinue() {
+    return !isGivenUp() && !deadline.isExpired() && !calls.context().inFlight().isClosed();
+  }
+
+  boolean isGivenUp() {
+    return result.isDone();
+  }
+
+  boolean isInFlight() {
+    return current != null;
+  }
+
+  long nanosLeft() {
+    return deadline.timeRemaining(TimeUnit.NANOSECONDS);
+  }
+
+  FailedAttempts failures() {
+    return failures;
+  }
+
+  /** Returns what the caller is told if the call fails now. */
+  CallFailure report() {
+    return new CallFailure(calls, rpc.operation(), request, attempts, failures);
+  }
+
+  /** Receives the single response of an attempt. */
+  private final class ResponseListener extends ClientCall.Listener<R> {
+    private final CallAttempt attempt;
+    private final AttemptCallback<R> callback;
+    private final @Nullable Runnable endOfStream; // null if the request was the only message
+    private @Nullable R response;
+
+    ResponseListener(
+        CallAttempt attempt, AttemptCallback<R> callback, @Nullable Runnable endOfStream) {
+      this.attempt = attempt;
+      this.callback = callback;
+      this.endOfStream = endOfStream;
+    }
+
+    @Override
+    public void onMessage(R message) {
+      response = message;
+      if (endOfStream != null) {
+        endOfStream.run();
+      }
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+      if (!status.isOk() && (response == null || endOfStream == null)) {
+        callback.ended(null, AttemptFailure.of(status, attempt, request));
+      } else if (response == null) {
+        Status empty =
+            Status.INTERNAL.withDescription("the server ended the call without an answer");
+        callback.ended(null, AttemptFailure.of(empty, attempt));
+      } else {
+        callback.ended(response, null);
+      }
+    }
+  }
+}

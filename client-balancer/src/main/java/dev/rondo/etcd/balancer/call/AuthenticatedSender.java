@@ -1,0 +1,125 @@
+package dev.rondo.etcd.balancer.call;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.login.Token;
+import dev.rondo.etcd.balancer.login.TokenSource;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the attempts of one unary call with a token. It waits for the token, and repeats an attempt
+ * with a new one if the server refuses it. The retry rules never see such a refusal: the endpoint
+ * has not failed, and nothing was applied.
+ */
+final class AuthenticatedSender<R> {
+  private final GrpcCalls calls;
+  private final TokenSource tokens;
+  private final AttemptSender<?, R> sender;
+  private volatile @Nullable Future<?> pendingToken;
+  private int renewals; // written by one attempt at a time
+
+  AuthenticatedSender(GrpcCalls calls, TokenSource tokens, AttemptSender<?, R> sender) {
+    this.calls = calls;
+    this.tokens = tokens;
+    this.sender = sender;
+  }
+
+  void send(Set<Endpoint> avoided, AttemptCallback<R> callback) {
+    Token token = tokens.current();
+    if (token != null) {
+      sendWith(token, avoided, callback);
+      return;
+    }
+    CompletableFuture<Token> next = tokens.next();
+    Future<?> timer = next.isDone() ? null : scheduleTimeout(next);
+    pendingToken = next;
+    var unused =
+        next.whenComplete(
+            (found, failure) -> {
+              pendingToken = null;
+              if (timer != null) {
+                timer.cancel(false);
+              }
+              if (failure == null) {
+                sendWith(found, avoided, callback);
+              } else {
+                callback.ended(
+                    null,
+                    failure instanceof AttemptFailure late
+                        ? late
+                        : AttemptFailure.ofLogin(failure, "given up before the login"));
+              }
+            });
+    if (sender.isGivenUp()) {
+      next.cancel(false);
+    }
+  }
+
+  private void sendWith(Token token, Set<Endpoint> avoided, AttemptCallback<R> callback) {
+    sender.send(
+        avoided,
+        token,
+        (response, failure) -> {
+          if (failure != null && needsNewToken(token, failure)) {
+            renewals++;
+            sender.ended(failure, WriteOutcome.NOT_APPLIED);
+            sender.announceRetry(failure);
+            send(avoided, callback);
+          } else {
+            callback.ended(response, failure);
+          }
+        });
+  }
+
+  private boolean needsNewToken(Token token, AttemptFailure failure) {
+    if (!TokenRefusal.isTokenRefused(failure.code())) {
+      return false;
+    }
+    tokens.refused(token);
+    return renewals < tokens.maxRenewals() && sender.mayContinue();
+  }
+
+  private @Nullable Future<?> scheduleTimeout(CompletableFuture<Token> next) {
+    try {
+      return calls
+          .scheduler()
+          .schedule(
+              () -> next.completeExceptionally(timedOut()),
+              sender.nanosLeft(),
+              TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException e) {
+      next.cancel(false); // the connection was closed concurrently
+      return null;
+    }
+  }
+
+  /** Returns the failure of a call that has waited for a token until its deadline. */
+  private AttemptFailure timedOut() {
+    EtcdException login = tokens.refusal().orElse(null);
+    if (login != null) {
+      return AttemptFailure.loginFailure(login);
+    }
+    String late = "not logged in within " + calls.settings().timeout();
+    AttemptFailure before = sender.failures().last();
+    // the first refusal is only the end of an old token
+    return renewals > 1 && before != null && TokenRefusal.isTokenRefused(before.code())
+        ? AttemptFailure.withoutToken(before.code(), late + ": " + before.detail())
+        : AttemptFailure.withoutToken(Code.DEADLINE_EXCEEDED, late);
+  }
+
+  /** Ends the wait for a token, if there is one. */
+  void cancel() {
+    Future<?> token = pendingToken;
+    if (token != null) {
+      token.cancel(false);
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package dev.rondo.etcd.balancer.call;
+
+import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.Rpc;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
+
+/**
+ * The retries of one unary call. They are made in laps: each lap tries every endpoint at most once,
+ * and there is a backoff before the next lap. Used by one attempt at a time.
+ */
+final class RetrySequence<R> implements FailsafeRetry.RetryableOperation<R> {
+  private final GrpcCalls calls;
+  private final Rpc<?, R> rpc;
+  private final AttemptSender<?, R> sender;
+  private final BiConsumer<Set<Endpoint>, AttemptCallback<R>> attempt;
+  private Set<Endpoint> visited = Set.of();
+  private int laps;
+
+  /**
+   * Creates the retries of a call whose first attempt has failed.
+   *
+   * @param attempt makes an attempt that avoids some endpoints
+   */
+  RetrySequence(
+      GrpcCalls calls,
+      Rpc<?, R> rpc,
+      AttemptSender<?, R> sender,
+      BiConsumer<Set<Endpoint>, AttemptCallback<R>> attempt) {
+    this.calls = calls;
+    this.rpc = rpc;
+    this.sender = sender;
+    this.attempt = attempt;
+  }
+
+  @Override
+  public boolean mayRetry(AttemptFailure failure) {
+    sender.failed(failure); // before the check for a close: see UnaryCall.connectionClosed
+    return sender.mayContinue()
+        && (calls.pinned() == null || wasRefusedThere(failure))
+        && (calls.settings().isWaitForReady() || !calls.context().reachability().isOutage())
+        && RetryRules.mayRetry(failure, rpc, calls.settings());
+  }
+
+  /** Returns whether the server was reached, but has certainly not processed the request. */
+  private static boolean wasRefusedThere(AttemptFailure failure) {
+    return failure.isUnprocessed() && failure.endpoint() != null;
+  }
+
+  @Override
+  public Duration backoff(AttemptFailure failure) {
+    sender.update(failures -> failures.withRetryAfter(failure));
+    CallContext context = calls.context();
+    Endpoint endpoint = failure.endpoint();
+    if (endpoint != null) {
+      Set<Endpoint> lap = new HashSet<>(visited);
+      boolean isNew = lap.add(endpoint); // if not, there was no other endpoint to pick
+      visited = lap;
+      context
+          .events()
+          .accept(new ConnectionEvent.Rotated(rpc.operation(), endpoint, failure.code()));
+      if (isNew && context.reachability().isConnectedBeyond(visited)) {
+        return Duration.ZERO;
+      }
+    }
+    visited = Set.of();
+    laps++;
+    return Duration.ofNanos(RetryRules.backoffNanos(laps, ThreadLocalRandom.current()));
+  }
+
+  /** The first lap is free; later attempts count against the connection's budget. */
+  @Override
+  public CompletableFuture<R> nextAttempt() {
+    return laps == 0
+        ? startAttempt()
+        : calls.context().budget().acquire(sender.nanosLeft()).thenCompose(none -> startAttempt());
+  }
+
+  private CompletableFuture<R> startAttempt() {
+    AttemptFailure before = Objects.requireNonNull(sender.failures().last());
+    sender.update(failures -> failures.withTimeLeft(sender.nanosLeft(), calls.timeoutNanos()));
+    if (sender.isGivenUp()) {
+      return CompletableFuture.failedFuture(before);
+    }
+    sender.announceRetry(before);
+    CompletableFuture<R> answer = new CompletableFuture<>();
+    attempt.accept(
+        visited,
+        (response, failure) -> {
+          if (failure == null) {
+            answer.complete(response);
+          } else {
+            answer.completeExceptionally(failure);
+          }
+        });
+    return answer;
+  }
+}

@@ -1,0 +1,31 @@
+package dev.rondo.etcd.balancer.channel;
+
+import dev.rondo.etcd.api.CallSettings;
+import dev.rondo.etcd.balancer.endpoint.PickPolicy;
+import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.balancer.login.UserCredentials;
+import dev.rondo.etcd.balancer.transport.LivenessSettings;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of a connection that never change, and that connections opened from it share. {@code
+ * ConnectionBuilder} describes each.
+ *
+ * @param executor null for the connection's own threads
+ * @param user null if calls carry no token
+ * @param proxy null for none
+ * @param dnsServers empty for those of the operating system
+ */
+public record ConnectionSettings(
+    CallSettings calls,
+    int maxResponseBytes,
+    @Nullable Executor executor,
+    PickPolicy policy,
+    LivenessSettings liveness,
+    GrpcTuning tuning,
+    @Nullable UserCredentials user,
+    @Nullable HttpProxy proxy,
+    List<InetSocketAddress> dnsServers) {}
