@@ -331,7 +331,6 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
 
   @Override
   public void onEvent(ConnectionEvent event) {
-
     events.dispatch(event);
   }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the attempts of one unary call with a token. It waits for the token, and repeats an attempt
- * with a new one if the server refuses it. The retry rules never see such a refusal: the endpoint
+ * with a new one if the server refuses it. That is no retry in the sense of the rules: the endpoint
  * has not failed, and nothing was applied.
  */
 final class AuthenticatedSender<R> {

@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the retries of a connection to a burst of 1000 and then 200 per second, so that thousands
- * of callers do not overload a cluster that refuses their calls. Retries at endpoints that a call
- * has not tried yet are not limited.
+ * Limits the retries of a connection to a burst and then a steady rate, so that thousands of
+ * callers do not overload a cluster that refuses their calls. Retries at endpoints that a call has
+ * not tried yet are not limited.
  *
  * <p>Each retry takes a token, and waits in a queue if there is none. Each successful call returns
  * two tokens, so the queue is empty a few round trips after the cluster has recovered.

@@ -36,9 +36,9 @@ final class RetryRules {
   }
 
   /**
-   * Returns how long to wait, in nanoseconds, after all endpoints have been tried: 25 ms at first,
-   * doubled each time up to 250 ms, and reduced by a random part of up to one half. The limit is
-   * low so that calls succeed soon after a leader election.
+   * Returns how long to wait, in nanoseconds, after all endpoints have been tried: doubled each
+   * time up to a limit, and reduced by a random part of up to one half. The limit is low so that
+   * calls succeed soon after a leader election.
    *
    * @param lap how many times all endpoints have been tried, at least 1
    */

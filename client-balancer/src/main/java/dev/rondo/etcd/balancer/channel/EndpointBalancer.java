@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * list of unhealthy endpoints: an endpoint is used exactly while it is connected.
  */
 final class EndpointBalancer extends LoadBalancer {
-
   private final Helper helper;
   private final ChannelContext channel;
   private final ContextTimers timers;
@@ -387,7 +386,6 @@ final class EndpointBalancer extends LoadBalancer {
 
   /** Does what the liveness monitor requires. */
   private final class Liveness implements LivenessActions {
-
     @Override
     public void probe(EndpointConnection connection) {
       EndpointConnector connector = connectors.get(connection.endpoint());

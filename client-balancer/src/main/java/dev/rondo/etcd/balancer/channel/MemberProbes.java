@@ -157,7 +157,6 @@ final class MemberProbes {
    * quorum as well. Others do not: a learner, or a member that is starting, sends them by itself.
    */
   void quorum(EndpointConnection connection, Duration limit, Consumer<Boolean> then) {
-
     send(
         connection,
         QUORUM_READ.method(),

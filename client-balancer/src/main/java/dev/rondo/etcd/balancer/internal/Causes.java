@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class Causes {
   private Causes() {}
 
-  /** Returns {@code failure} and its causes, the outermost first, as far as they have this type. */
+  /** Returns those of {@code failure} and its causes that have this type, the outermost first. */
   public static <T extends Throwable> Stream<T> ofType(Class<T> type, @Nullable Throwable failure) {
     return Stream.ofNullable(failure)
         .flatMap(first -> Stream.iterate(first, Objects::nonNull, Throwable::getCause))

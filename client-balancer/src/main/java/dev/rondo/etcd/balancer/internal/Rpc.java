@@ -26,7 +26,6 @@ public record Rpc<Q, R>(
     Idempotency kind,
     boolean requiresLeader,
     boolean isServedByLearners) {
-
   /** Creates an RPC that learners serve if it does not require a leader. */
   public Rpc(
       String operation,

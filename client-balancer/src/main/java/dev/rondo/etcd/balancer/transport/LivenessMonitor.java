@@ -14,14 +14,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects unresponsive endpoints. While attempts are in flight, it checks all connections 20 times
- * a second. It probes endpoints that are quiet while a response is due, avoids those that let the
- * probe wait, disconnects those that do not respond to it, and moves their reads.
+ * Detects unresponsive endpoints. While attempts are in flight, it checks all connections at each
+ * tick. It probes endpoints that are quiet while a response is due, avoids those that let the probe
+ * wait, disconnects those that do not respond to it, and moves their reads.
  *
  * <p>Runs in gRPC's synchronization context.
  */
 public final class LivenessMonitor {
-
   /** NATs and firewalls drop connections that are idle for more than a few minutes. */
   private static final Duration KEEP_WARM_INTERVAL = Duration.ofMinutes(1);
 

@@ -28,9 +28,8 @@ public record LivenessSettings(Duration quietThreshold, Duration probeTimeout) {
   private static final Duration STREAM_PROBE_INTERVAL = Duration.ofSeconds(2);
 
   /**
-   * Reads on a frozen endpoint continue on another one after a quarter of a second, when it is
-   * suspect, and writes end after two thirds. A healthy member responds to a status request from
-   * memory, so it misses the timeout only if it has no CPU time for all of it.
+   * A healthy member responds to a status request from memory, so it misses the timeout only if it
+   * has no CPU time for all of it.
    */
   public static final LivenessSettings DEFAULT =
       new LivenessSettings(Duration.ofMillis(100), Duration.ofMillis(500));

@@ -75,7 +75,6 @@ final class TickClock {
       now = tick; // no other thread writes it
       onTick.accept(tick);
     }
-
     if (isIdle.getAsBoolean()) {
       isRunning.set(false);
       if (isIdle.getAsBoolean()) {
