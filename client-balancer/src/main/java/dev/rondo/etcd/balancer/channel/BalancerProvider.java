@@ -34,7 +34,7 @@ final class BalancerProvider extends LoadBalancerProvider {
   /**
    * Creates a provider.
    *
-   * @param onOver is called at least once when {@link #isOver} has become true
+   * @param onOver is called whenever the channel is found to be {@linkplain #isOver over}
    */
   BalancerProvider(
       ChannelContext context,

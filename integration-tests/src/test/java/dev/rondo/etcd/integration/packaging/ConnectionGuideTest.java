@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the snippets about liveness and TLS contexts of the guide to endpoints. */
+/** Runs the snippets of the guide about a context of Netty and about replacing TLS. */
 @Timeout(60)
 class ConnectionGuideTest {
   private static final Path PAGE = Path.of("../docs/guide/endpoints-tls-login.md");
@@ -45,7 +45,6 @@ class ConnectionGuideTest {
 
   private static void connect(ConnectionBuilder<Etcd> builder, Path ca, Path certificate, Path key)
       throws IOException {
-    builder.liveness(Duration.ofMillis(100), Duration.ofSeconds(3));
     SslContext context = GrpcSslContexts.forClient().trustManager(ca.toFile()).build();
     builder.tls(Tls.builder().nettyContext(NettySslContext.of(context)).build());
 
@@ -58,7 +57,7 @@ class ConnectionGuideTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"Liveness", "A context of Netty", "Replacing TLS at run time"})
+  @ValueSource(strings = {"A context of Netty", "Replacing TLS at run time"})
   void theSnippetOfASectionIsPartOfThisTest(String heading) throws IOException {
     String page = Files.readString(PAGE);
     String snippet = page.substring(page.indexOf("# " + heading)).split("```(java\\R)?", -1)[1];
