@@ -38,7 +38,7 @@ final class ConnectionFactory {
       throw EtcdException.of(
           Code.INCOMPATIBLE_LIBRARY,
           WriteOutcome.NOT_APPLIED,
-          new EtcdException.Call("connect", null, 0),
+          "connect",
           FailureReason.ofIncompatibleLibrary(e),
           e);
     } catch (RuntimeException | Error e) { // such as one of the gRPC settings

@@ -125,8 +125,7 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
             : user.source()
                 .apply(GrpcCalls.forLogin(context, settings.calls()), channel::tokenChanged);
     this.calls = GrpcCalls.of(context, settings.calls(), tokens);
-    this.discovery =
-        new Discovery(source, dns, calls, scheduler, this::block, channel, events::dispatch);
+    this.discovery = new Discovery(source, dns, calls, this::block, channel, events::dispatch);
     channel.start();
     discovery.start();
     FailsafeRetry.warmUp(this::block, scheduler);
@@ -250,12 +249,7 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
       return true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw EtcdException.of(
-          Code.CANCELLED,
-          WriteOutcome.NOT_APPLIED,
-          new EtcdException.Call("wait", null, 0),
-          "interrupted",
-          e);
+      throw EtcdException.of(Code.CANCELLED, WriteOutcome.NOT_APPLIED, "wait", "interrupted", e);
     } finally {
       lock.unlock();
     }

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * @param reachability tells which endpoints are connected, and why others are not
  * @param inFlight all calls and streams that have not ended
  * @param budget limits retries
- * @param history detects restored clusters
+ * @param history detects restored clusters; belongs to the cluster of the channel
  * @param shared objects of which the connection has one each, by type
  * @param scheduler runs timers; tasks must not block
  * @param threads the connection's own threads; tasks may block

@@ -112,11 +112,7 @@ public final class InFlightCalls {
 
   /** Returns the failure of an {@code operation} that was started after the close. */
   public static EtcdException closed(String operation) {
-    return EtcdException.of(
-        Code.CLOSED,
-        WriteOutcome.NOT_APPLIED,
-        new EtcdException.Call(operation, null, 0),
-        CLOSED + ". Keep it open for as long as the application uses etcd",
-        null);
+    String detail = CLOSED + ". Keep it open for as long as the application uses etcd";
+    return EtcdException.of(Code.CLOSED, WriteOutcome.NOT_APPLIED, operation, detail, null);
   }
 }

@@ -73,12 +73,11 @@ public final class Discovery {
       EndpointSource source,
       DnsClient dns,
       Calls calls,
-      ScheduledExecutorService scheduler,
       Executor lookups,
       EndpointChannel channel,
       Consumer<ConnectionEvent> events) {
     this.calls = calls;
-    this.scheduler = scheduler;
+    this.scheduler = calls.scheduler();
     this.lookups = lookups;
     this.channel = channel;
     this.events = events;

@@ -28,6 +28,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -104,8 +105,6 @@ public final class DnsClient implements AutoCloseable {
   private List<InetAddress> queryAddresses(String host) throws UnknownHostException {
     try {
       return await(resolver -> resolver.resolveAll(host), MAX_DURATION.toNanos());
-    } catch (UnknownHostException e) {
-      throw e;
     } catch (DnsException e) {
       throw unknown(host, e);
     }
@@ -130,7 +129,7 @@ public final class DnsClient implements AutoCloseable {
       throw new DnsException("this machine knows no DNS server");
     }
     long end = nanoTime.getAsLong() + MAX_DURATION.toNanos();
-    List<String> failures = new ArrayList<>();
+    Set<String> failures = new LinkedHashSet<>();
     for (InetSocketAddress server : inTurn) {
       long left = end - nanoTime.getAsLong();
       if (left <= 0) {
@@ -139,10 +138,7 @@ public final class DnsClient implements AutoCloseable {
       try {
         return srvRecords(server, name, left);
       } catch (UnknownHostException | DnsException e) {
-        String failure = name(server) + " " + e.getMessage();
-        if (!failures.contains(failure)) {
-          failures.add(failure);
-        }
+        failures.add(name(server) + " " + e.getMessage());
       }
     }
     throw new DnsException(String.join(", ", failures));

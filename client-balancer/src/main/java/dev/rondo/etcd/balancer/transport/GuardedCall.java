@@ -6,6 +6,7 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -93,17 +94,13 @@ public final class GuardedCall<Q, R> extends ClientCall<Q, R> {
     }
   }
 
-  private interface CallAction<Q, R> {
-    void of(ClientCall<Q, R> call);
-  }
-
-  private void run(CallAction<Q, R> callAction) {
+  private void run(Consumer<ClientCall<Q, R>> action) {
     ClientCall<Q, R> below = call;
     if (below == null || isOver || isCancelled) { // gRPC throws if a call is used after its end
       return;
     }
     try {
-      callAction.of(below);
+      action.accept(below);
     } catch (Throwable e) {
       if (!isCancelled) {
         fail(e);
