@@ -49,8 +49,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that open connections use changed credential files. */
 @Timeout(60)
@@ -160,9 +158,8 @@ class CredentialReloadTest {
             });
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void allConnectionsAreReplacedOnceWithoutAFailedCall(boolean isByFiles) throws Exception {
+  @Test
+  void allConnectionsAreReplacedOnceForEachChangeWithoutAFailedCall() throws Exception {
     start(3);
     ExecutorService callers = Executors.newFixedThreadPool(4);
     AtomicBoolean isOver = new AtomicBoolean();
@@ -173,13 +170,10 @@ class CredentialReloadTest {
               .mapToObj(caller -> callers.submit(() -> callUntil(isOver, connection)))
               .toList();
 
-      if (isByFiles) {
-        show(CERTIFICATES.client("new"));
-      } else {
-        connection.replaceTls(showing(CERTIFICATES.client("new")).build());
-      }
-
+      show(CERTIFICATES.client("new"));
       awaitSeen(connection, "CN=new");
+      connection.replaceTls(showing(CERTIFICATES.client("replaced")));
+      awaitSeen(connection, "CN=replaced");
       isOver.set(true);
       for (Future<Integer> each : calling) {
         assertThat(each.get(10, TimeUnit.SECONDS)).isPositive(); // throws the failure of a call
@@ -190,7 +184,7 @@ class CredentialReloadTest {
                   event instanceof ConnectionEvent.Disconnected
                       || event instanceof ConnectionEvent.Retried)
           .isEmpty();
-      assertThat(servers).allSatisfy(server -> assertThat(server.proxy().accepted()).isEqualTo(2));
+      assertThat(servers).allSatisfy(server -> assertThat(server.proxy().accepted()).isEqualTo(3));
       assertThat(connection.endpoints())
           .allSatisfy(status -> assertThat(status.lastFailure()).isEmpty());
       await()
@@ -202,8 +196,11 @@ class CredentialReloadTest {
     }
   }
 
-  private static Tls.Builder showing(CertificateFiles identity) {
-    return Tls.builder().trust(CERTIFICATES.ca()).identity(identity.certificate(), identity.key());
+  private static Tls showing(CertificateFiles identity) {
+    return Tls.builder()
+        .trust(CERTIFICATES.ca())
+        .identity(identity.certificate(), identity.key())
+        .build();
   }
 
   @Test

@@ -135,7 +135,7 @@ class LeaseSurvivalTest {
               }
             });
       }
-      var before = sent.count();
+      long before = sent.count();
       var start = System.nanoTime();
 
       var member = faultyMember.of(cluster);
@@ -144,7 +144,7 @@ class LeaseSurvivalTest {
       memberFault.end(member);
       Pause.of(SHORT);
       var seconds = (System.nanoTime() - start) / 1e9;
-      long renewals = sent.count() - before;
+      var renewals = sent.count() - before;
 
       var most = 2 * seconds * (SHORT_LEASES / 5.0 + LONG_LEASES / 30.0);
       System.out.printf(
