@@ -134,9 +134,9 @@ public final class Engine implements AutoCloseable {
     membershipReconciler =
         new MembershipReconciler(settings, consensus, table, proposals, applied, executors);
     var leaderLeaseHandler = new LeaderLeaseHandler(consensus, applied, leases, proposals);
-    var desk = new PeerRequestHandler(leaderLeaseHandler, membershipReconciler);
-    replica.setRequestHandler(desk::handle);
-    leaderClient = new LeaderClient(settings, consensus, desk, executors);
+    var requestHandler = new PeerRequestHandler(leaderLeaseHandler, membershipReconciler);
+    replica.setRequestHandler(requestHandler::handle);
+    leaderClient = new LeaderClient(settings, consensus, requestHandler, executors);
     membershipRequests =
         new MembershipRequestHandler(
             settings,
@@ -251,7 +251,7 @@ public final class Engine implements AutoCloseable {
     var header = responseHeaders.now();
     var request = LeaseKeepAliveRequest.newBuilder().setID(id);
     return leaderClient
-        .send(PeerQuestion.newBuilder().setLeaseRenew(request).build())
+        .send(PeerRequest.newBuilder().setLeaseRenew(request).build())
         .thenApply(answer -> answer.getLeaseRenew().toBuilder().setHeader(header).build());
   }
 
@@ -262,7 +262,7 @@ public final class Engine implements AutoCloseable {
   public CompletableFuture<LeaseTimeToLiveResponse> leaseTimeToLive(
       LeaseTimeToLiveRequest request) {
     return leaderClient
-        .send(PeerQuestion.newBuilder().setLeaseTimeToLive(request).build())
+        .send(PeerRequest.newBuilder().setLeaseTimeToLive(request).build())
         .thenApply(
             answer ->
                 answer.getLeaseTimeToLive().toBuilder().setHeader(responseHeaders.now()).build());

@@ -42,8 +42,8 @@ final class LeaderClient implements AutoCloseable {
    * Sends a request to the leader. Fails with the leader's error, NO_LEADER, TIMEOUT or STOPPED.
    * Cancelling the future stops the retries.
    */
-  CompletableFuture<PeerAnswer> send(PeerQuestion question) {
-    var pendingLeaderRequest = new PendingLeaderRequest(question);
+  CompletableFuture<PeerResponse> send(PeerRequest request) {
+    var pendingLeaderRequest = new PendingLeaderRequest(request);
     pendingLeaderRequest.attempt();
     if (!pendingLeaderRequest.result.isDone()) {
       pendingLeaderRequest.keepOpen();
@@ -58,10 +58,10 @@ final class LeaderClient implements AutoCloseable {
   }
 
   private final class PendingLeaderRequest {
-    private final PeerQuestion request;
-    private final CompletableFuture<PeerAnswer> result = new CompletableFuture<>();
+    private final PeerRequest request;
+    private final CompletableFuture<PeerResponse> result = new CompletableFuture<>();
 
-    PendingLeaderRequest(PeerQuestion request) {
+    PendingLeaderRequest(PeerRequest request) {
       this.request = request;
     }
 
@@ -107,7 +107,7 @@ final class LeaderClient implements AutoCloseable {
       }
     }
 
-    private void answered(@Nullable PeerAnswer answer) {
+    private void answered(@Nullable PeerResponse answer) {
       if (answer == null || answer.getRefusal().equals(EtcdError.NOT_LEADER.name())) {
         engineExecutors.after(RETRY, this::attempt);
       } else if (answer.hasRefusal()) {
@@ -118,9 +118,9 @@ final class LeaderClient implements AutoCloseable {
     }
   }
 
-  private static @Nullable PeerAnswer parse(@Nullable ByteString answer) {
+  private static @Nullable PeerResponse parse(@Nullable ByteString answer) {
     try {
-      return answer == null ? null : PeerAnswer.parseFrom(answer);
+      return answer == null ? null : PeerResponse.parseFrom(answer);
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("cannot parse a peer's response", e);
     }

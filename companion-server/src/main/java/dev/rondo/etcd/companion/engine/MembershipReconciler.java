@@ -62,13 +62,13 @@ final class MembershipReconciler implements AutoCloseable {
   }
 
   /** Handles a ping, by which a member announces that it is running. */
-  Welcome handlePing(long member) {
+  PingResponse handlePing(long member) {
     boolean isNews =
         consensus.isLeader() && table.find(member).isPresent() && announced.add(member);
     if (isNews) {
       reconcile();
     }
-    return Welcome.newBuilder().setRemoved(table.isRemoved(member)).build();
+    return PingResponse.newBuilder().setRemoved(table.isRemoved(member)).build();
   }
 
   /**

@@ -116,7 +116,7 @@ final class MembershipRequestHandler {
 
   CompletableFuture<MemberPromoteResponse> promote(MemberPromoteRequest request) {
     return leader
-        .send(PeerQuestion.newBuilder().setMemberPromote(request).build())
+        .send(PeerRequest.newBuilder().setMemberPromote(request).build())
         .thenApply(
             answer ->
                 answer.getMemberPromote().toBuilder()

@@ -35,7 +35,7 @@ final class PeerMonitor implements AutoCloseable {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
 
   private static final ByteString PING =
-      PeerQuestion.newBuilder().setGreeting(Greeting.getDefaultInstance()).build().toByteString();
+      PeerRequest.newBuilder().setPing(PingRequest.getDefaultInstance()).build().toByteString();
 
   private final EngineSettings settings;
   private final Consensus consensus;
@@ -126,7 +126,7 @@ final class PeerMonitor implements AutoCloseable {
 
   private void pingAnswered(ByteString answer) {
     try {
-      if (PeerAnswer.parseFrom(answer).getWelcome().getRemoved()) {
+      if (PeerResponse.parseFrom(answer).getPing().getRemoved()) {
         removalDetector.removed(settings.memberId());
       }
     } catch (InvalidProtocolBufferException e) {

@@ -16,46 +16,45 @@ final class PeerRequestHandler {
   }
 
   CompletableFuture<ByteString> handle(long from, ByteString message) {
-    PeerQuestion question;
+    PeerRequest request;
     try {
-      question = PeerQuestion.parseFrom(message);
+      request = PeerRequest.parseFrom(message);
     } catch (InvalidProtocolBufferException e) {
       return CompletableFuture.failedFuture(e);
     }
-    return handle(from, question).thenApply(PeerAnswer::toByteString);
+    return handle(from, request).thenApply(PeerResponse::toByteString);
   }
 
   /**
    * Handles a request. If it is refused with an etcd error, the future completes with a response
    * that names the error.
    */
-  CompletableFuture<PeerAnswer> handle(long from, PeerQuestion question) {
-    return reply(from, question)
-        .thenApply(PeerAnswer.Builder::build)
+  CompletableFuture<PeerResponse> handle(long from, PeerRequest request) {
+    return reply(from, request)
+        .thenApply(PeerResponse.Builder::build)
         .exceptionally(PeerRequestHandler::refusal);
   }
 
-  private CompletableFuture<PeerAnswer.Builder> reply(long from, PeerQuestion question) {
-    var answer = PeerAnswer.newBuilder();
-    return switch (question.getQuestionCase()) {
+  private CompletableFuture<PeerResponse.Builder> reply(long from, PeerRequest request) {
+    var response = PeerResponse.newBuilder();
+    return switch (request.getRequestCase()) {
       case LEASE_RENEW ->
-          leaseHandler.renew(question.getLeaseRenew().getID()).thenApply(answer::setLeaseRenew);
+          leaseHandler.renew(request.getLeaseRenew().getID()).thenApply(response::setLeaseRenew);
       case LEASE_TIME_TO_LIVE ->
           leaseHandler
-              .timeToLive(question.getLeaseTimeToLive())
-              .thenApply(answer::setLeaseTimeToLive);
+              .timeToLive(request.getLeaseTimeToLive())
+              .thenApply(response::setLeaseTimeToLive);
       case MEMBER_PROMOTE ->
-          membership.promote(question.getMemberPromote()).thenApply(answer::setMemberPromote);
-      case GREETING ->
-          CompletableFuture.completedFuture(answer.setWelcome(membership.handlePing(from)));
-      case QUESTION_NOT_SET ->
+          membership.promote(request.getMemberPromote()).thenApply(response::setMemberPromote);
+      case PING -> CompletableFuture.completedFuture(response.setPing(membership.handlePing(from)));
+      case REQUEST_NOT_SET ->
           CompletableFuture.failedFuture(new IllegalStateException("an empty request"));
     };
   }
 
-  private static PeerAnswer refusal(Throwable failure) {
+  private static PeerResponse refusal(Throwable failure) {
     if (FutureFailures.cause(failure) instanceof EtcdErrorException refused) {
-      return PeerAnswer.newBuilder().setRefusal(refused.error().name()).build();
+      return PeerResponse.newBuilder().setRefusal(refused.error().name()).build();
     }
     throw new IllegalStateException("a peer's request failed", failure);
   }

@@ -40,8 +40,9 @@ final class Replica implements StateMachine {
     this.saved = saved;
   }
 
-  void setRequestHandler(BiFunction<Long, ByteString, CompletableFuture<ByteString>> desk) {
-    this.requestHandler = desk;
+  void setRequestHandler(
+      BiFunction<Long, ByteString, CompletableFuture<ByteString>> requestHandler) {
+    this.requestHandler = requestHandler;
   }
 
   @Override

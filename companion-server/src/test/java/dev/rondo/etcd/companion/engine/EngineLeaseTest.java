@@ -201,11 +201,11 @@ class EngineLeaseTest {
   @Test
   void followersAskTheLeader() {
     consensus.others =
-        (to, question) -> {
+        (to, request) -> {
           assertThat(to).isEqualTo(OTHER);
           var response = LeaseKeepAliveResponse.newBuilder().setTTL(42);
           return CompletableFuture.completedFuture(
-              PeerAnswer.newBuilder().setLeaseRenew(response).build());
+              PeerResponse.newBuilder().setLeaseRenew(response).build());
         };
 
     consensus.follow(OTHER, 3);

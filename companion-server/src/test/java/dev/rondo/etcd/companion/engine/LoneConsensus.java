@@ -38,8 +38,8 @@ final class LoneConsensus implements Consensus {
   private final List<CompletableFuture<Long>> heldReads = new ArrayList<>();
   final Map<Long, Long> matches = new HashMap<>();
   final List<Configuration> configurations = new ArrayList<>();
-  BiFunction<Long, PeerQuestion, CompletableFuture<PeerAnswer>> others =
-      (to, question) -> CompletableFuture.failedFuture(new NotDeliveredException("nobody there"));
+  BiFunction<Long, PeerRequest, CompletableFuture<PeerResponse>> others =
+      (to, request) -> CompletableFuture.failedFuture(new NotDeliveredException("nobody there"));
   @Nullable RuntimeException refusal;
   boolean loses; // the answer, not the entry
   boolean holds;
@@ -205,8 +205,8 @@ final class LoneConsensus implements Consensus {
   public CompletableFuture<ByteString> sendRequest(long member, ByteString message) {
     try {
       return others
-          .apply(member, PeerQuestion.parseFrom(message))
-          .thenApply(PeerAnswer::toByteString);
+          .apply(member, PeerRequest.parseFrom(message))
+          .thenApply(PeerResponse::toByteString);
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }

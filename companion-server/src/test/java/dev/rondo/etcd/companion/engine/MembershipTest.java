@@ -53,15 +53,15 @@ class MembershipTest {
     return done(engine.memberList(MemberListRequest.getDefaultInstance())).getMembersList();
   }
 
-  private void greet(long from) {
-    var greeting = PeerQuestion.newBuilder().setGreeting(Greeting.getDefaultInstance()).build();
-    done(member.machine.handleRequest(from, greeting.toByteString()));
+  private void ping(long from) {
+    var ping = PeerRequest.newBuilder().setPing(PingRequest.getDefaultInstance()).build();
+    done(member.machine.handleRequest(from, ping.toByteString()));
   }
 
   /** A learner that runs and has the whole log. */
   private long addedLearner() {
     long id = add(true).getMember().getID();
-    greet(id);
+    ping(id);
     consensus.matches.put(id, consensus.committedIndex());
     return id;
   }
@@ -121,7 +121,7 @@ class MembershipTest {
 
   @Test
   void whoWasNeverAddedIsNotTakenIn() {
-    greet(OTHER);
+    ping(OTHER);
     member.time.advance(TICK);
 
     assertThat(consensus.configurations).hasSize(1);
@@ -130,7 +130,7 @@ class MembershipTest {
   @Test
   void anAddedVoterLearnsFirstAndVotesWhenItHasCaughtUp() {
     long id = add(false).getMember().getID();
-    greet(id);
+    ping(id);
     member.time.advance(TICK);
     assertThat(consensus.configuration()).isEqualTo(new Configuration(Set.of(ID), Set.of(id)));
 
@@ -147,7 +147,7 @@ class MembershipTest {
     }
     long id = add(true).getMember().getID();
     assertRefused(promote(id), EtcdError.LEARNER_NOT_READY);
-    greet(id);
+    ping(id);
     consensus.matches.put(id, consensus.committedIndex() * 9 / 10 - 1);
     assertRefused(promote(id), EtcdError.LEARNER_NOT_READY);
 
@@ -170,9 +170,9 @@ class MembershipTest {
   void followersLetTheLeaderPromote() {
     consensus.follow(OTHER, 3);
     consensus.others =
-        (to, question) ->
+        (to, request) ->
             CompletableFuture.completedFuture(
-                PeerAnswer.newBuilder().setRefusal(EtcdError.LEARNER_NOT_READY.name()).build());
+                PeerResponse.newBuilder().setRefusal(EtcdError.LEARNER_NOT_READY.name()).build());
 
     assertRefused(promote(7), EtcdError.LEARNER_NOT_READY);
   }
@@ -199,7 +199,7 @@ class MembershipTest {
     long other = addedVoter();
     publish(other);
     consensus.others =
-        (to, question) -> CompletableFuture.completedFuture(PeerAnswer.getDefaultInstance());
+        (to, request) -> CompletableFuture.completedFuture(PeerResponse.getDefaultInstance());
     member.time.advance(Duration.ofSeconds(6));
 
     var removal = engine.memberRemove(MemberRemoveRequest.newBuilder().setID(ID).build());
@@ -213,7 +213,7 @@ class MembershipTest {
 
   private long addedVoter() {
     long id = add(false).getMember().getID();
-    greet(id);
+    ping(id);
     consensus.matches.put(id, consensus.committedIndex());
     member.time.advance(TICK);
     return id;
@@ -232,9 +232,11 @@ class MembershipTest {
     engine.onRemoved(told::incrementAndGet);
     addedLearner();
     consensus.others =
-        (to, question) ->
+        (to, request) ->
             CompletableFuture.completedFuture(
-                PeerAnswer.newBuilder().setWelcome(Welcome.newBuilder().setRemoved(true)).build());
+                PeerResponse.newBuilder()
+                    .setPing(PingResponse.newBuilder().setRemoved(true))
+                    .build());
     consensus.loseLeader();
 
     member.time.advance(Duration.ofSeconds(3));
@@ -243,16 +245,16 @@ class MembershipTest {
   }
 
   @Test
-  void greetingsOfRemovedMembersAreAnsweredSo() throws Exception {
+  void pingsOfRemovedMembersAreAnsweredSo() throws Exception {
     long id = addedLearner();
     var removal = engine.memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
     member.time.advance(TICK);
     done(removal);
 
-    var greeting = PeerQuestion.newBuilder().setGreeting(Greeting.getDefaultInstance()).build();
-    var answer = done(member.machine.handleRequest(id, greeting.toByteString()));
+    var ping = PeerRequest.newBuilder().setPing(PingRequest.getDefaultInstance()).build();
+    var answer = done(member.machine.handleRequest(id, ping.toByteString()));
 
-    assertThat(PeerAnswer.parseFrom(answer).getWelcome().getRemoved()).isTrue();
+    assertThat(PeerResponse.parseFrom(answer).getPing().getRemoved()).isTrue();
   }
 
   @Test
@@ -265,7 +267,7 @@ class MembershipTest {
     assertRefused(engine.memberAdd(request), EtcdError.UNHEALTHY);
 
     consensus.others =
-        (to, question) -> CompletableFuture.completedFuture(PeerAnswer.getDefaultInstance());
+        (to, request) -> CompletableFuture.completedFuture(PeerResponse.getDefaultInstance());
     member.time.advance(Duration.ofSeconds(4));
     assertRefused(engine.memberAdd(request), EtcdError.UNHEALTHY);
     member.time.advance(Duration.ofSeconds(2));
@@ -279,12 +281,12 @@ class MembershipTest {
     var request = MemberAddRequest.newBuilder().addPeerURLs("http://third:1").build();
     var answers = consensus.others;
     consensus.others =
-        (to, question) -> CompletableFuture.completedFuture(PeerAnswer.getDefaultInstance());
+        (to, request) -> CompletableFuture.completedFuture(PeerResponse.getDefaultInstance());
     member.time.advance(Duration.ofSeconds(6));
     consensus.others = answers;
     member.time.advance(TICK);
     consensus.others =
-        (to, question) -> CompletableFuture.completedFuture(PeerAnswer.getDefaultInstance());
+        (to, request) -> CompletableFuture.completedFuture(PeerResponse.getDefaultInstance());
     member.time.advance(TICK);
 
     assertRefused(engine.memberAdd(request), EtcdError.UNHEALTHY);
@@ -329,7 +331,7 @@ class MembershipTest {
   @Test
   void leadershipGoesToANewVoterAsSoonAsItVotes() {
     long id = add(false).getMember().getID();
-    greet(id);
+    ping(id);
     var moved = moveTo(id);
     member.time.advance(TICK);
     assertThat(moved).isNotDone();

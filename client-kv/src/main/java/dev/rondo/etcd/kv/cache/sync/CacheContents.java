@@ -112,7 +112,7 @@ final class CacheContents {
       return List.of();
     }
     var batch = new CacheBatch(after.revision(), changes, isDifference);
-    notifiers.forEach(teller -> teller.offer(before, after, batch));
+    notifiers.forEach(notifier -> notifier.offer(before, after, batch));
     return notifiers;
   }
 
@@ -144,28 +144,28 @@ final class CacheContents {
 
   /** Adds a listener; returns null if the cache has ended. */
   @Nullable CacheNotifier listen(CacheListener listener, Executor executor) {
-    CacheNotifier teller;
+    CacheNotifier notifier;
     lock.lock();
     try {
       HeldSnapshot held = latest;
       if (held == null) {
         return null;
       }
-      teller = new CacheNotifier(this, listener, executor, held);
+      notifier = new CacheNotifier(this, listener, executor, held);
       List<CacheNotifier> more = new ArrayList<>(notifiers);
-      more.add(teller);
+      more.add(notifier);
       notifiers = List.copyOf(more);
     } finally {
       lock.unlock();
     }
-    teller.wake();
-    return teller;
+    notifier.wake();
+    return notifier;
   }
 
-  void forget(CacheNotifier teller) {
+  void forget(CacheNotifier notifier) {
     lock.lock();
     try {
-      notifiers = notifiers.stream().filter(other -> other != teller).toList();
+      notifiers = notifiers.stream().filter(other -> other != notifier).toList();
     } finally {
       lock.unlock();
     }
@@ -183,11 +183,11 @@ final class CacheContents {
     } finally {
       lock.unlock();
     }
-    for (CacheNotifier teller : last) {
+    for (CacheNotifier notifier : last) {
       if (reason == null) {
-        teller.close();
+        notifier.close();
       } else {
-        teller.end(reason);
+        notifier.end(reason);
       }
     }
   }
