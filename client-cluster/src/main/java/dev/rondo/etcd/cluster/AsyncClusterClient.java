@@ -34,7 +34,6 @@ import java.util.function.Function;
 public class AsyncClusterClient {
   private static final RangeRequest ANY_READ =
       RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[1])).setCountOnly(true).build();
-  private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
 
   private final Calls calls;
 
@@ -132,16 +131,11 @@ public class AsyncClusterClient {
     var read = Rpc.read(rpc.operation(), KVGrpc.getRangeMethod(), answer -> answer.getHeader());
     return ChainedCall.of(
         rpc.operation(),
-        within(timeout.dividedBy(4)).background().call(read, ANY_READ, Function.identity()),
+        calls.within(timeout.dividedBy(4)).background().call(read, ANY_READ, Function.identity()),
         (response, failure) -> {
           long spent = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-          return within(timeout.minusMillis(spent)).call(rpc, request, result);
+          return calls.within(timeout.minusMillis(spent)).call(rpc, request, result);
         });
-  }
-
-  private Calls within(Duration timeout) {
-    Duration valid = timeout.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : timeout;
-    return calls.with(calls.settings().with(call -> call.timeout(valid)));
   }
 
   private static long checked(MemberId member) {

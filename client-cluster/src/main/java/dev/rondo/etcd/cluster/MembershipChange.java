@@ -7,7 +7,6 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
-import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Timer;
 import dev.rondo.etcd.cluster.maintenance.AsyncMaintenanceClient;
 import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
@@ -309,8 +308,8 @@ final class MembershipChange implements AutoCloseable {
       TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw Blocking.abandoned(
-          operation, WriteOutcome.UNKNOWN, Code.CANCELLED, "interrupted between two steps", e);
+      throw EtcdException.of(
+          Code.CANCELLED, WriteOutcome.UNKNOWN, operation, "interrupted between two steps", e);
     }
   }
 

@@ -27,8 +27,6 @@ import java.util.concurrent.TimeUnit;
  */
 public final class CoordinationClient {
   private static final Duration TTL = Duration.ofSeconds(10);
-  private static final Duration MIN_TTL = Duration.ofSeconds(1);
-  private static final Duration MAX_TTL = Duration.ofHours(2_500_000); // the limit of etcd
 
   private final Connection connection;
   private final Recipes recipes;
@@ -79,7 +77,7 @@ public final class CoordinationClient {
    * @param ttl at least one second; rounded up to whole seconds, and the server may grant more
    */
   public CoordinationClient withTtl(Duration ttl) {
-    checkTtl(ttl);
+    LeaseClient.checkTtl(ttl);
     return new CoordinationClient(
         connection,
         recipes.with(new SharedSession(connection, leases, ttl, recipes.tasks())),
@@ -111,7 +109,7 @@ public final class CoordinationClient {
    *     time to stop; at most a third of the time to live
    */
   public Session session(Duration ttl, Duration margin) {
-    checkTtl(ttl);
+    LeaseClient.checkTtl(ttl);
     if (margin.isNegative()) {
       throw new IllegalArgumentException("margin must be at least PT0S, was " + margin);
     }
@@ -187,13 +185,5 @@ public final class CoordinationClient {
   /** Returns a counter. Keep it: it remembers the ids that it has reserved. */
   public Counter counter(String name) {
     return new Counter(recipes, name);
-  }
-
-  /** Refuses now what the lease client would refuse when the first lease is needed. */
-  private static void checkTtl(Duration ttl) {
-    if (ttl.compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0) {
-      throw new IllegalArgumentException(
-          "ttl must be between " + MIN_TTL + " and " + MAX_TTL + ", was " + ttl);
-    }
   }
 }

@@ -110,7 +110,8 @@ final class QueueKey {
    *     outage
    */
   void remove(CompletableFuture<Void> wait) {
-    session.releaseWait().start(delete(), wait);
+    var unused =
+        session.releaseWait().start(delete()).handle((deleted, failure) -> wait.complete(null));
   }
 
   /** Deletes the key as {@link #remove(CompletableFuture)} does. */

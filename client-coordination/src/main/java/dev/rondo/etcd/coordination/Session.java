@@ -4,8 +4,10 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.OutageWait;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.lease.KeptLease;
 import java.time.Duration;
 import java.util.HashMap;
@@ -36,7 +38,7 @@ public final class Session implements AutoCloseable {
   private final Duration margin;
   private final Executor tasks;
   private final LeftoverKeys leftovers;
-  private final ReleaseWait releaseWait;
+  private final OutageWait releaseWait;
 
   /** Random, so that no key of the application looks like one of a lock. */
   private final long firstNumber = ThreadLocalRandom.current().nextLong(100_000_000, 900_000_000);
@@ -57,7 +59,7 @@ public final class Session implements AutoCloseable {
     this.margin = margin;
     this.tasks = tasks;
     this.leftovers = new LeftoverKeys(connection, lease, tasks, this::isReleased);
-    this.releaseWait = new ReleaseWait(connection, tasks);
+    this.releaseWait = new OutageWait(this::isOutage, tasks);
     lease.onExpiring(margin, this::end);
     var unused = lease.whenLost().whenComplete((loss, closed) -> end());
   }
@@ -101,8 +103,13 @@ public final class Session implements AutoCloseable {
         });
   }
 
-  ReleaseWait releaseWait() {
+  OutageWait releaseWait() {
     return releaseWait;
+  }
+
+  private boolean isOutage() {
+    return connection.endpoints().stream()
+        .noneMatch(status -> status.state() == EndpointStatus.State.CONNECTED);
   }
 
   boolean isOf(Connection other) {

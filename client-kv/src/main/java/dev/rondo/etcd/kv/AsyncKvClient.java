@@ -17,7 +17,7 @@ import dev.rondo.etcd.kv.cache.sync.WatchedKeyCache;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchOptions;
-import dev.rondo.etcd.kv.watch.stream.ResumableWatch;
+import dev.rondo.etcd.kv.watch.stream.WatchHandle;
 import dev.rondo.etcd.wire.CompactionRequest;
 import dev.rondo.etcd.wire.CompactionResponse;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
@@ -386,7 +386,7 @@ public class AsyncKvClient {
    */
   public CompletableFuture<Watch> watch(
       KeyRange range, Consumer<WatchOptions> options, WatchListener listener) {
-    return ResumableWatch.over(calls, namespace, range, WatchOptions.of(options), listener).start();
+    return new WatchHandle(calls, namespace, range, WatchOptions.of(options), listener).start();
   }
 
   /** Returns a client for the keys under a prefix; see {@link KvClient#namespace(String)}. */

@@ -18,7 +18,7 @@ import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchIterator;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchOptions;
-import dev.rondo.etcd.kv.watch.stream.ResumableWatch;
+import dev.rondo.etcd.kv.watch.stream.WatchHandle;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -303,7 +303,7 @@ public class KvClient {
    * @throws EtcdException as for the method with a listener
    */
   public WatchIterator watchIterator(KeyRange range, Consumer<WatchOptions> options) {
-    return ResumableWatch.iterate(calls, namespace, range, WatchOptions.of(options));
+    return WatchHandle.iterate(calls, namespace, range, WatchOptions.of(options));
   }
 
   /**

@@ -11,6 +11,8 @@ import dev.rondo.etcd.balancer.internal.ChainedCall;
 import dev.rondo.etcd.balancer.internal.MalformedResponse;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.TaskFuture;
+import dev.rondo.etcd.balancer.internal.TaskLoop;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
 import dev.rondo.etcd.wire.LeaseGrpc;
@@ -38,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public class AsyncLeaseClient {
   private static final Duration MIN_TTL = Duration.ofSeconds(1);
   private static final Duration MAX_TTL = Duration.ofHours(2_500_000); // 9e9 s, the limit of etcd
-  private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
+
   private static final String GRANT = "lease grant";
   private static final String REVOKE = "lease revoke";
   private static final String KEEP = "lease keep";
@@ -77,7 +79,7 @@ public class AsyncLeaseClient {
   /** Returns a client whose calls end with the timeout of the call that began at {@code start}. */
   private AsyncLeaseClient withTimeLeft(long start) {
     Duration left = calls.settings().timeout().minusNanos(System.nanoTime() - start);
-    return with(call -> call.timeout(left.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : left));
+    return new AsyncLeaseClient(calls.within(left), namespace);
   }
 
   /**
@@ -226,7 +228,7 @@ public class AsyncLeaseClient {
     }
     LeaseRenewer renewer = renewer();
     RenewedLease lease = RenewedLease.existing(renewer, id, calls.executor());
-    TaskFuture<KeptLease> kept = new TaskFuture<>(KEEP, calls.completion());
+    TaskFuture<KeptLease> kept = new TaskFuture<>(KEEP, WriteOutcome.UNKNOWN, calls.completion());
     CompletableFuture<?> unused =
         lease.confirmation().whenComplete((none, failure) -> kept.end(lease, failure));
     unused =
@@ -236,24 +238,22 @@ public class AsyncLeaseClient {
                 lease.release();
               }
             });
-    lease.start();
     Duration timeout = calls.settings().timeout();
-    renewer.run(() -> lease.confirmWithin(timeout, () -> unconfirmed(lease, timeout)));
+    Runnable timedOut =
+        () -> lease.confirmation().completeExceptionally(unconfirmed(lease, timeout));
+    TaskLoop tasks = renewer.tasks();
+    tasks.execute(() -> kept.startDeadline(tasks, timeout, timedOut)); // before the wait can end
+    lease.start();
     return kept;
   }
 
   private EtcdException unconfirmed(KeptLease lease, Duration timeout) {
     String operation = LeaseRenewer.KEEP_ALIVE.operation();
+    String detail = "no response within " + timeout;
+    EtcdException last = lease.status().reason().orElse(null);
     return calls
         .outage(operation, timeout)
-        .orElseGet(
-            () ->
-                EtcdException.of(
-                    Code.DEADLINE_EXCEEDED,
-                    WriteOutcome.UNKNOWN,
-                    operation,
-                    calls.withReason("no response within " + timeout, null),
-                    lease.status().reason().orElse(null)));
+        .orElseGet(() -> calls.timedOut(operation, WriteOutcome.UNKNOWN, detail, last));
   }
 
   /** Grants a lease under the id of one that was lost, and keeps it. */
@@ -361,11 +361,15 @@ public class AsyncLeaseClient {
     return LeaseId.of(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
   }
 
-  private static long seconds(Duration ttl) {
+  static void checkTtl(Duration ttl) {
     if (ttl.compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0) {
       throw new IllegalArgumentException(
           "ttl must be between " + MIN_TTL + " and " + MAX_TTL + ", was " + ttl);
     }
+  }
+
+  private static long seconds(Duration ttl) {
+    checkTtl(ttl);
     return ttl.getNano() == 0 ? ttl.getSeconds() : ttl.getSeconds() + 1;
   }
 

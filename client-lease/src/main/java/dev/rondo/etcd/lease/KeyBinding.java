@@ -4,8 +4,10 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Backoff;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.TaskFuture;
 import dev.rondo.etcd.balancer.internal.Timer;
 import dev.rondo.etcd.lease.BindingRpcs.StoredKey;
 import dev.rondo.etcd.lease.watch.BoundKeyWatcher;
@@ -43,7 +45,6 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   private @Nullable Request next; // sent when the lease is not lost and nothing is in flight
   private @Nullable Request inFlight;
   private @Nullable TaskFuture<Void> bindingFuture; // for the last bind or unbind
-  private @Nullable Timer timeout; // of the last bind
   private @Nullable Timer retry;
 
   KeyBinding(RegrantingLease lease, Calls calls, Bytes key, Bytes fullKey) {
@@ -68,10 +69,10 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
         newWaiter.whenComplete(
             (bound, failure) -> {
               if (newWaiter.isCancelled()) {
-                lease.run(() -> cancelled(newWaiter));
+                lease.tasks().execute(() -> cancelled(newWaiter));
               }
             });
-    timeout = lease.after(calls.settings().timeout(), this::timedOut);
+    newWaiter.startDeadline(lease.tasks(), calls.settings().timeout(), this::timedOut);
     backoff.reset();
     value = newValue;
     isBound = true;
@@ -96,7 +97,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   }
 
   private void endWait(@Nullable EtcdException failure) {
-    Timer.stop(timeout);
+
     if (bindingFuture != null) {
       TaskFuture<Void> ended = bindingFuture;
       bindingFuture = null;
@@ -124,19 +125,23 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
 
   @Override
   public void onPut(LeaseId owner) {
-    lease.run(
-        () -> {
-          boolean isOwnExpected =
-              inFlight == null ? status.state() == BoundKey.State.BOUND : inFlight != Request.CHECK;
-          if (!isOwnExpected || !owner.equals(lease.id())) {
-            doubt();
-          }
-        });
+    lease
+        .tasks()
+        .execute(
+            () -> {
+              boolean isOwnExpected =
+                  inFlight == null
+                      ? status.state() == BoundKey.State.BOUND
+                      : inFlight != Request.CHECK;
+              if (!isOwnExpected || !owner.equals(lease.id())) {
+                doubt();
+              }
+            });
   }
 
   @Override
   public void onDoubt() {
-    lease.run(this::doubt);
+    lease.tasks().execute(this::doubt);
   }
 
   private void doubt() {
@@ -173,7 +178,8 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
     var unused =
         send(now)
             .whenComplete(
-                (stored, failure) -> lease.run(() -> answered(now, generation, stored, failure)));
+                (stored, failure) ->
+                    lease.tasks().execute(() -> answered(now, generation, stored, failure)));
   }
 
   private CompletableFuture<StoredKey> send(Request request) {
@@ -197,7 +203,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
       if (stored != null) {
         succeeded(stored);
       } else if (request == Request.CHECK) {
-        retry = lease.after(backoff.next(), this::doubt);
+        retry = lease.tasks().after(backoff.next(), this::doubt);
       } else if (failure instanceof EtcdException known) {
         refused(known);
       }
@@ -214,7 +220,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
     switch (stored.state()) {
       case BOUND -> revision = stored.revision();
       // after a backoff, because somebody may delete the key each time that it appears
-      case PENDING -> retry = lease.after(backoff.next(), this::putAgain);
+      case PENDING -> retry = lease.tasks().after(backoff.next(), this::putAgain);
       case TAKEN -> {}
     }
     checkIfInDoubt();
@@ -227,7 +233,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
       return;
     }
     setState(BoundKey.State.PENDING, failure);
-    retry = lease.after(backoff.next(), this::putAgain);
+    retry = lease.tasks().after(backoff.next(), this::putAgain);
     if (isLost) {
       lease.notFound();
     }
@@ -247,11 +253,8 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   private void timedOut() {
     String reason = lease.isLost() ? ": the lease is lost" : "";
     Throwable cause = status.failure().orElse(null);
-    bindFailed(
-        BindingRpcs.failure(
-            Code.DEADLINE_EXCEEDED,
-            calls.withReason("not put within " + calls.settings().timeout() + reason, cause),
-            cause));
+    String detail = "not put within " + calls.settings().timeout() + reason;
+    bindFailed(calls.timedOut(BindingRpcs.OPERATION, WriteOutcome.UNKNOWN, detail, cause));
   }
 
   private void cancelled(TaskFuture<Void> cancelled) {

@@ -175,4 +175,15 @@ public class LeaseClient {
   public LeaseClient namespace(Bytes prefix) {
     return new LeaseClient(calls, namespace.nested(prefix));
   }
+
+  /**
+   * Checks a time to live without a call, so that a wrong setting is refused before the first lease
+   * is needed.
+   *
+   * @throws IllegalArgumentException unless it is from one second to 2,500,000 hours, the limit of
+   *     etcd
+   */
+  public static void checkTtl(Duration ttl) {
+    AsyncLeaseClient.checkTtl(ttl);
+  }
 }

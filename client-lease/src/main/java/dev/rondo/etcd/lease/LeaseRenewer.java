@@ -1,14 +1,15 @@
 package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.OutageWait;
 import dev.rondo.etcd.balancer.internal.AvoidedEndpoints;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
-import dev.rondo.etcd.balancer.internal.SerialExecutor;
-import dev.rondo.etcd.balancer.internal.Timer;
+import dev.rondo.etcd.balancer.internal.TaskLoop;
 import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -27,8 +28,7 @@ import java.util.function.LongSupplier;
  * another stream until a server has confirmed them. So a lease that cannot be renewed does not take
  * the others with it.
  *
- * <p>The state changes only in tasks that run one at a time on the connection's scheduler, so there
- * are no locks. Other threads submit tasks with {@link #run}.
+ * <p>All state is confined to a {@link TaskLoop}.
  */
 final class LeaseRenewer implements AutoCloseable {
   static final Rpc<LeaseKeepAliveRequest, LeaseKeepAliveResponse> KEEP_ALIVE =
@@ -40,8 +40,8 @@ final class LeaseRenewer implements AutoCloseable {
   private final Calls calls;
   private final LongSupplier nanoTime;
   private final DoubleSupplier random; // from 0 to 1
-  private final SerialExecutor tasks;
-  private final RevocationWait revocationWait;
+  private final TaskLoop tasks;
+  private final OutageWait revocationWait;
   private volatile boolean isClosed;
 
   // Used by tasks only.
@@ -54,21 +54,17 @@ final class LeaseRenewer implements AutoCloseable {
     this.calls = calls;
     this.nanoTime = nanoTime;
     this.random = random;
-    this.tasks = new SerialExecutor(calls.scheduler());
-    this.revocationWait = new RevocationWait(this, calls);
+    this.tasks = new TaskLoop(calls.scheduler(), this::close);
+    this.revocationWait =
+        new OutageWait(
+            () -> calls.outage("lease revoke", Duration.ZERO).isPresent(), calls.scheduler());
     AvoidedEndpoints avoided = new AvoidedEndpoints();
     this.sharedStreams = new RenewalStreams(this, calls, avoided, random);
     this.separateStreams = new RenewalStreams(this, calls, avoided, random);
   }
 
-  void run(Runnable task) {
-    tasks.execute(task);
-  }
-
-  /** Runs {@code task} after this time. To be called by a task. */
-  Timer after(long nanos, Runnable task) {
-    // The scheduler refuses tasks if the connection was closed before this renewer was created.
-    return tasks.schedule(calls.scheduler(), nanos, task, this::close);
+  TaskLoop tasks() {
+    return tasks;
   }
 
   /** Returns an executor of the connection itself, whose tasks may block. */
@@ -76,7 +72,7 @@ final class LeaseRenewer implements AutoCloseable {
     return calls.background().executor();
   }
 
-  RevocationWait revocationWait() {
+  OutageWait revocationWait() {
     return revocationWait;
   }
 

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.OutageWait;
 import dev.rondo.etcd.balancer.internal.Timer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +50,7 @@ final class PendingRevocation {
   }
 
   /** Returns this revocation for a caller that does not wait through an outage. */
-  PendingRevocation limitedBy(RevocationWait wait) {
+  PendingRevocation limitedBy(OutageWait wait) {
     return new PendingRevocation(id, wait.start(call));
   }
 

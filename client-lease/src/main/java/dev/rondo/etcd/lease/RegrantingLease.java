@@ -4,11 +4,14 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Backoff;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.TaskFuture;
+import dev.rondo.etcd.balancer.internal.TaskLoop;
 import dev.rondo.etcd.balancer.internal.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +39,7 @@ final class RegrantingLease implements SelfHealingLease {
   private final Namespace namespace;
   private final AsyncLeaseClient leases;
   private final Duration ttl; // as requested
-  private final SerialExecutor tasks;
+  private final TaskLoop tasks;
   private final SerialExecutor callbacks;
   private final LeaseListeners<LeaseGrant> renewalListeners;
   private final AtomicBoolean isClosed = new AtomicBoolean(); // by the user, or the connection
@@ -66,7 +69,7 @@ final class RegrantingLease implements SelfHealingLease {
     this.leases = leases;
     this.ttl = ttl;
     this.lease = first;
-    this.tasks = new SerialExecutor(calls.scheduler());
+    this.tasks = new TaskLoop(calls.scheduler(), this::end);
     this.callbacks = new SerialExecutor(calls.executor(), "the listener of a lease");
     this.renewalListeners = new LeaseListeners<>(tasks, callbacks);
   }
@@ -77,12 +80,12 @@ final class RegrantingLease implements SelfHealingLease {
   }
 
   private void follow(KeptLease kept) {
-    kept.onChange(status -> run(() -> changed(kept, status)));
+    kept.onChange(status -> tasks.execute(() -> changed(kept, status)));
   }
 
   private void followRenewals(KeptLease kept) {
     followsRenewals = true;
-    kept.onRenewal(grant -> run(() -> renewed(kept, grant)));
+    kept.onRenewal(grant -> tasks.execute(() -> renewed(kept, grant)));
   }
 
   private void renewed(KeptLease from, LeaseGrant grant) {
@@ -92,13 +95,8 @@ final class RegrantingLease implements SelfHealingLease {
     }
   }
 
-  void run(Runnable task) {
-    tasks.execute(task);
-  }
-
-  /** Runs {@code task} after this time. To be called by a task. */
-  Timer after(Duration wait, Runnable task) {
-    return tasks.schedule(calls.scheduler(), Timer.nanos(wait), task, this::end);
+  TaskLoop tasks() {
+    return tasks;
   }
 
   private <T> void notify(List<Consumer<T>> notified, T change) {
@@ -125,7 +123,7 @@ final class RegrantingLease implements SelfHealingLease {
     var unused =
         leases
             .keepAgain(id(), ttl)
-            .whenComplete((granted, refusal) -> run(() -> regranted(granted, refusal)));
+            .whenComplete((granted, refusal) -> tasks.execute(() -> regranted(granted, refusal)));
   }
 
   private void regranted(@Nullable KeptLease granted, @Nullable Throwable refusal) {
@@ -138,7 +136,7 @@ final class RegrantingLease implements SelfHealingLease {
     if (granted == null) {
       failure = refusal instanceof EtcdException known ? known : failure;
       log.debug("lease {} could not be granted again yet", id(), refusal);
-      retry = after(backoff.next(), this::regrant);
+      retry = tasks.after(backoff.next(), this::regrant);
       return;
     }
     log.debug("lease {} was granted again", id());
@@ -184,7 +182,7 @@ final class RegrantingLease implements SelfHealingLease {
 
   @Override
   public void onChange(Consumer<LeaseStatus> listener) {
-    run(() -> listeners.add(listener));
+    tasks.execute(() -> listeners.add(listener));
   }
 
   @Override
@@ -197,7 +195,7 @@ final class RegrantingLease implements SelfHealingLease {
               }
             },
             () -> Optional.ofNullable(lastRenewal));
-    run(
+    tasks.execute(
         () -> {
           if (!followsRenewals) {
             followRenewals(lease);
@@ -208,7 +206,7 @@ final class RegrantingLease implements SelfHealingLease {
 
   @Override
   public void onKeyChange(Consumer<BoundKey> listener) {
-    run(() -> keyListeners.add(listener));
+    tasks.execute(() -> keyListeners.add(listener));
   }
 
   @Override
@@ -230,8 +228,9 @@ final class RegrantingLease implements SelfHealingLease {
     if (key.isEmpty()) {
       throw new IllegalArgumentException("a key must have at least one byte, was empty");
     }
-    TaskFuture<Void> bindingFuture = new TaskFuture<>(BindingRpcs.OPERATION, completion);
-    run(
+    TaskFuture<Void> bindingFuture =
+        new TaskFuture<>(BindingRpcs.OPERATION, WriteOutcome.UNKNOWN, completion);
+    tasks.execute(
         () -> {
           if (isOver) {
             bindingFuture.end(null, BindingRpcs.closed());
@@ -257,8 +256,9 @@ final class RegrantingLease implements SelfHealingLease {
   }
 
   private CompletableFuture<Void> unbind(Bytes key, Executor completion) {
-    TaskFuture<Void> bindingFuture = new TaskFuture<>(BindingRpcs.OPERATION, completion);
-    run(
+    TaskFuture<Void> bindingFuture =
+        new TaskFuture<>(BindingRpcs.OPERATION, WriteOutcome.UNKNOWN, completion);
+    tasks.execute(
         () -> {
           KeyBinding binding = bindings.get(key);
           if (binding == null || !binding.isBound()) {
@@ -324,7 +324,7 @@ final class RegrantingLease implements SelfHealingLease {
   private boolean closeByUser() {
     boolean isFirst = isClosed.compareAndSet(false, true);
     if (isFirst) {
-      run(
+      tasks.execute(
           () -> {
             lease.release();
             end();

@@ -37,7 +37,7 @@ final class RenewalStream implements StreamListener<LeaseKeepAliveResponse> {
     this.renewer = renewer;
     this.lastResponse = renewer.now();
     this.lastAnswered = lastResponse;
-    this.rpc = calls.open(LeaseRenewer.KEEP_ALIVE, renewer::run, this);
+    this.rpc = calls.open(LeaseRenewer.KEEP_ALIVE, renewer.tasks(), this);
     rpc.request(MAX_PENDING_RESPONSES);
   }
 

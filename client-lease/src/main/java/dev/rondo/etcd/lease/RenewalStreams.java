@@ -77,7 +77,7 @@ final class RenewalStreams {
   }
 
   private void openLater() {
-    opening = renewer.after(backoff.next().toNanos(), this::open);
+    opening = renewer.tasks().after(backoff.next(), this::open);
   }
 
   /** Sends a renewal as soon as a stream is ready. */

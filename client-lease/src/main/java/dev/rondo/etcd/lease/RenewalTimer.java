@@ -84,7 +84,7 @@ final class RenewalTimer {
 
   private void set(long nanos, Runnable task) {
     stop();
-    timer = renewer.after(nanos, task);
+    timer = renewer.tasks().after(nanos, task);
   }
 
   void stop() {

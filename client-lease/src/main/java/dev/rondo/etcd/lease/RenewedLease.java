@@ -107,32 +107,24 @@ final class RenewedLease implements KeptLease {
     this.confirmation = confirmation;
     this.callbacks = new SerialExecutor(executor, "the listener of a lease");
     this.renewalListeners =
-        new LeaseListeners<>(renewer::run, call -> callbacks.execute(unlessClosed(call)));
+        new LeaseListeners<>(renewer.tasks(), call -> callbacks.execute(unlessClosed(call)));
     this.renewal = new RenewalTimer(renewer, this);
   }
 
   void start() {
-    renewer.run(
-        () -> {
-          if (!isClosed) {
-            renewer.add(this);
-          }
-        });
+    renewer
+        .tasks()
+        .execute(
+            () -> {
+              if (!isClosed) {
+                renewer.add(this);
+              }
+            });
   }
 
   /** Returns a future that completes when a server has confirmed that the lease exists. */
   CompletableFuture<Void> confirmation() {
     return confirmation;
-  }
-
-  /** Fails the confirmation if it does not come within {@code timeout}. To be called by a task. */
-  void confirmWithin(Duration timeout, Supplier<EtcdException> failure) {
-    if (!confirmation.isDone()) {
-      Timer timer =
-          renewer.after(
-              Timer.nanos(timeout), () -> confirmation.completeExceptionally(failure.get()));
-      var unused = confirmation.whenComplete((none, ended) -> timer.cancel());
-    }
   }
 
   @Override
@@ -157,7 +149,7 @@ final class RenewedLease implements KeptLease {
 
   @Override
   public void onChange(Consumer<LeaseStatus> listener) {
-    renewer.run(() -> listeners.add(listener));
+    renewer.tasks().execute(() -> listeners.add(listener));
   }
 
   @Override
@@ -175,11 +167,13 @@ final class RenewedLease implements KeptLease {
               + ", for the lease is renewed until then; was "
               + before);
     }
-    renewer.run(
-        () -> {
-          expiryListeners.add(new ExpiryListener(before.toNanos(), unlessClosed(listener)));
-          checkTime();
-        });
+    renewer
+        .tasks()
+        .execute(
+            () -> {
+              expiryListeners.add(new ExpiryListener(before.toNanos(), unlessClosed(listener)));
+              checkTime();
+            });
   }
 
   /** Suppresses notifications after the handle was closed, even of earlier events. */
@@ -256,7 +250,7 @@ final class RenewedLease implements KeptLease {
       leaving.forEach(open::remove);
       isLast = open.isEmpty();
     }
-    renewer.run(() -> leaving.forEach(RenewedLease::leave));
+    renewer.tasks().execute(() -> leaving.forEach(RenewedLease::leave));
     return isLast;
   }
 
@@ -282,12 +276,14 @@ final class RenewedLease implements KeptLease {
 
   /** Renews the lease now if no renewal is due yet. */
   void renewNow() {
-    renewer.run(
-        () -> {
-          if (!renewal.isDue() && !renewalState.isOver()) {
-            renewal.renew();
-          }
-        });
+    renewer
+        .tasks()
+        .execute(
+            () -> {
+              if (!renewal.isDue() && !renewalState.isOver()) {
+                renewal.renew();
+              }
+            });
   }
 
   /** Returns whether it is known if the lease exists. */
@@ -415,7 +411,7 @@ final class RenewedLease implements KeptLease {
       }
     }
     if (left > 0) { // else the next renewal restarts the checks
-      nextCheck = renewer.after(left - next, this::checkTime);
+      nextCheck = renewer.tasks().after(left - next, this::checkTime);
     }
   }
 

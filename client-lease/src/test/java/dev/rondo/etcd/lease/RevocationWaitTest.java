@@ -2,6 +2,7 @@ package dev.rondo.etcd.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.api.OutageWait;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -9,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class RevocationWaitTest {
   private final RenewerFixture given = new RenewerFixture();
-  private final RevocationWait waits = given.renewer.revocationWait();
+  private final OutageWait waits = given.renewer.revocationWait();
   private final CompletableFuture<Void> revocation = new CompletableFuture<>();
 
   /** Each character is 450 ms in which the cluster is up (+) or down (-). */

@@ -71,7 +71,7 @@ public final class Blocking {
       CompletableFuture<?> future, Code code, String detail, Throwable cause) {
     return future instanceof Awaited call
         ? call.abandoned(code, detail, cause)
-        : abandoned("call", WriteOutcome.UNKNOWN, code, detail, cause);
+        : EtcdException.of(code, WriteOutcome.UNKNOWN, "call", detail, cause);
   }
 
   private static RuntimeException unwrap(Throwable cause) {
@@ -96,13 +96,6 @@ public final class Blocking {
                     .dropWhile(frame -> frame.getClassName().equals(Blocking.class.getName()))
                     .map(StackWalker.StackFrame::toStackTraceElement)
                     .toArray(StackTraceElement[]::new));
-  }
-
-  /** Returns the exception for a caller of {@code operation} that has stopped waiting. */
-  public static EtcdException abandoned(
-      String operation, WriteOutcome outcome, Code code, String detail, Throwable cause) {
-    return EtcdException.of(
-        code, outcome, new EtcdException.Call(operation, null, 0), detail, cause);
   }
 
   /** A future that creates the exception for a caller that has stopped waiting. */

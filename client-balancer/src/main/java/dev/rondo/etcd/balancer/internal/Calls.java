@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MisconfigurationException;
+import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import java.time.Duration;
 import java.util.Optional;
@@ -41,6 +42,13 @@ public interface Calls {
 
   /** Returns calls with other settings. */
   Calls with(CallSettings settings);
+
+  /** Returns calls with this timeout, or with the shortest one if no time is left. */
+  default Calls within(Duration left) {
+    Duration shortest = Duration.ofMillis(1);
+    return with(
+        settings().with(call -> call.timeout(left.compareTo(shortest) < 0 ? shortest : left)));
+  }
 
   /**
    * Returns calls whose futures complete on the application's executor, so that callers can add any
@@ -130,6 +138,15 @@ public interface Calls {
   default String withReason(String timeout, @Nullable Throwable lastFailure) {
     String last = lastFailure instanceof EtcdException known ? ": " + known.reason() : "";
     return timeout + outageReason().map(reason -> ": " + reason).orElse(last);
+  }
+
+  /**
+   * Returns the exception for a wait that has timed out, {@linkplain #withReason with its reason}.
+   */
+  default EtcdException timedOut(
+      String operation, WriteOutcome outcome, String timeout, @Nullable Throwable lastFailure) {
+    String detail = withReason(timeout, lastFailure);
+    return EtcdException.of(Code.DEADLINE_EXCEEDED, outcome, operation, detail, lastFailure);
   }
 
   /** Returns whether a caller that waits for a stream gains nothing by opening another one. */

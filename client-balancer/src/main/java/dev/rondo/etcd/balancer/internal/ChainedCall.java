@@ -110,7 +110,7 @@ public final class ChainedCall<T> extends CompletableFuture<T> implements Blocki
   public EtcdException abandoned(Code code, String detail, Throwable cause) {
     return current instanceof Blocking.Awaited call
         ? call.abandoned(code, detail, cause)
-        : Blocking.abandoned(operation, WriteOutcome.UNKNOWN, code, detail, cause);
+        : EtcdException.of(code, WriteOutcome.UNKNOWN, operation, detail, cause);
   }
 
   @Override

@@ -176,9 +176,8 @@ public class AsyncMaintenanceClient {
       throw new IllegalArgumentException(
           "file must name a file in an existing directory, was \"" + file + '"');
     }
-    SnapshotDownload download =
-        new SnapshotDownload(endpoint, target, progress, calls.completion());
-    download.start(calls);
+    SnapshotDownload download = new SnapshotDownload(calls, endpoint, target, progress);
+    download.start();
     return download;
   }
 }

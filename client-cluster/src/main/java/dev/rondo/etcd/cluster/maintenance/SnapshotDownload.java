@@ -13,6 +13,7 @@ import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.Timer;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.TokenRenewals;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
 import dev.rondo.etcd.wire.SnapshotRequest;
@@ -25,7 +26,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,10 +43,11 @@ final class SnapshotDownload extends CompletableFuture<Snapshot>
   private static final int DIGEST_SIZE = 32;
   private static final long NOTHING = -1;
 
+  private final Calls calls; // to that endpoint only
   private final Endpoint endpoint;
   private final Path target;
   private final SnapshotProgress progress;
-  private final Executor completion;
+
   private final PartFile part;
   private volatile @Nullable RpcStream<SnapshotRequest> stream; // null until it is opened
   private final AtomicBoolean hasFailed = new AtomicBoolean();
@@ -56,18 +57,14 @@ final class SnapshotDownload extends CompletableFuture<Snapshot>
   private final TrailingDigest digest = new TrailingDigest();
   private Revision revision = Revision.NONE;
   private Optional<String> version = Optional.empty();
-  private long requestedAt;
-  private int refusals; // how often the server refused the token
-  private Runnable timer = () -> {}; // opens the stream again
+  private long requestedPieces;
+  private final TokenRenewals tokenRenewals = new TokenRenewals();
+
   private long size;
 
-  /**
-   * Creates a download; {@link #start} begins it.
-   *
-   * @param completion the executor on which the future completes
-   */
-  SnapshotDownload(Endpoint endpoint, Path target, SnapshotProgress progress, Executor completion) {
-    this.completion = completion;
+  /** Creates a download; {@link #start} begins it. */
+  SnapshotDownload(Calls calls, Endpoint endpoint, Path target, SnapshotProgress progress) {
+    this.calls = calls.at(endpoint);
     this.endpoint = endpoint;
     this.target = target;
     this.progress = progress;
@@ -75,18 +72,18 @@ final class SnapshotDownload extends CompletableFuture<Snapshot>
   }
 
   /** Opens the stream. Must be called only once. */
-  void start(Calls calls) {
-    open(calls.at(endpoint));
+  void start() {
+    open();
     try {
-      watch(calls, NOTHING);
+      checkProgressLater(NOTHING);
     } catch (RejectedExecutionException e) {
       // The connection was closed, which also ends the stream: onEnd follows.
     }
   }
 
-  private void open(Calls pinned) {
-    timer = () -> open(pinned);
-    RpcStream<SnapshotRequest> opened = pinned.open(SNAPSHOT, pinned.background().executor(), this);
+  private void open() {
+
+    RpcStream<SnapshotRequest> opened = calls.open(SNAPSHOT, calls.background().executor(), this);
     stream = opened;
     opened.send(SnapshotRequest.getDefaultInstance());
     opened.halfClose();
@@ -97,7 +94,7 @@ final class SnapshotDownload extends CompletableFuture<Snapshot>
   }
 
   private void requestPiece(RpcStream<SnapshotRequest> from) {
-    awaited = ++requestedAt;
+    awaited = ++requestedPieces;
     from.request(1);
   }
 
@@ -106,7 +103,7 @@ final class SnapshotDownload extends CompletableFuture<Snapshot>
    * written, none is awaited, so a slow disk is not mistaken for an unresponsive server.
    */
   @SuppressWarnings("FutureReturnValueIgnored") // the task reports failures through this future
-  private void watch(Calls calls, long seen) {
+  private void checkProgressLater(long seen) {
     Duration timeout = calls.settings().timeout();
     calls
         .scheduler()
@@ -117,9 +114,9 @@ final class SnapshotDownload extends CompletableFuture<Snapshot>
                 return;
               }
               if (now == NOTHING || now != seen) {
-                watch(calls, now);
+                checkProgressLater(now);
               } else {
-                calls.background().executor().execute(() -> fail(nanosSinceLastPiece(timeout)));
+                calls.background().executor().execute(() -> fail(timedOut(timeout)));
               }
             },
             Timer.nanos(timeout),
@@ -159,7 +156,7 @@ final class SnapshotDownload extends CompletableFuture<Snapshot>
   public void onEnd(@Nullable EtcdException failure) {
     awaited = NOTHING;
     if (failure != null && mayLogInAnew(failure)) {
-      timer.run();
+      open();
       return;
     }
     if (failure != null) {
@@ -173,7 +170,7 @@ final class SnapshotDownload extends CompletableFuture<Snapshot>
       }
       part.moveToTarget();
       Snapshot snapshot = new Snapshot(target, size, checked, revision, version);
-      completion.execute(() -> complete(snapshot));
+      calls.completion().execute(() -> complete(snapshot));
     } catch (IOException e) {
       fail(unwritable(e));
     } catch (EtcdException e) {
@@ -183,10 +180,9 @@ final class SnapshotDownload extends CompletableFuture<Snapshot>
 
   /** Returns whether to log in again. A server refuses a token before it sends any data. */
   private boolean mayLogInAnew(EtcdException failure) {
-    return TokenRefusal.isTokenRefused(failure.code())
-        && size == 0
+    return size == 0
         && !isDone()
-        && ++refusals <= TokenRefusal.MAX_TOKEN_RENEWALS;
+        && tokenRenewals.tryAnother(failure.code(), TokenRefusal.MAX_TOKEN_RENEWALS);
   }
 
   private Bytes checkedDigest() {
@@ -210,7 +206,7 @@ final class SnapshotDownload extends CompletableFuture<Snapshot>
   private void fail(Throwable failure) {
     if (hasFailed.compareAndSet(false, true)) {
       stop(failure);
-      completion.execute(() -> completeExceptionally(failure));
+      calls.completion().execute(() -> completeExceptionally(failure));
     }
   }
 
@@ -238,7 +234,7 @@ final class SnapshotDownload extends CompletableFuture<Snapshot>
     return failure(code, detail, cause);
   }
 
-  private EtcdException nanosSinceLastPiece(Duration timeout) {
+  private EtcdException timedOut(Duration timeout) {
     return failure(Code.DEADLINE_EXCEEDED, "the server sent nothing for " + timeout, null);
   }
 

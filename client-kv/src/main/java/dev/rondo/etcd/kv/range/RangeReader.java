@@ -61,19 +61,10 @@ public final class RangeReader {
    * @param operation the name of the operation in exceptions
    */
   public RangeReader(Calls calls, Namespace namespace, String operation) {
-    this(calls, namespace, Rpc.read(operation, KVGrpc.getRangeMethod(), RangeResponse::getHeader));
-  }
 
-  private RangeReader(Calls calls, Namespace namespace, Rpc<RangeRequest, RangeResponse> rpc) {
     this.calls = calls;
     this.namespace = namespace;
-    this.rpc = rpc;
-  }
-
-  /** Returns a reader whose calls have this timeout. */
-  public RangeReader within(Duration timeout) {
-    Calls limited = calls.with(calls.settings().with(call -> call.timeout(timeout)));
-    return new RangeReader(limited, namespace, rpc);
+    this.rpc = Rpc.read(operation, KVGrpc.getRangeMethod(), RangeResponse::getHeader);
   }
 
   /**

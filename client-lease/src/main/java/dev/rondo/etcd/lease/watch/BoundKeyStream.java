@@ -47,7 +47,7 @@ final class BoundKeyStream implements StreamListener<WatchResponse> {
 
   BoundKeyStream(BoundKeyWatcher watcher, Calls calls) {
     this.watcher = watcher;
-    this.rpc = calls.open(WATCH, watcher::run, this);
+    this.rpc = calls.open(WATCH, watcher.tasks(), this);
     rpc.request(1);
   }
 
@@ -79,7 +79,7 @@ final class BoundKeyStream implements StreamListener<WatchResponse> {
     }
     Bytes key = waiting.iterator().next();
     requested = key;
-    timeout = watcher.after(CREATION_TIMEOUT, () -> watcher.failed(this, null));
+    timeout = watcher.tasks().after(CREATION_TIMEOUT, () -> watcher.failed(this, null));
     rpc.send(
         WatchRequest.newBuilder()
             .setCreateRequest(WatchCreateRequest.newBuilder().setKey(Wire.bytes(key)))

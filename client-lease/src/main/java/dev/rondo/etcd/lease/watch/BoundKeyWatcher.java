@@ -9,7 +9,7 @@ import dev.rondo.etcd.balancer.internal.AvoidedEndpoints;
 import dev.rondo.etcd.balancer.internal.Backoff;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
-import dev.rondo.etcd.balancer.internal.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.TaskLoop;
 import dev.rondo.etcd.balancer.internal.Timer;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.wire.KVGrpc;
@@ -60,7 +60,7 @@ public final class BoundKeyWatcher implements AutoCloseable {
   }
 
   private final Calls calls;
-  private final SerialExecutor tasks;
+  private final TaskLoop tasks;
 
   // Used by tasks only.
   private final Map<Bytes, WatchedKey> keys = new LinkedHashMap<>();
@@ -71,7 +71,7 @@ public final class BoundKeyWatcher implements AutoCloseable {
 
   private BoundKeyWatcher(Calls calls) {
     this.calls = calls;
-    this.tasks = new SerialExecutor(calls.scheduler());
+    this.tasks = new TaskLoop(calls.scheduler(), this::close);
   }
 
   /** Returns the watcher of the connection that {@code calls} use. */
@@ -87,7 +87,7 @@ public final class BoundKeyWatcher implements AutoCloseable {
 
   /** Notifies {@code listener} about {@code key} from now on, beginning with a doubt. */
   public void add(Bytes key, KeyListener listener) {
-    run(
+    tasks.execute(
         () -> {
           List<KeyListener> listeners = keys.computeIfAbsent(key, k -> new WatchedKey()).listeners;
           listeners.add(listener);
@@ -103,7 +103,7 @@ public final class BoundKeyWatcher implements AutoCloseable {
 
   /** Stops notifying {@code listener}. */
   public void remove(Bytes key, KeyListener listener) {
-    run(
+    tasks.execute(
         () -> {
           WatchedKey watched = keys.get(key);
           if (watched != null
@@ -123,15 +123,11 @@ public final class BoundKeyWatcher implements AutoCloseable {
     }
   }
 
-  void run(Runnable task) {
-    tasks.execute(task);
+  TaskLoop tasks() {
+    return tasks;
   }
 
-  /** Runs {@code task} after this time. To be called by a task, like the methods below. */
-  Timer after(Duration delay, Runnable task) {
-    return tasks.schedule(calls.scheduler(), Timer.nanos(delay), task, this::close);
-  }
-
+  /** Returns the listeners of a key. To be called by a task, like the methods below. */
   List<KeyListener> listeners(Bytes key) {
     WatchedKey watched = keys.get(key);
     return watched == null ? List.of() : watched.listeners;
@@ -141,13 +137,13 @@ public final class BoundKeyWatcher implements AutoCloseable {
     closeStream();
     BoundKeyStream opened = new BoundKeyStream(this, avoided.applyTo(calls));
     stream = opened;
-    timer = after(STABLE, backoff::reset);
+    timer = tasks.after(STABLE, backoff::reset);
     keys.keySet().forEach(opened::add);
   }
 
   private void reopenLater() {
     closeStream();
-    timer = after(backoff.next(), this::open);
+    timer = tasks.after(backoff.next(), this::open);
   }
 
   private void closeStream() {
@@ -189,7 +185,7 @@ public final class BoundKeyWatcher implements AutoCloseable {
   }
 
   private void readLater(Bytes key, WatchedKey watched) {
-    var unused = after(watched.refusals.next(), () -> read(key, watched));
+    var unused = tasks.after(watched.refusals.next(), () -> read(key, watched));
   }
 
   private void read(Bytes key, WatchedKey watched) {

@@ -1,14 +1,13 @@
 package dev.rondo.etcd.kv.cache.sync;
 
-import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Backoff;
-import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.TaskFuture;
+import dev.rondo.etcd.balancer.internal.TaskLoop;
 import dev.rondo.etcd.balancer.internal.Timer;
 import dev.rondo.etcd.kv.cache.CacheSnapshot;
 import dev.rondo.etcd.kv.range.RangeReader;
@@ -35,16 +34,17 @@ import org.jspecify.annotations.Nullable;
  * by multiple threads: all state is accessed only by tasks that run one at a time.
  */
 final class CacheWaiters {
+  private record Waiter(Revision revision, TaskFuture<CacheSnapshot> future) {}
+
   private final Calls calls;
   private final RangeReader reader;
   private final KeyRange range;
   private final CacheContents contents;
   private final Watch watch;
-  private final SerialExecutor tasks;
+  private final TaskLoop tasks;
   private final Backoff backoff = new Backoff(() -> ThreadLocalRandom.current().nextDouble());
 
-  private final Queue<Waiter> waiting =
-      new PriorityQueue<>(Comparator.comparing((Waiter waiter) -> waiter.revision));
+  private final Queue<Waiter> waiting = new PriorityQueue<>(Comparator.comparing(Waiter::revision));
   private final AtomicInteger unfinished = new AtomicInteger(); // waiters, queued or not
   private volatile int loadedEpoch; // of the store, when the contents were last loaded
   private @Nullable Timer progressTimer; // for the next request
@@ -60,7 +60,7 @@ final class CacheWaiters {
     this.range = range;
     this.contents = contents;
     this.watch = watch;
-    this.tasks = new SerialExecutor(calls.scheduler());
+    this.tasks = new TaskLoop(calls.scheduler(), () -> {});
   }
 
   /**
@@ -73,11 +73,13 @@ final class CacheWaiters {
     if (now != null && now.revision().compareTo(revision) >= 0) {
       return CompletableFuture.completedFuture(now);
     }
-    Waiter waiter = new Waiter(revision, completion);
+    var future = new TaskFuture<CacheSnapshot>("cache", WriteOutcome.NOT_APPLIED, completion);
+    Waiter waiter = new Waiter(revision, future);
+    future.onCancel(() -> tasks.execute(() -> remove(waiter)));
     unfinished.incrementAndGet(); // before add() checks the contents again
-    var unused = waiter.whenComplete((reached, failure) -> unfinished.decrementAndGet());
+    var unused = future.whenComplete((reached, failure) -> unfinished.decrementAndGet());
     tasks.execute(() -> add(waiter));
-    return waiter;
+    return future;
   }
 
   /**
@@ -102,23 +104,19 @@ final class CacheWaiters {
 
   private void add(Waiter waiter) {
     if (end != null) {
-      finish(waiter, null, end.get());
+      waiter.future.end(null, end.get());
       return;
     }
-    if (waiter.isDone()) {
+    if (waiter.future.isDone()) {
       return;
     }
     Duration timeout = calls.settings().timeout();
-    waiter.deadline = after(timeout, () -> timedOut(waiter, timeout));
+    waiter.future.startDeadline(tasks, timeout, () -> timedOut(waiter, timeout));
     waiting.add(waiter);
     advanced();
     if (!waiting.isEmpty() && progressTimer == null && read == null) {
       scheduleProgressRequest();
     }
-  }
-
-  private Timer after(Duration delay, Runnable task) {
-    return tasks.schedule(calls.scheduler(), Timer.nanos(delay), task, () -> {});
   }
 
   private void advanced() {
@@ -127,28 +125,15 @@ final class CacheWaiters {
         now != null && first != null && first.revision.compareTo(now.revision()) <= 0;
         first = waiting.peek()) {
       waiting.remove();
-      finish(first, now, null);
+      first.future.end(now, null);
     }
     if (waiting.isEmpty()) {
       stopRequests();
     }
   }
 
-  private void finish(
-      Waiter waiter, @Nullable HeldSnapshot reached, @Nullable EtcdException failure) {
-    Timer.stop(waiter.deadline);
-    waiter.completion.execute(
-        () -> {
-          if (failure != null) {
-            waiter.completeExceptionally(failure);
-          } else {
-            waiter.complete(reached);
-          }
-        });
-  }
-
   private void scheduleProgressRequest() {
-    progressTimer = after(backoff.next(), this::requestProgress);
+    progressTimer = tasks.after(backoff.next(), this::requestProgress);
   }
 
   private void requestProgress() {
@@ -213,24 +198,17 @@ final class CacheWaiters {
     String detail =
         "revision %s was not reached within %s; the cache is at %s"
             .formatted(waiter.revision, timeout, contents.revision());
-    EtcdException failure =
-        failure(Code.DEADLINE_EXCEEDED, calls.withReason(detail, lastFailure), lastFailure);
+    EtcdException failure = calls.timedOut("cache", WriteOutcome.NOT_APPLIED, detail, lastFailure);
     remove(waiter);
-    finish(waiter, null, failure);
+    waiter.future.end(null, failure);
   }
 
   private void remove(Waiter waiter) {
-    Timer.stop(waiter.deadline);
+    waiter.future.stopDeadline();
     waiting.remove(waiter);
     if (waiting.isEmpty()) {
       stopRequests();
     }
-  }
-
-  private static EtcdException failure(Code code, String detail, @Nullable Throwable cause) {
-    String where = cause instanceof EtcdException known ? known.endpoint().orElse(null) : null;
-    var call = new EtcdException.Call("cache", where, 0);
-    return EtcdException.of(code, WriteOutcome.NOT_APPLIED, call, detail, cause);
   }
 
   /** Called when the cache is over. Fails all waiting callers, and all later ones. */
@@ -242,33 +220,7 @@ final class CacheWaiters {
           List<Waiter> left = List.copyOf(waiting);
           waiting.clear();
           stopRequests();
-          left.forEach(waiter -> finish(waiter, null, reason.get()));
+          left.forEach(waiter -> waiter.future.end(null, reason.get()));
         });
-  }
-
-  /** The future of a waiting caller. Cancelling it ends the wait. */
-  private final class Waiter extends CompletableFuture<CacheSnapshot> implements Blocking.Awaited {
-    private final Revision revision;
-    private final Executor completion;
-    private @Nullable Timer deadline; // accessed only by tasks
-
-    Waiter(Revision revision, Executor completion) {
-      this.revision = revision;
-      this.completion = completion;
-    }
-
-    @Override
-    public boolean cancel(boolean mayInterruptIfRunning) {
-      boolean cancelled = super.cancel(mayInterruptIfRunning);
-      if (cancelled) {
-        tasks.execute(() -> remove(this));
-      }
-      return cancelled;
-    }
-
-    @Override
-    public EtcdException abandoned(Code code, String detail, Throwable cause) {
-      return Blocking.abandoned("cache", WriteOutcome.NOT_APPLIED, code, detail, cause);
-    }
   }
 }

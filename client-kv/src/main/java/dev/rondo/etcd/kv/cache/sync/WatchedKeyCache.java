@@ -27,7 +27,7 @@ import dev.rondo.etcd.kv.watch.WatchEndedException;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchOptions;
-import dev.rondo.etcd.kv.watch.stream.ResumableWatch;
+import dev.rondo.etcd.kv.watch.stream.WatchHandle;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -47,7 +47,7 @@ public final class WatchedKeyCache implements KeyCache {
   private final KeyRange range;
   private final CacheOptions options;
   private final CacheContents contents = new CacheContents();
-  private final ResumableWatch watch;
+  private final WatchHandle watch;
   private final CacheWaiters waiters;
   private volatile @Nullable CacheEnd end; // written by the watch's listener
 
@@ -61,7 +61,7 @@ public final class WatchedKeyCache implements KeyCache {
     var how =
         WatchOptions.of(
             watched -> watched.currentFirst().progressNotify().bufferEvents(MAX_BUFFERED_EVENTS));
-    this.watch = ResumableWatch.over(background, namespace, range, how, new ContentsListener());
+    this.watch = new WatchHandle(background, namespace, range, how, new ContentsListener());
     var reader = new RangeReader(background, namespace, "cache");
     this.waiters = new CacheWaiters(background, reader, range, contents, watch);
   }
@@ -93,17 +93,11 @@ public final class WatchedKeyCache implements KeyCache {
     if (code == Code.DEADLINE_EXCEEDED || isOutage) {
       Throwable cause = isOutage ? failure : failure.getCause();
       String late = "the cache was not loaded and watched within " + calls.settings().timeout();
-      return failure(Code.DEADLINE_EXCEEDED, calls.withReason(late, cause), cause);
+      return calls.timedOut("cache", WriteOutcome.NOT_APPLIED, late, cause);
     }
     return known instanceof WatchEndedException
         ? known
         : EtcdException.of(code, WriteOutcome.NOT_APPLIED, "cache", known.reason(), known);
-  }
-
-  private static EtcdException failure(Code code, String detail, @Nullable Throwable cause) {
-    String where = cause instanceof EtcdException known ? known.endpoint().orElse(null) : null;
-    var call = new EtcdException.Call("cache", where, 0);
-    return EtcdException.of(code, WriteOutcome.NOT_APPLIED, call, detail, cause);
   }
 
   @Override
@@ -127,7 +121,7 @@ public final class WatchedKeyCache implements KeyCache {
   private EtcdException reason() {
     CacheEnd reason = end;
     return reason == null
-        ? failure(Code.CLOSED, "it was closed", null)
+        ? EtcdException.of(Code.CLOSED, WriteOutcome.NOT_APPLIED, "cache", "it was closed", null)
         : CacheEndedException.of(reason, options);
   }
 

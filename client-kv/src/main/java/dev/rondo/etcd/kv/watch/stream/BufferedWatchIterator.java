@@ -1,8 +1,8 @@
 package dev.rondo.etcd.kv.watch.stream;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Timer;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchBatch;
@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class BufferedWatchIterator implements WatchIterator {
   private static final Duration FOR_EVER = Duration.ofDays(100_000);
 
-  private final ResumableWatch watch;
+  private final WatchHandle watch;
   private @Nullable WatchBatch next; // taken from the buffer, but not returned yet
 
-  BufferedWatchIterator(ResumableWatch watch) {
+  BufferedWatchIterator(WatchHandle watch) {
     this.watch = watch;
   }
 
@@ -61,7 +61,7 @@ final class BufferedWatchIterator implements WatchIterator {
       next = buffer.await(Timer.nanos(timeout));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw Blocking.abandoned("watch", WriteOutcome.NOT_APPLIED, Code.CANCELLED, "interrupted", e);
+      throw EtcdException.of(Code.CANCELLED, WriteOutcome.NOT_APPLIED, "watch", "interrupted", e);
     }
     if (next == null) {
       throwEnd(buffer);

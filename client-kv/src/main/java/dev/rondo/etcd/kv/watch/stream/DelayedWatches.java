@@ -32,7 +32,7 @@ final class DelayedWatches {
   void add(ResumableWatch watch) {
     watches.add(watch);
     if (timer == null) {
-      timer = manager.after(nextDelay(), this::resume);
+      timer = manager.tasks().after(nextDelay(), this::resume);
     }
   }
 

@@ -47,7 +47,9 @@ final class RestoreCheck {
           first
               .reader()
               .readAnyKey(first.range())
-              .whenComplete((done, failure) -> manager.run(() -> finished(first, failure == null)));
+              .whenComplete(
+                  (done, failure) ->
+                      manager.tasks().execute(() -> finished(first, failure == null)));
     }
   }
 
@@ -56,7 +58,7 @@ final class RestoreCheck {
       unchecked.clear();
       isReading = false;
     } else {
-      manager.after(AFTER_FAILURE, () -> readAfter(first));
+      manager.tasks().after(AFTER_FAILURE, () -> readAfter(first));
     }
   }
 

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * capacity after the last one. Accessed only by tasks of the {@link WatchManager}.
  */
 final class Resync {
+  private final WatchManager manager;
   private final ResumableWatch watch;
   private final boolean isRestored;
   private final Backoff backoff;
@@ -36,11 +37,12 @@ final class Resync {
    *
    * @param isRestored whether the store was replaced
    */
-  Resync(ResumableWatch watch, boolean isRestored) {
+  Resync(WatchManager manager, ResumableWatch watch, boolean isRestored) {
+    this.manager = manager;
     this.watch = watch;
     this.isRestored = isRestored;
     this.rest = watch.range();
-    this.backoff = watch.watcher().newBackoff();
+    this.backoff = manager.newBackoff();
     this.size = PageSize.first(watch.options().bufferEvents());
   }
 
@@ -51,11 +53,11 @@ final class Resync {
     pendingPage = page;
     var unused =
         page.whenComplete(
-            (read, failure) -> watch.watcher().run(() -> pageReceived(read, failure)));
+            (read, failure) -> manager.tasks().execute(() -> pageReceived(read, failure)));
   }
 
   void startLater() {
-    retryTimer = watch.watcher().after(backoff.next(), this::start);
+    retryTimer = manager.tasks().after(backoff.next(), this::start);
   }
 
   private void pageReceived(RangeReader.@Nullable Page page, @Nullable Throwable failure) {
@@ -77,7 +79,8 @@ final class Resync {
       startLater();
       return;
     }
-    watch.readFailed(known);
+    WatchAttempts attempts = watch.attempts();
+    attempts.failed(known);
     Code code = known.code();
     if (code == Code.RESPONSE_TOO_LARGE) {
       watch.end(new WatchEnd.TooLarge(Revision.of(watch.next())));
@@ -85,8 +88,8 @@ final class Resync {
       rest = watch.range();
       revision = Revision.NONE;
       startLater();
-    } else if (watch.preventsCreation(known)
-        || (code.text() != null && !code.isTransient() && !watch.waitsForCredentials(code))) {
+    } else if (attempts.preventsCreation(known)
+        || (code.text() != null && !code.isTransient() && !attempts.waitsForCredentials(code))) {
       watch.end(new WatchEnd.Refused(known));
     } else {
       startLater();
@@ -96,7 +99,7 @@ final class Resync {
   private void deliver(RangeReader.Page page) {
     boolean isFirst = revision.equals(Revision.NONE);
     long remaining = page.count() - page.kvs().size();
-    if (!watch.accept(
+    if (!watch.acceptPage(
         new WatchEvent.Resynced(page.revision(), page.kvs(), isFirst, remaining, isRestored),
         page.header())) {
       return;

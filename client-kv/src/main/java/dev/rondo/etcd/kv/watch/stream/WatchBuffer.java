@@ -22,17 +22,6 @@ import org.jspecify.annotations.Nullable;
  * multiple threads.
  */
 final class WatchBuffer {
-  /** Listens to a buffer. Called without the buffer's lock. */
-  interface BufferListener {
-    /** Called when another batch is available. */
-    void batchAvailable();
-
-    /**
-     * Called when half of the buffer is free after something did not fit, or when all of it is free
-     * after a page was offered.
-     */
-    void roomAvailable();
-  }
 
   private static final class BufferedBatch {
     private final WatchBatch batch;
@@ -54,7 +43,8 @@ final class WatchBuffer {
 
   private final int maxEvents;
   private final long maxBytes;
-  private final BufferListener bufferListener;
+  private final Runnable batchAvailable;
+  private final Runnable roomAvailable;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition(); // signalled on a batch, end or close
 
@@ -70,10 +60,18 @@ final class WatchBuffer {
 
   private volatile Revision consumed = Revision.NONE; // written under the lock
 
-  WatchBuffer(WatchOptions options, BufferListener bufferListener) {
+  /**
+   * Creates a buffer. It calls both listeners without its lock.
+   *
+   * @param batchAvailable called when another batch is available
+   * @param roomAvailable called when half of the buffer is free after something did not fit, or
+   *     when all of it is free after a page was offered
+   */
+  WatchBuffer(WatchOptions options, Runnable batchAvailable, Runnable roomAvailable) {
     this.maxEvents = options.bufferEvents();
     this.maxBytes = options.bufferBytes();
-    this.bufferListener = bufferListener;
+    this.batchAvailable = batchAvailable;
+    this.roomAvailable = roomAvailable;
   }
 
   /** Returns the revision up to which all changes were consumed. */
@@ -108,7 +106,7 @@ final class WatchBuffer {
       lock.unlock();
     }
     if (taken > 0) {
-      bufferListener.batchAvailable();
+      batchAvailable.run();
     }
     return taken;
   }
@@ -163,7 +161,7 @@ final class WatchBuffer {
     } finally {
       lock.unlock();
     }
-    bufferListener.batchAvailable();
+    batchAvailable.run();
     return true;
   }
 
@@ -183,7 +181,7 @@ final class WatchBuffer {
     } finally {
       lock.unlock();
     }
-    bufferListener.batchAvailable();
+    batchAvailable.run();
   }
 
   /** Removes a waiting notification of this type, unless changes were added after it. */
@@ -325,7 +323,7 @@ final class WatchBuffer {
       lock.unlock();
     }
     if (isRoomy) {
-      bufferListener.roomAvailable();
+      roomAvailable.run();
     }
   }
 

@@ -7,14 +7,12 @@ import dev.rondo.etcd.balancer.internal.AvoidedEndpoints;
 import dev.rondo.etcd.balancer.internal.Backoff;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
-import dev.rondo.etcd.balancer.internal.SerialExecutor;
-import dev.rondo.etcd.balancer.internal.Timer;
+import dev.rondo.etcd.balancer.internal.TaskLoop;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
@@ -27,19 +25,18 @@ import org.slf4j.LoggerFactory;
  * move to other streams after a backoff, and each resumes at its next revision. The balancer
  * chooses the endpoint of a stream, but avoids those where streams ended recently.
  *
- * <p>All state is confined to tasks that run one at a time. So there are no locks, and tasks must
- * not block. Timers and calls from other threads {@linkplain #run run} on the connection's
- * scheduler; messages from streams are handled {@linkplain #runHere on the thread that received
- * them}.
+ * <p>All state is confined to a {@link TaskLoop}. Messages from streams are handled on the I/O
+ * thread that received them, because handing a small message over to another thread costs as much
+ * as handling it.
  */
 final class WatchManager implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WatchManager.class);
 
   private final Calls calls;
-  private final ScheduledExecutorService scheduler;
+
   private final LongSupplier nanoTime;
   private final DoubleSupplier random; // from 0 to 1
-  private final SerialExecutor tasks;
+  private final TaskLoop tasks;
   private volatile boolean isClosed;
 
   // Accessed only by tasks.
@@ -52,44 +49,25 @@ final class WatchManager implements AutoCloseable {
 
   private final AvoidedEndpoints avoided = new AvoidedEndpoints(); // since a watch was last created
 
-  WatchManager(
-      Calls calls,
-      ScheduledExecutorService scheduler,
-      LongSupplier nanoTime,
-      DoubleSupplier random) {
+  WatchManager(Calls calls, LongSupplier nanoTime, DoubleSupplier random) {
+
     this.calls = calls;
-    this.scheduler = scheduler;
-    this.tasks = new SerialExecutor(scheduler);
+
+    this.tasks = new TaskLoop(calls.scheduler(), this::close);
     this.nanoTime = nanoTime;
     this.random = random;
     this.disconnected = new DelayedWatches(this);
     this.failed = new DelayedWatches(this);
-    calls.history().onReplaced(() -> run(this::storeReplaced));
+    calls.history().onReplaced(() -> tasks.execute(this::storeReplaced));
   }
 
   static WatchManager over(Calls calls) {
     return new WatchManager(
-        calls, calls.scheduler(), System::nanoTime, () -> ThreadLocalRandom.current().nextDouble());
+        calls, System::nanoTime, () -> ThreadLocalRandom.current().nextDouble());
   }
 
-  /** Runs {@code task} on the scheduler, one at a time with all other tasks. */
-  void run(Runnable task) {
-    tasks.execute(task);
-  }
-
-  /**
-   * Runs {@code task} on the current thread, unless another thread is already running tasks. Meant
-   * for messages from streams: tasks never block, so I/O threads may run them, and handing a small
-   * message over to another thread costs as much as handling it.
-   */
-  void runHere(Runnable task) {
-    tasks.executeInline(task);
-  }
-
-  /** Runs {@code task} after this time. Must be called by a task. */
-  Timer after(Duration delay, Runnable task) {
-    // the scheduler is shut down if the connection was closed before this manager was created
-    return tasks.schedule(scheduler, Timer.nanos(delay), task, this::close);
+  TaskLoop tasks() {
+    return tasks;
   }
 
   long now() {
@@ -147,19 +125,14 @@ final class WatchManager implements AutoCloseable {
     failed.add(watch);
   }
 
-  /** Removes a watch from its stream, and from those that wait for one. */
-  void remove(ResumableWatch watch) {
+  /** Removes a watch from those that wait for a stream. */
+  void cancelAssignment(ResumableWatch watch) {
     disconnected.remove(watch);
     failed.remove(watch);
-    WatchStream.Slot slot = watch.slot();
-    if (slot != null) {
-      slot.cancel();
-    }
   }
 
   /** Removes a watch that is over. */
   void forget(ResumableWatch watch) {
-    remove(watch);
     watches.remove(watch);
     oversizedMessages.forget(watch);
   }

@@ -13,6 +13,7 @@ import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.Timer;
 import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.wire.Event;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
@@ -80,7 +81,7 @@ final class WatchStream implements StreamListener<WatchResponse> {
   WatchStream(WatchManager manager, Calls calls, OversizedMessageSearch.@Nullable Half half) {
     this.manager = manager;
     this.half = half;
-    this.rpc = calls.open(WATCH, manager::runHere, this);
+    this.rpc = calls.open(WATCH, manager.tasks()::executeInline, this);
     rpc.request(MAX_PENDING_MESSAGES);
   }
 
@@ -114,7 +115,7 @@ final class WatchStream implements StreamListener<WatchResponse> {
     Slot slot = new Slot(watch);
     creations.add(slot);
     live++;
-    watch.subscribed(slot);
+    watch.attached(slot);
     requestCreations();
   }
 
@@ -135,12 +136,12 @@ final class WatchStream implements StreamListener<WatchResponse> {
     creationTimer =
         creations
             .timeout()
-            .map(timeout -> manager.after(timeout, this::creationTimedOut))
+            .map(timeout -> manager.tasks().after(timeout, this::creationTimedOut))
             .orElse(null);
   }
 
   private void awaitTurn() {
-    turnTimer = manager.after(TURN_TIMEOUT, this::turnTimedOut);
+    turnTimer = manager.tasks().after(TURN_TIMEOUT, this::turnTimedOut);
   }
 
   private void stopCreationTimers() {
@@ -345,7 +346,7 @@ final class WatchStream implements StreamListener<WatchResponse> {
       return;
     }
     if (response.getCompactRevision() != 0) {
-      watch.compacted(Wire.revision(response.getCompactRevision()));
+      watch.missedChanges(new WatchEnd.Compacted(Wire.revision(response.getCompactRevision())));
       return;
     }
     String reason = response.getCancelReason();
@@ -356,7 +357,8 @@ final class WatchStream implements StreamListener<WatchResponse> {
   }
 
   private void scheduleRefreshProgress() {
-    refreshProgress = manager.after(manager.spread(PROGRESS_INTERVAL), this::refreshProgress);
+    refreshProgress =
+        manager.tasks().after(manager.spread(PROGRESS_INTERVAL), this::refreshProgress);
   }
 
   /** Requests progress, so that the next revisions of idle watches are not compacted. */
@@ -405,7 +407,9 @@ final class WatchStream implements StreamListener<WatchResponse> {
         pinned
             .call(STATUS, StatusRequest.getDefaultInstance(), StatusResponse::getVersion)
             .handle(WatchStream::isProgressOrdered)
-            .whenComplete((isInOrder, failure) -> manager.run(() -> isProgressOrdered(isInOrder)));
+            .whenComplete(
+                (isInOrder, failure) ->
+                    manager.tasks().execute(() -> isProgressOrdered(isInOrder)));
   }
 
   /** Returns null if the version is not known. */
@@ -456,7 +460,7 @@ final class WatchStream implements StreamListener<WatchResponse> {
       createdAt = header.revision();
       if (watch != null) {
         isFromNow = watch.next() == 0;
-        watch.created(header);
+        watch.created(this, header);
       }
     }
 
@@ -467,7 +471,7 @@ final class WatchStream implements StreamListener<WatchResponse> {
         watch = null;
         live--;
         pending = new ArrayList<>();
-        left.unsubscribed();
+        left.detached();
       }
       return left;
     }
@@ -497,7 +501,7 @@ final class WatchStream implements StreamListener<WatchResponse> {
     }
 
     Duration creationTimeout() {
-      return Objects.requireNonNull(watch).creationTimeout();
+      return Objects.requireNonNull(watch).attempts().timeout();
     }
 
     /** Returns the request that creates the watch. */
@@ -507,7 +511,7 @@ final class WatchStream implements StreamListener<WatchResponse> {
 
     /** Requests a progress notification from the server. */
     void requestProgress() {
-      if (isCreated && !isOver) {
+      if (!isOver) {
         WatchStream.this.requestProgressIfOrdered();
       }
     }

@@ -92,7 +92,7 @@ public final class FakeWatchServer extends TestCalls {
 
   public FakeWatchServer(FakeTime time) {
     this.time = time;
-    this.manager = new WatchManager(this, time, time::nanoTime, () -> 0);
+    this.manager = new WatchManager(this, time::nanoTime, () -> 0);
     shared.put(WatchManager.class, manager);
   }
 

@@ -30,12 +30,12 @@ class WatchBufferTest {
     given.time.runDue();
   }
 
-  private ResumableWatch slow(Consumer<WatchOptions> options) {
-    return (ResumableWatch) given.watch(recordingWatchListener, options);
+  private WatchHandle slow(Consumer<WatchOptions> options) {
+    return (WatchHandle) given.watch(recordingWatchListener, options);
   }
 
   /** How many events there are in the buffer. */
-  private static int held(ResumableWatch watch) {
+  private static int held(WatchHandle watch) {
     int held = 0;
     for (WatchBatch batch = watch.buffer().take(); batch != null; batch = watch.buffer().take()) {
       held += batch.events().size();

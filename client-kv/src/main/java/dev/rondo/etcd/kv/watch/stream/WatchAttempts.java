@@ -1,0 +1,137 @@
+package dev.rondo.etcd.kv.watch.stream;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.TaskFuture;
+import dev.rondo.etcd.balancer.internal.TaskLoop;
+import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.TokenRenewals;
+import dev.rondo.etcd.kv.watch.Watch;
+import dev.rondo.etcd.kv.watch.WatchEnd;
+import dev.rondo.etcd.kv.watch.WatchEndedException;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The attempts to create one watch, at first and whenever it resumes: how long they may take, which
+ * failures are worth another one, and what the caller who waits for the first is told. Accessed
+ * only by tasks of the {@link WatchManager}.
+ */
+final class WatchAttempts {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
+
+  private final Calls calls;
+  private final TaskFuture<Watch> caller;
+  private final Watch handle; // what the caller gets
+  private boolean isHandedOut;
+  private @Nullable EtcdException lastFailure;
+
+  // Since a server last created the watch.
+  private final TokenRenewals tokenRenewals = new TokenRenewals();
+  private Duration timeout = TIMEOUT;
+  private boolean isDenialChecked; // permission was denied, but the range can be read
+
+  WatchAttempts(Calls calls, TaskFuture<Watch> caller, Watch handle) {
+    this.calls = calls;
+    this.caller = caller;
+    this.handle = handle;
+  }
+
+  /** Lets the caller wait as long as a call may take. */
+  void startDeadline(TaskLoop tasks, Consumer<EtcdException> timedOut) {
+    Duration limit = calls.settings().timeout();
+    caller.startDeadline(tasks, limit, () -> timedOut.accept(notCreatedWithin(limit)));
+  }
+
+  private EtcdException notCreatedWithin(Duration limit) {
+    String operation = WatchStream.WATCH.operation();
+    String detail = "the watch was not created within " + limit;
+    EtcdException late = calls.timedOut(operation, WriteOutcome.NOT_APPLIED, detail, lastFailure);
+    if (lastFailure != null && tokenRenewals.wasNewTokenRefused()) {
+      late =
+          EtcdException.of(
+              lastFailure.code(), late.outcome(), operation, late.reason(), lastFailure);
+    }
+    return calls.outage(operation, limit).orElse(late);
+  }
+
+  void stopDeadline() {
+    caller.stopDeadline();
+  }
+
+  /** Returns whether the application has the watch. */
+  boolean isHandedOut() {
+    return isHandedOut;
+  }
+
+  /** Gives the watch to the caller, unless that has it already. */
+  void handOut() {
+    if (!isHandedOut) {
+      isHandedOut = true;
+      caller.end(handle, null);
+    }
+  }
+
+  /** Tells the caller why there is no watch. */
+  void giveUp(WatchEnd reason) {
+    caller.end(
+        null,
+        reason instanceof WatchEnd.Refused refused
+            ? refused.failure()
+            : WatchEndedException.of(reason));
+  }
+
+  /** Called when a server has created the watch. */
+  void succeeded() {
+    timeout = TIMEOUT;
+    tokenRenewals.reset();
+    isDenialChecked = false;
+    handOut();
+  }
+
+  void failed(@Nullable EtcdException failure) {
+    lastFailure = failure;
+  }
+
+  /** Returns how long a stream waits for a member to create the watch. */
+  Duration timeout() {
+    return timeout;
+  }
+
+  /** Gives the next member twice the time. */
+  void extendTimeout() {
+    Duration twice = timeout.multipliedBy(2);
+    timeout = twice.compareTo(MAX_TIMEOUT) < 0 ? twice : MAX_TIMEOUT;
+  }
+
+  /** Returns whether this error ends the wait of the caller. */
+  boolean preventsCreation(EtcdException failure) {
+    return !isHandedOut && calls.isFinal(failure);
+  }
+
+  /** Returns whether the watch was running, and outlasts an error that a rotation may cause. */
+  boolean waitsForCredentials(Code code) {
+    boolean isTokenAwaited =
+        TokenRefusal.isTokenRefused(code)
+            && calls.maxTokenRenewals() == TokenRefusal.UNLIMITED_RENEWALS;
+    return isHandedOut && (code == Code.AUTH_FAILED || isTokenAwaited);
+  }
+
+  /** A watch that was running also retries a fixed token, which another member may accept. */
+  boolean tryAnotherToken(Code code) {
+    int least = isHandedOut ? TokenRefusal.MAX_TOKEN_RENEWALS : 0;
+    return tokenRenewals.tryAnother(code, Math.max(calls.maxTokenRenewals(), least));
+  }
+
+  boolean isDenialChecked() {
+    return isDenialChecked;
+  }
+
+  void denialChecked() {
+    isDenialChecked = true;
+  }
+}

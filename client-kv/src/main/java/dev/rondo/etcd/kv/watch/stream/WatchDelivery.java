@@ -1,0 +1,98 @@
+package dev.rondo.etcd.kv.watch.stream;
+
+import dev.rondo.etcd.balancer.internal.SerialExecutor;
+import dev.rondo.etcd.kv.watch.WatchBatch;
+import dev.rondo.etcd.kv.watch.WatchEnd;
+import dev.rondo.etcd.kv.watch.WatchListener;
+import dev.rondo.etcd.kv.watch.WatchOptions;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delivers the buffered batches of a watch to its listener, and then its end. Safe for use by
+ * multiple threads.
+ */
+final class WatchDelivery {
+  private static final Logger log = LoggerFactory.getLogger(WatchDelivery.class);
+
+  private final @Nullable WatchListener listener; // null if an iterator takes the batches
+  private final WatchBuffer buffer;
+  private final SerialExecutor callbacks;
+  private final AtomicBoolean isClosed = new AtomicBoolean(); // by the application
+
+  WatchDelivery(
+      WatchOptions options,
+      @Nullable WatchListener listener,
+      Executor executor,
+      Runnable roomAvailable) {
+    this.listener = listener;
+    this.buffer = new WatchBuffer(options, this::batchAvailable, roomAvailable);
+    this.callbacks = new SerialExecutor(executor, "the listener of a watch");
+  }
+
+  WatchBuffer buffer() {
+    return buffer;
+  }
+
+  boolean hasListener() {
+    return listener != null;
+  }
+
+  boolean isClosed() {
+    return isClosed.get();
+  }
+
+  /** Delivers nothing from now on. Returns false if it was closed before. */
+  boolean close() {
+    boolean isFirst = isClosed.compareAndSet(false, true);
+    buffer.close();
+    return isFirst;
+  }
+
+  /** Delivers the end after the buffered batches. */
+  void end(WatchEnd reason) {
+    buffer.end(reason);
+    if (listener != null) {
+      callbacks.execute(() -> deliverEnd(listener, reason));
+    }
+  }
+
+  private void batchAvailable() {
+    if (listener != null) {
+      callbacks.execute(() -> deliverNext(listener));
+    }
+  }
+
+  private void deliverNext(WatchListener to) {
+    WatchBatch batch = buffer.take();
+    if (batch == null) {
+      return;
+    }
+    try {
+      to.onBatch(batch);
+    } catch (Throwable e) {
+      deliverError(to, e);
+    } finally {
+      buffer.release();
+    }
+  }
+
+  private void deliverEnd(WatchListener to, WatchEnd reason) {
+    if (isClosed()) {
+      return;
+    }
+    try {
+      to.onEnd(reason);
+    } catch (Throwable e) {
+      deliverError(to, e);
+    }
+  }
+
+  private static void deliverError(WatchListener to, Throwable thrown) {
+    log.warn("the listener of a watch failed", thrown);
+    to.onError(thrown); // the executor logs what this throws
+  }
+}

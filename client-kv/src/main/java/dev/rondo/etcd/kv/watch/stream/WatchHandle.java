@@ -1,0 +1,128 @@
+package dev.rondo.etcd.kv.watch.stream;
+
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.ResponseHeader;
+import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.Blocking;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Namespace;
+import dev.rondo.etcd.balancer.internal.TaskFuture;
+import dev.rondo.etcd.kv.watch.Watch;
+import dev.rondo.etcd.kv.watch.WatchEnd;
+import dev.rondo.etcd.kv.watch.WatchIterator;
+import dev.rondo.etcd.kv.watch.WatchListener;
+import dev.rondo.etcd.kv.watch.WatchOptions;
+import dev.rondo.etcd.kv.watch.WatchState;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the application holds of a {@link ResumableWatch}. It reads what that publishes, and turns
+ * requests into tasks of the {@link WatchManager}.
+ */
+public final class WatchHandle implements Watch {
+  private final WatchManager manager;
+  private final TaskFuture<Watch> created;
+  private final ResumableWatch watch;
+
+  /**
+   * Creates a watch that has not started yet; see {@link #start}.
+   *
+   * @param listener null if an iterator takes the events
+   */
+  public WatchHandle(
+      Calls calls,
+      Namespace namespace,
+      KeyRange range,
+      WatchOptions options,
+      @Nullable WatchListener listener) {
+    this.manager = calls.shared(WatchManager.class, () -> WatchManager.over(calls));
+    this.created =
+        new TaskFuture<>(
+            WatchStream.WATCH.operation(), WriteOutcome.NOT_APPLIED, calls.completion());
+    WatchAttempts attempts = new WatchAttempts(calls, created, this);
+    this.watch = new ResumableWatch(manager, calls, namespace, range, options, listener, attempts);
+  }
+
+  /**
+   * Creates a watch, waits until the server has created it, and returns an iterator over its
+   * events.
+   */
+  public static WatchIterator iterate(
+      Calls calls, Namespace namespace, KeyRange range, WatchOptions options) {
+    WatchHandle handle = new WatchHandle(calls, namespace, range, options, null);
+    Blocking.await(handle.start());
+    return new BufferedWatchIterator(handle);
+  }
+
+  /**
+   * Starts the watch. The future completes when a server has created it, within the timeout of a
+   * call. Cancelling it closes the watch.
+   */
+  public CompletableFuture<Watch> start() {
+    created.onCancel(this::close);
+    manager.tasks().execute(watch::start);
+    return created;
+  }
+
+  /** Reads the range again, because the listener could not process a batch. */
+  public void restart() {
+    manager.tasks().execute(watch::restart);
+  }
+
+  WatchBuffer buffer() {
+    return watch.delivery().buffer();
+  }
+
+  @Override
+  public void requestProgress() {
+    manager.tasks().execute(watch::requestProgress);
+  }
+
+  @Override
+  public KeyRange range() {
+    return watch.range();
+  }
+
+  @Override
+  public ResponseHeader header() {
+    return watch.firstHeader();
+  }
+
+  @Override
+  public WatchState state() {
+    WatchState known = watch.stateSince().state();
+    return watch.delivery().isClosed() && known != WatchState.ENDED ? WatchState.CLOSED : known;
+  }
+
+  @Override
+  public Revision revision() {
+    return buffer().consumed();
+  }
+
+  @Override
+  public Optional<Duration> disconnectedFor() {
+    ResumableWatch.StateSince now = watch.stateSince();
+    boolean isCutOff =
+        now.state() == WatchState.DISCONNECTED || now.state() == WatchState.RESYNCING;
+    return isCutOff && !watch.delivery().isClosed()
+        ? Optional.of(Duration.ofNanos(Math.max(0, manager.now() - now.since())))
+        : Optional.empty();
+  }
+
+  @Override
+  public Optional<WatchEnd> end() {
+    return buffer().end();
+  }
+
+  @Override
+  public void close() {
+    if (watch.delivery().close()) {
+      manager.tasks().execute(watch::closed);
+      created.cancel(false);
+    }
+  }
+}
