@@ -127,9 +127,11 @@ public final class CallSettings {
 
     /**
      * Sets the executor on which futures complete and the listeners of watches and leases are
-     * called. By default, this is the executor of the connection.
+     * called.
+     *
+     * @param executor null, the default, for the executor of the connection
      */
-    public Builder executor(Executor executor) {
+    public Builder executor(@Nullable Executor executor) {
       this.executor = executor;
       return this;
     }

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.api;
 
+import dev.rondo.etcd.api.internal.Internal;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -321,7 +322,10 @@ public enum Code {
    * @param grpcCode the number of the gRPC status, 1 to 16; any other number counts as 2 (unknown)
    * @param text the text of the error; a prefix of the form {@code rpc error: …}, which Go adds, is
    *     ignored
+   * @hidden
    */
+  @Internal
+  @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
   public static Code of(int grpcCode, @Nullable String text) {
     Code known = text == null ? null : BY_TEXT.get(withoutGoPrefix(text));
     if (known != null) {

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.api;
 
+import dev.rondo.etcd.api.internal.Internal;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +32,10 @@ public class EtcdException extends RuntimeException {
    * @param call the operation, its last endpoint and the number of attempts
    * @param detail one sentence about what happened
    * @param cause the underlying exception, if any
+   * @hidden
    */
+  @Internal
+  @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
   public static EtcdException of(
       Code code, WriteOutcome outcome, Call call, String detail, @Nullable Throwable cause) {
     return outcome == WriteOutcome.UNKNOWN
@@ -43,7 +47,11 @@ public class EtcdException extends RuntimeException {
    * Returns the exception for an operation that failed outside of a call. The endpoint and the
    * number of attempts are those of {@code cause}, if it is the failure of a call. A {@link
    * MisconfigurationException} stays one.
+   *
+   * @hidden
    */
+  @Internal
+  @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
   public static EtcdException of(
       Code code, WriteOutcome outcome, String operation, String detail, @Nullable Throwable cause) {
     Call call =
@@ -55,7 +63,7 @@ public class EtcdException extends RuntimeException {
         : of(code, outcome, call, detail, cause);
   }
 
-  /** Creates an exception for a subclass; see {@link #of}. */
+  /** Creates an exception for a subclass; {@code detail} becomes its {@link #reason}. */
   protected EtcdException(
       Code code, WriteOutcome outcome, Call call, String detail, @Nullable Throwable cause) {
     super(call.operation + ": " + detail + call.where(), cause);

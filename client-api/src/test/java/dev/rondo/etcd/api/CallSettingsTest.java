@@ -41,4 +41,11 @@ class CallSettingsTest {
   void takesATimeoutAtTheBounds(Duration timeout) {
     assertThat(CallSettings.builder().timeout(timeout).build().timeout()).isEqualTo(timeout);
   }
+
+  @Test
+  void goesBackToTheExecutorOfTheConnection() {
+    CallSettings own = CallSettings.builder().executor(Runnable::run).build();
+
+    assertThat(own.with(call -> call.executor(null)).executor()).isEmpty();
+  }
 }

@@ -43,7 +43,12 @@ public class AsyncClusterClient {
 
   /** Returns a client with changed call settings; {@code changes} receives the current ones. */
   public AsyncClusterClient with(Consumer<CallSettings.Builder> changes) {
-    return new AsyncClusterClient(calls.with(calls.settings().with(changes)));
+    return with(calls.settings().with(changes));
+  }
+
+  /** Returns a client with these call settings in place of all current ones. */
+  public AsyncClusterClient with(CallSettings settings) {
+    return new AsyncClusterClient(calls.with(settings));
   }
 
   /** See {@link ClusterClient#list}. */

@@ -59,7 +59,12 @@ public class ClusterClient {
 
   /** Returns a client with changed call settings; {@code changes} receives the current ones. */
   public ClusterClient with(Consumer<CallSettings.Builder> changes) {
-    return new ClusterClient(calls.with(calls.settings().with(changes)), connector);
+    return with(calls.settings().with(changes));
+  }
+
+  /** Returns a client with these call settings in place of all current ones. */
+  public ClusterClient with(CallSettings settings) {
+    return new ClusterClient(calls.with(settings), connector);
   }
 
   /** Returns a client with the same call settings that uses another connection. */

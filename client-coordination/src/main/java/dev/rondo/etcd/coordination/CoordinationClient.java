@@ -1,6 +1,7 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.KeptLease;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Locks, elections, groups and counters. Safe for use by many threads.
@@ -26,14 +28,12 @@ import java.util.concurrent.TimeUnit;
  * every key below {@code name/}.
  */
 public final class CoordinationClient {
-  private static final Duration TTL = Duration.ofSeconds(10);
+  static final Duration TTL = Duration.ofSeconds(10);
 
-  private final Connection connection;
   private final Recipes recipes;
   private final LeaseClient leases;
 
-  private CoordinationClient(Connection connection, Recipes recipes, LeaseClient leases) {
-    this.connection = connection;
+  private CoordinationClient(Recipes recipes, LeaseClient leases) {
     this.recipes = recipes;
     this.leases = leases;
   }
@@ -51,7 +51,7 @@ public final class CoordinationClient {
             tasks,
             connection.executor(),
             new SharedSession(connection, leases, TTL, tasks));
-    return new CoordinationClient(connection, recipes, leases);
+    return new CoordinationClient(recipes, leases);
   }
 
   /** Returns an executor with one thread, which ends when it has been idle for a while. */
@@ -79,8 +79,7 @@ public final class CoordinationClient {
   public CoordinationClient withTtl(Duration ttl) {
     LeaseClient.checkTtl(ttl);
     return new CoordinationClient(
-        connection,
-        recipes.with(new SharedSession(connection, leases, ttl, recipes.tasks())),
+        recipes.with(new SharedSession(recipes.connection(), leases, ttl, recipes.tasks())),
         leases);
   }
 
@@ -90,10 +89,29 @@ public final class CoordinationClient {
    * @throws IllegalArgumentException if the session belongs to another connection
    */
   public CoordinationClient with(Session session) {
-    if (!session.isOf(connection)) {
+    if (!session.isOf(recipes.connection())) {
       throw new IllegalArgumentException("the session must belong to the same connection");
     }
-    return new CoordinationClient(connection, recipes.with(session::whenOpen), leases);
+    return new CoordinationClient(recipes.with(session::whenOpen), leases);
+  }
+
+  /** Returns a client with changed call settings; see {@link #with(CallSettings)}. */
+  public CoordinationClient with(Consumer<CallSettings.Builder> changes) {
+    return with(recipes.kv().settings().with(changes));
+  }
+
+  /**
+   * Returns a client with these call settings in place of all current ones. It shares the session
+   * of this one, which keeps its settings. The wait for a lock or an election has a timeout of its
+   * own, and {@code idempotent} concerns only the writes of {@link HeldLock#kv}.
+   */
+  public CoordinationClient with(CallSettings settings) {
+    return new CoordinationClient(recipes.with(settings), leases.with(settings));
+  }
+
+  /** Returns a client that opens sessions and groups without blocking. */
+  public AsyncCoordinationClient async() {
+    return new AsyncCoordinationClient(recipes, leases);
   }
 
   /** Opens a session that ends a tenth of its time to live before its lease can expire. */
@@ -109,18 +127,14 @@ public final class CoordinationClient {
    *     time to stop; at most a third of the time to live
    */
   public Session session(Duration ttl, Duration margin) {
-    LeaseClient.checkTtl(ttl);
-    if (margin.isNegative()) {
-      throw new IllegalArgumentException("margin must be at least PT0S, was " + margin);
-    }
+    Session.check(ttl, margin);
     KeptLease lease = leases.keep(ttl);
-    Duration most = lease.ttl().dividedBy(3); // known only now: the server may have granted more
-    if (margin.compareTo(most) > 0) {
+    try {
+      return new Session(recipes.connection(), lease, margin, recipes.tasks());
+    } catch (IllegalArgumentException e) {
       lease.close();
-      throw new IllegalArgumentException(
-          "margin must be at most a third of the time to live, " + most + ", was " + margin);
+      throw e;
     }
-    return new Session(connection, lease, margin, recipes.tasks());
   }
 
   /** Returns a client for the keys under {@code prefix}; see {@link KvClient#namespace(String)}. */
@@ -130,7 +144,7 @@ public final class CoordinationClient {
 
   /** Returns a client for the keys under {@code prefix}; see {@link KvClient#namespace(Bytes)}. */
   public CoordinationClient namespace(Bytes prefix) {
-    return new CoordinationClient(connection, recipes.namespace(prefix), leases.namespace(prefix));
+    return new CoordinationClient(recipes.namespace(prefix), leases.namespace(prefix));
   }
 
   /**
@@ -179,7 +193,7 @@ public final class CoordinationClient {
    * @param ttl at least one second; rounded up to whole seconds, and the server may grant more
    */
   public Group group(String name, Duration ttl) {
-    return new Group(recipes.kv(), leases, name, ttl);
+    return new Group(recipes.kv().cache(Group.keys(name)), leases, ttl);
   }
 
   /** Returns a counter. Keep it: it remembers the ids that it has reserved. */

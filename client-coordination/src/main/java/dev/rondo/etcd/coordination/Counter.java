@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +64,7 @@ public final class Counter {
 
   /** Does the same as {@link #add} without blocking. */
   public CompletableFuture<Long> addAsync(long change) {
-    return recipes.onCallbacks(sum(change));
+    return recipes.onCallbacks(sum(change), Function.identity());
   }
 
   private CompletableFuture<Long> sum(long change) {

@@ -3,7 +3,6 @@ package dev.rondo.etcd.coordination;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
-import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.cache.CacheBatch;
 import dev.rondo.etcd.kv.cache.CacheListener;
 import dev.rondo.etcd.kv.cache.CacheSnapshot;
@@ -20,9 +19,10 @@ import java.util.function.Consumer;
  * many threads.
  *
  * <pre>{@code
- * Group workers = coordination.group("workers");
- * GroupMember self = workers.join("10.0.0.7:8080", "idle");
- * workers.members().forEach((name, value) -> System.out.println(name + " is " + value));
+ * try (Group workers = coordination.group("workers");
+ *     GroupMember self = workers.join("10.0.0.7:8080", "idle")) {
+ *   workers.members().forEach((name, value) -> System.out.println(name + " is " + value));
+ * }
  * }</pre>
  *
  * <p>A member that ends without leaving disappears after its time to live. The key of a member is
@@ -34,13 +34,18 @@ public final class Group implements AutoCloseable {
   private final Duration ttl;
   private final KeyCache members;
 
-  /** Reads the members, and blocks until they are known. */
-  Group(KvClient kv, LeaseClient leases, String name, Duration ttl) {
-    Recipes.checkName(name);
+  /** Creates a group over a cache of its {@link #keys}. */
+  Group(KeyCache members, LeaseClient leases, Duration ttl) {
     this.leases = leases;
-    this.prefix = Bytes.utf8(name + "/");
+    this.prefix = members.range().start();
     this.ttl = ttl;
-    this.members = kv.cache(KeyRange.prefix(prefix));
+    this.members = members;
+  }
+
+  /** Returns the keys of the members of a group. */
+  static KeyRange keys(String name) {
+    Recipes.checkName(name);
+    return KeyRange.prefix(name + "/");
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.lease.BoundKey;
 import dev.rondo.etcd.lease.LeaseStatus;
 import dev.rondo.etcd.lease.SelfHealingLease;
@@ -45,8 +46,8 @@ public final class GroupMember implements AutoCloseable {
    * Calls {@code listener} after each change of the state of this member's key from now on, on the
    * connection's executor.
    */
-  public void onKeyChange(Consumer<BoundKey> listener) {
-    lease.onKeyChange(listener);
+  public Subscription onKeyStateChange(Consumer<BoundKey> listener) {
+    return lease.onKeyStateChange(listener);
   }
 
   /** Returns the status of the lease that keeps the member registered. */
@@ -58,5 +59,15 @@ public final class GroupMember implements AutoCloseable {
   @Override
   public void close() {
     lease.close();
+  }
+
+  /**
+   * Adds a listener that cannot be removed.
+   *
+   * @deprecated use {@link #onKeyStateChange}, which does the same and returns a subscription
+   */
+  @Deprecated
+  public void onKeyChange(Consumer<BoundKey> listener) {
+    lease.onKeyStateChange(listener);
   }
 }

@@ -3,11 +3,14 @@ package dev.rondo.etcd.coordination;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -107,20 +110,20 @@ public class HeldLock implements AutoCloseable {
    * Calls {@code listener} once, when this lock is lost, or soon if it is already, but not after it
    * was closed. The listener runs on the connection's executor.
    */
-  public void onLost(Runnable listener) {
-    var unused =
-        loss()
-            .thenRunAsync(
-                () -> {
-                  try {
-                    if (!isClosed) {
-                      listener.run();
-                    }
-                  } catch (RuntimeException | Error e) {
-                    log.warn("the listener of a lock has thrown an exception", e);
-                  }
-                },
-                recipes.callbacks());
+  public Subscription onLoss(Runnable listener) {
+    AtomicReference<Runnable> registered = new AtomicReference<>(listener);
+    var unused = loss().thenRunAsync(() -> notifyLoss(registered.get()), recipes.callbacks());
+    return () -> registered.set(null);
+  }
+
+  private void notifyLoss(@Nullable Runnable listener) {
+    try {
+      if (listener != null && !isClosed) {
+        listener.run();
+      }
+    } catch (RuntimeException | Error e) {
+      log.warn("the listener of a lock has thrown an exception", e);
+    }
   }
 
   /** Returns a future that completes at once when this lock is lost, in the recipes' tasks. */
@@ -163,5 +166,16 @@ public class HeldLock implements AutoCloseable {
     }
     isClosed = true;
     return released;
+  }
+
+  /**
+   * Adds a listener that cannot be removed.
+   *
+   * @deprecated use {@link #onLoss}, which does the same and returns a subscription
+   */
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // its annotation would be another dependency
+  public void onLost(Runnable listener) {
+    onLoss(listener);
   }
 }

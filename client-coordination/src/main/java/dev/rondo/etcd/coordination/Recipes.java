@@ -1,6 +1,7 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -48,16 +50,32 @@ record Recipes(
     return new Recipes(connection, kv, background, tasks, callbacks, others);
   }
 
-  /** Returns a future with the same result that completes on the application's executor. */
-  <T> CompletableFuture<T> onCallbacks(CompletableFuture<T> result) {
+  /**
+   * Returns the same with other call settings. Whether the recipes' own writes may be applied twice
+   * is not for the caller to say.
+   */
+  Recipes with(CallSettings settings) {
+    KvClient changed = kv.with(settings);
+    AsyncKvClient own =
+        background.with(
+            call -> call.timeout(settings.timeout()).waitForReady(settings.isWaitForReady()));
+    return new Recipes(connection, changed, own, tasks, changed.executor(), sessions);
+  }
+
+  /** Returns a future of the converted result that completes on the application's executor. */
+  <R, T> CompletableFuture<T> onCallbacks(CompletableFuture<R> result, Function<R, T> convert) {
     CompletableFuture<T> copy = new CompletableFuture<>();
     var unused =
         result.whenCompleteAsync(
             (value, failure) -> {
-              if (failure == null) {
-                copy.complete(value);
-              } else {
+              if (failure != null) {
                 copy.completeExceptionally(failure);
+                return;
+              }
+              try {
+                copy.complete(convert.apply(value));
+              } catch (RuntimeException e) {
+                copy.completeExceptionally(e);
               }
             },
             callbacks);

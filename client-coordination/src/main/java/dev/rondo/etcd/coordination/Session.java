@@ -9,6 +9,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.lease.KeptLease;
+import dev.rondo.etcd.lease.LeaseClient;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -54,13 +55,18 @@ public final class Session implements AutoCloseable {
    * @param tasks runs one task at a time
    */
   Session(Connection connection, KeptLease lease, Duration margin, ScheduledExecutorService tasks) {
+    Duration most = lease.ttl().dividedBy(3); // known only now: the server may have granted more
+    if (margin.compareTo(most) > 0) {
+      throw new IllegalArgumentException(
+          "margin must be at most a third of the time to live, " + most + ", was " + margin);
+    }
     this.connection = connection;
     this.lease = lease;
     this.margin = margin;
     this.tasks = tasks;
     this.leftovers = new LeftoverKeys(connection, lease, tasks, this::isReleased);
     this.releaseWait = new OutageWait(this::isOutage, tasks);
-    lease.onExpiring(margin, this::end);
+    lease.onNearExpiry(margin, this::end);
     var unused = lease.whenLost().whenComplete((loss, closed) -> end());
   }
 
@@ -114,6 +120,14 @@ public final class Session implements AutoCloseable {
 
   boolean isOf(Connection other) {
     return connection.equals(other);
+  }
+
+  /** Checks what can be checked before a lease is granted. */
+  static void check(Duration ttl, Duration margin) {
+    LeaseClient.checkTtl(ttl);
+    if (margin.isNegative()) {
+      throw new IllegalArgumentException("margin must be at least PT0S, was " + margin);
+    }
   }
 
   /** Returns the default margin: a tenth of the time to live. */

@@ -83,7 +83,12 @@ public class AsyncKvClient {
 
   /** Returns a client with changed call settings; {@code changes} receives the current ones. */
   public AsyncKvClient with(Consumer<CallSettings.Builder> changes) {
-    return new AsyncKvClient(calls.with(calls.settings().with(changes)), namespace, guards);
+    return with(calls.settings().with(changes));
+  }
+
+  /** Returns a client with these call settings in place of all current ones. */
+  public AsyncKvClient with(CallSettings settings) {
+    return new AsyncKvClient(calls.with(settings), namespace, guards);
   }
 
   /** Reads one key, encoded in UTF-8. The result is empty if the key does not exist. */
@@ -115,6 +120,16 @@ public class AsyncKvClient {
       throw new IllegalArgumentException("countOnly needs a range, was used with a single key");
     }
     return get(KeyRange.key(key), chosen, results::first);
+  }
+
+  /** Reads one key, encoded in UTF-8; see {@link #getWithHeader(Bytes)}. */
+  public CompletableFuture<GetResult> getWithHeader(String key) {
+    return getWithHeader(Bytes.utf8(key));
+  }
+
+  /** Reads one key as {@link #get(Bytes)} does, with the revision of the store to watch from. */
+  public CompletableFuture<GetResult> getWithHeader(Bytes key) {
+    return get(KeyRange.key(key), RangeRequest.getDefaultInstance(), results::get);
   }
 
   /** Reads all keys in a range. For large ranges see {@link #scan(KeyRange)}. */

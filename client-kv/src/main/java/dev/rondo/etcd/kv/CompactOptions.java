@@ -21,7 +21,12 @@ public final class CompactOptions {
    * This can take long, so the call may need a longer timeout.
    */
   public CompactOptions physical() {
-    request.setPhysical(true);
+    return physical(true);
+  }
+
+  /** Sets or unsets {@link #physical()}. */
+  public CompactOptions physical(boolean isSet) {
+    request.setPhysical(isSet);
     return this;
   }
 }

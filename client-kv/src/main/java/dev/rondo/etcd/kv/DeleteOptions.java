@@ -18,7 +18,12 @@ public final class DeleteOptions {
 
   /** Requests the deleted keys and their values: {@link DeleteResult#previous}. */
   public DeleteOptions prevKv() {
-    request.setPrevKv(true);
+    return prevKv(true);
+  }
+
+  /** Sets or unsets {@link #prevKv()}. */
+  public DeleteOptions prevKv(boolean isSet) {
+    request.setPrevKv(isSet);
     return this;
   }
 }

@@ -80,13 +80,23 @@ public final class GetOptions {
    * works without a leader, but the data may be stale. By default reads are linearizable.
    */
   public GetOptions serializable() {
-    request.setSerializable(true);
+    return serializable(true);
+  }
+
+  /** Sets or unsets {@link #serializable()}. */
+  public GetOptions serializable(boolean isSet) {
+    request.setSerializable(isSet);
     return this;
   }
 
   /** Omits the values. Servers from etcd 3.7 on also omit the leases. */
   public GetOptions keysOnly() {
-    request.setKeysOnly(true);
+    return keysOnly(true);
+  }
+
+  /** Sets or unsets {@link #keysOnly()}. */
+  public GetOptions keysOnly(boolean isSet) {
+    request.setKeysOnly(isSet);
     return this;
   }
 
@@ -95,7 +105,12 @@ public final class GetOptions {
    * etcd would ignore them.
    */
   public GetOptions countOnly() {
-    request.setCountOnly(true);
+    return countOnly(true);
+  }
+
+  /** Sets or unsets {@link #countOnly()}. */
+  public GetOptions countOnly(boolean isSet) {
+    request.setCountOnly(isSet);
     return this;
   }
 

@@ -20,6 +20,7 @@ import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.kv.watch.stream.WatchHandle;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -67,7 +68,25 @@ public class KvClient {
 
   /** Returns a client with changed call settings; {@code changes} receives the current ones. */
   public KvClient with(Consumer<CallSettings.Builder> changes) {
-    return new KvClient(calls.with(calls.settings().with(changes)), namespace, guards);
+    return with(calls.settings().with(changes));
+  }
+
+  /** Returns a client with these call settings in place of all current ones. */
+  public KvClient with(CallSettings settings) {
+    return new KvClient(calls.with(settings), namespace, guards);
+  }
+
+  /** Returns the call settings of this client. */
+  public CallSettings settings() {
+    return calls.settings();
+  }
+
+  /**
+   * Returns the executor on which this client calls listeners. It passes tasks to that of the
+   * {@link #settings}, but never rejects one, and never runs one on the submitting thread.
+   */
+  public Executor executor() {
+    return calls.executor();
   }
 
   /** Returns a client with the same operations that does not block. */
@@ -100,6 +119,16 @@ public class KvClient {
    */
   public Optional<KeyValue> get(Bytes key, Consumer<GetOptions> options) {
     return Blocking.await(direct.get(key, options));
+  }
+
+  /** Reads one key, encoded in UTF-8; see {@link #getWithHeader(Bytes)}. */
+  public GetResult getWithHeader(String key) {
+    return getWithHeader(Bytes.utf8(key));
+  }
+
+  /** Reads one key as {@link #get(Bytes)} does, with the revision of the store to watch from. */
+  public GetResult getWithHeader(Bytes key) {
+    return Blocking.await(direct.getWithHeader(key));
   }
 
   /** Reads all keys in a range. For large ranges see {@link #scan(KeyRange)}. */

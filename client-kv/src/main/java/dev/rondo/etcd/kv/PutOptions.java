@@ -37,7 +37,12 @@ public final class PutOptions {
 
   /** Requests the previous key and value: {@link PutResult#previous}. */
   public PutOptions prevKv() {
-    request.setPrevKv(true);
+    return prevKv(true);
+  }
+
+  /** Sets or unsets {@link #prevKv()}. */
+  public PutOptions prevKv(boolean isSet) {
+    request.setPrevKv(isSet);
     return this;
   }
 
@@ -47,7 +52,12 @@ public final class PutOptions {
    * exist.
    */
   public PutOptions ignoreValue() {
-    request.setIgnoreValue(true);
+    return ignoreValue(true);
+  }
+
+  /** Sets or unsets {@link #ignoreValue()}. */
+  public PutOptions ignoreValue(boolean isSet) {
+    request.setIgnoreValue(isSet);
     return this;
   }
 
@@ -56,7 +66,12 @@ public final class PutOptions {
    * KEY_NOT_FOUND} if the key does not exist.
    */
   public PutOptions ignoreLease() {
-    request.setIgnoreLease(true);
+    return ignoreLease(true);
+  }
+
+  /** Sets or unsets {@link #ignoreLease()}. */
+  public PutOptions ignoreLease(boolean isSet) {
+    request.setIgnoreLease(isSet);
     return this;
   }
 }

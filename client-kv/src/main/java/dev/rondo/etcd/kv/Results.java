@@ -35,6 +35,10 @@ final class Results {
         : Optional.of(keyValue(response.getKvs(0), operation));
   }
 
+  GetResult get(RangeResponse response) {
+    return new GetResult(Wire.header(response.getHeader()), first(response));
+  }
+
   RangeResult range(RangeResponse response) {
     return range(response, Wire.header(response.getHeader()), "get");
   }

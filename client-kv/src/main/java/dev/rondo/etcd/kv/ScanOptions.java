@@ -27,7 +27,12 @@ public final class ScanOptions {
 
   /** Omits the values. Servers from etcd 3.7 on also omit the leases. */
   public ScanOptions keysOnly() {
-    this.isKeysOnly = true;
+    return keysOnly(true);
+  }
+
+  /** Sets or unsets {@link #keysOnly()}. */
+  public ScanOptions keysOnly(boolean isSet) {
+    this.isKeysOnly = isSet;
     return this;
   }
 

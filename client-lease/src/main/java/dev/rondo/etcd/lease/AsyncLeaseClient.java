@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
 public class AsyncLeaseClient {
   private static final Duration MIN_TTL = Duration.ofSeconds(1);
   private static final Duration MAX_TTL = Duration.ofHours(2_500_000); // 9e9 s, the limit of etcd
-
   private static final String GRANT = "lease grant";
   private static final String REVOKE = "lease revoke";
   private static final String KEEP = "lease keep";
@@ -53,9 +52,14 @@ public class AsyncLeaseClient {
     this.namespace = namespace;
   }
 
-  /** See {@link LeaseClient#with}. */
+  /** See {@link LeaseClient#with(Consumer)}. */
   public AsyncLeaseClient with(Consumer<CallSettings.Builder> changes) {
-    return new AsyncLeaseClient(calls.with(calls.settings().with(changes)), namespace);
+    return with(calls.settings().with(changes));
+  }
+
+  /** Returns a client with these call settings in place of all current ones. */
+  public AsyncLeaseClient with(CallSettings settings) {
+    return new AsyncLeaseClient(calls.with(settings), namespace);
   }
 
   /** See {@link LeaseClient#grant(Duration)}. */

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.lease;
 
+import dev.rondo.etcd.api.Subscription;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -9,7 +10,7 @@ import java.util.function.Consumer;
  *
  * <pre>{@code
  * try (KeptLease lease = leases.keep(Duration.ofSeconds(10))) {
- *   lease.onExpiring(Duration.ofSeconds(2), () -> stopWorking());
+ *   lease.onNearExpiry(Duration.ofSeconds(2), () -> stopWorking());
  *   kv.put("workers/7", "10.0.0.7:8080", put -> put.lease(lease.id()));
  *   startWorker(lease.share());
  * }
@@ -30,16 +31,16 @@ public interface KeptLease extends LeaseHandle {
    *
    * @param before how long the work takes to stop; at most a third of the time to live
    */
-  void onExpiring(Duration before, Runnable listener);
+  Subscription onNearExpiry(Duration before, Runnable listener);
 
   /**
    * Calls {@code listener} when a server has reported that the lease is {@link LeaseState#LOST}, or
    * soon if it has already, but not after this handle was closed.
    *
    * <p>While no server can be reached, the lease may expire and others may take over its keys
-   * before this is called. Use {@link #onExpiring} to stop in time.
+   * before this is called. Use {@link #onNearExpiry} to stop in time.
    */
-  void onLost(Consumer<LeaseLoss> listener);
+  Subscription onLoss(Consumer<LeaseLoss> listener);
 
   /**
    * Returns a future that completes when the lease is lost. If this handle is closed before, the
@@ -55,4 +56,20 @@ public interface KeptLease extends LeaseHandle {
    * @throws IllegalStateException if this handle is closed or the lease is lost
    */
   KeptLease share();
+
+  /**
+   * Adds a listener that cannot be removed.
+   *
+   * @deprecated use {@link #onNearExpiry}, which does the same and returns a subscription
+   */
+  @Deprecated
+  void onExpiring(Duration before, Runnable listener);
+
+  /**
+   * Adds a listener that cannot be removed.
+   *
+   * @deprecated use {@link #onLoss}, which does the same and returns a subscription
+   */
+  @Deprecated
+  void onLost(Consumer<LeaseLoss> listener);
 }

@@ -97,7 +97,6 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   }
 
   private void endWait(@Nullable EtcdException failure) {
-
     if (bindingFuture != null) {
       TaskFuture<Void> ended = bindingFuture;
       bindingFuture = null;
@@ -125,18 +124,15 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
 
   @Override
   public void onPut(LeaseId owner) {
-    lease
-        .tasks()
-        .execute(
-            () -> {
-              boolean isOwnExpected =
-                  inFlight == null
-                      ? status.state() == BoundKey.State.BOUND
-                      : inFlight != Request.CHECK;
-              if (!isOwnExpected || !owner.equals(lease.id())) {
-                doubt();
-              }
-            });
+    lease.tasks().execute(() -> putBy(owner));
+  }
+
+  private void putBy(LeaseId owner) {
+    boolean isOwnExpected =
+        inFlight == null ? status.state() == BoundKey.State.BOUND : inFlight != Request.CHECK;
+    if (!isOwnExpected || !owner.equals(lease.id())) {
+      doubt();
+    }
   }
 
   @Override

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * LeaseClient leases = LeaseClient.over(connection);
  * try (KeptLease lease = leases.keep(Duration.ofSeconds(10))) {
  *   kv.put("workers/7", "10.0.0.7:8080", put -> put.lease(lease.id()));
- *   lease.onExpiring(Duration.ofSeconds(2), () -> stopWorking());
+ *   lease.onNearExpiry(Duration.ofSeconds(2), () -> stopWorking());
  *   work();
  * }
  * }</pre>
@@ -51,7 +51,12 @@ public class LeaseClient {
 
   /** Returns a client over the same connection with other call settings. */
   public LeaseClient with(Consumer<CallSettings.Builder> changes) {
-    return new LeaseClient(calls.with(calls.settings().with(changes)), namespace);
+    return with(calls.settings().with(changes));
+  }
+
+  /** Returns a client with these call settings in place of all current ones. */
+  public LeaseClient with(CallSettings settings) {
+    return new LeaseClient(calls.with(settings), namespace);
   }
 
   /** Returns a client with the same operations that does not block. */

@@ -40,7 +40,7 @@ public interface LeaseHandle extends AutoCloseable {
    * Calls {@code listener} after each change of state from now on. To miss none, register first and
    * read {@link #status} afterwards.
    */
-  void onChange(Consumer<LeaseStatus> listener);
+  Subscription onStateChange(Consumer<LeaseStatus> listener);
 
   /**
    * Calls {@code listener} soon with the latest grant or renewal that a server has confirmed, and
@@ -81,4 +81,12 @@ public interface LeaseHandle extends AutoCloseable {
 
   /** Closes as {@link #close()} does, without blocking. The future never fails. */
   CompletableFuture<Void> closeAsync();
+
+  /**
+   * Adds a listener that cannot be removed.
+   *
+   * @deprecated use {@link #onStateChange}, which does the same and returns a subscription
+   */
+  @Deprecated
+  void onChange(Consumer<LeaseStatus> listener);
 }

@@ -174,13 +174,11 @@ final class LeaseRenewer implements AutoCloseable {
 
   /** Handles the response to the renewal that was sent at {@code sentAt}. */
   void answered(LeaseId id, LeaseKeepAliveResponse response, long sentAt, String endpoint) {
+    LeaseGrant renewal = AsyncLeaseClient.toGrant(response.getHeader(), id, response.getTTL());
     for (RenewedLease lease : handles(id)) {
       streams(id).remove(lease);
       if (response.getTTL() > 0) {
-        lease.renewed(
-            AsyncLeaseClient.toGrant(response.getHeader(), id, response.getTTL()),
-            sentAt,
-            endpoint);
+        lease.renewed(renewal, sentAt, endpoint);
       } else if (lease.lost(endpoint, sentAt)) {
         remove(lease);
       }

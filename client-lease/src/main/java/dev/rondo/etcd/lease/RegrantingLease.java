@@ -14,7 +14,6 @@ import dev.rondo.etcd.balancer.internal.TaskFuture;
 import dev.rondo.etcd.balancer.internal.TaskLoop;
 import dev.rondo.etcd.balancer.internal.Timer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +39,8 @@ final class RegrantingLease implements SelfHealingLease {
   private final AsyncLeaseClient leases;
   private final Duration ttl; // as requested
   private final TaskLoop tasks;
-  private final SerialExecutor callbacks;
+  private final LeaseListeners<LeaseStatus> stateListeners;
+  private final LeaseListeners<BoundKey> keyListeners;
   private final LeaseListeners<LeaseGrant> renewalListeners;
   private final AtomicBoolean isClosed = new AtomicBoolean(); // by the user, or the connection
 
@@ -51,8 +51,6 @@ final class RegrantingLease implements SelfHealingLease {
   private volatile List<BoundKey> keys = List.of();
 
   // Used by tasks only.
-  private final List<Consumer<LeaseStatus>> listeners = new ArrayList<>();
-  private final List<Consumer<BoundKey>> keyListeners = new ArrayList<>();
   private final Map<Bytes, KeyBinding> bindings = new LinkedHashMap<>();
   private final Backoff backoff = new Backoff(() -> ThreadLocalRandom.current().nextDouble());
   private boolean followsRenewals; // only once there is a listener, because it wakes the executor
@@ -70,8 +68,11 @@ final class RegrantingLease implements SelfHealingLease {
     this.ttl = ttl;
     this.lease = first;
     this.tasks = new TaskLoop(calls.scheduler(), this::end);
-    this.callbacks = new SerialExecutor(calls.executor(), "the listener of a lease");
-    this.renewalListeners = new LeaseListeners<>(tasks, callbacks);
+    Executor callbacks = new SerialExecutor(calls.executor(), "the listener of a lease");
+    this.stateListeners = new LeaseListeners<>(tasks, callbacks);
+    this.keyListeners = new LeaseListeners<>(tasks, callbacks);
+    this.renewalListeners =
+        new LeaseListeners<>(tasks, call -> callbacks.execute(() -> runUnlessClosed(call)));
   }
 
   void start() {
@@ -80,7 +81,7 @@ final class RegrantingLease implements SelfHealingLease {
   }
 
   private void follow(KeptLease kept) {
-    kept.onChange(status -> tasks.execute(() -> changed(kept, status)));
+    kept.onStateChange(status -> tasks.execute(() -> changed(kept, status)));
   }
 
   private void followRenewals(KeptLease kept) {
@@ -99,8 +100,10 @@ final class RegrantingLease implements SelfHealingLease {
     return tasks;
   }
 
-  private <T> void notify(List<Consumer<T>> notified, T change) {
-    notified.forEach(listener -> callbacks.execute(() -> listener.accept(change)));
+  private void runUnlessClosed(Runnable call) {
+    if (!isClosed.get()) {
+      call.run();
+    }
   }
 
   private void changed(KeptLease from, LeaseStatus status) {
@@ -111,11 +114,11 @@ final class RegrantingLease implements SelfHealingLease {
       case LOST -> {
         isLost = true;
         bindings.values().forEach(KeyBinding::lost);
-        notify(listeners, status);
+        stateListeners.deliver(status);
         regrant();
       }
       case CLOSED -> end();
-      default -> notify(listeners, status);
+      default -> stateListeners.deliver(status);
     }
   }
 
@@ -150,7 +153,7 @@ final class RegrantingLease implements SelfHealingLease {
     if (followsRenewals) {
       followRenewals(granted);
     }
-    notify(listeners, granted.status());
+    stateListeners.deliver(granted.status());
     bindings.values().forEach(KeyBinding::restore);
   }
 
@@ -181,20 +184,20 @@ final class RegrantingLease implements SelfHealingLease {
   }
 
   @Override
+  public Subscription onStateChange(Consumer<LeaseStatus> listener) {
+    return stateListeners.add(listener);
+  }
+
+  @SuppressWarnings("deprecation")
+  @Override
   public void onChange(Consumer<LeaseStatus> listener) {
-    tasks.execute(() -> listeners.add(listener));
+    onStateChange(listener);
   }
 
   @Override
   public Subscription onRenewal(Consumer<LeaseGrant> listener) {
     Subscription subscription =
-        renewalListeners.add(
-            grant -> {
-              if (!isClosed.get()) {
-                listener.accept(grant);
-              }
-            },
-            () -> Optional.ofNullable(lastRenewal));
+        renewalListeners.add(listener, () -> Optional.ofNullable(lastRenewal));
     tasks.execute(
         () -> {
           if (!followsRenewals) {
@@ -205,8 +208,14 @@ final class RegrantingLease implements SelfHealingLease {
   }
 
   @Override
+  public Subscription onKeyStateChange(Consumer<BoundKey> listener) {
+    return keyListeners.add(listener);
+  }
+
+  @SuppressWarnings("deprecation")
+  @Override
   public void onKeyChange(Consumer<BoundKey> listener) {
-    tasks.execute(() -> keyListeners.add(listener));
+    onKeyStateChange(listener);
   }
 
   @Override
@@ -277,7 +286,7 @@ final class RegrantingLease implements SelfHealingLease {
 
   void changed(KeyBinding binding) {
     updateKeys();
-    notify(keyListeners, binding.toBoundKey());
+    keyListeners.deliver(binding.toBoundKey());
   }
 
   void updateKeys() {
@@ -341,6 +350,6 @@ final class RegrantingLease implements SelfHealingLease {
     isOver = true;
     Timer.stop(retry);
     bindings.values().forEach(binding -> binding.close(BindingRpcs.closed()));
-    notify(listeners, status());
+    stateListeners.deliver(status());
   }
 }

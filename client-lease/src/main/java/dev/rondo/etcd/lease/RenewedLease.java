@@ -24,9 +24,6 @@ import org.slf4j.LoggerFactory;
 final class RenewedLease implements KeptLease {
   private static final Logger log = LoggerFactory.getLogger(RenewedLease.class);
 
-  /** A listener to call when no more than {@code beforeNanos} are left. */
-  private record ExpiryListener(long beforeNanos, Runnable listener) {}
-
   private final LeaseRenewer renewer;
   private final LeaseId id;
   private final Supplier<CompletableFuture<?>> revoke;
@@ -37,15 +34,17 @@ final class RenewedLease implements KeptLease {
   private final CompletableFuture<Void> confirmation;
 
   private final CompletableFuture<LeaseLoss> loss = new CompletableFuture<>();
+  private final LeaseListeners<LeaseStatus> stateListeners;
+  private final LeaseListeners<LeaseLoss> lossListeners;
   private final LeaseListeners<LeaseGrant> renewalListeners;
   private volatile boolean isClosed; // by the user
   private volatile RenewalState renewalState; // written by the renewer's tasks
 
   // Used by the renewer's tasks only.
-  private final List<Consumer<LeaseStatus>> listeners = new ArrayList<>();
   private final List<ExpiryListener> expiryListeners = new ArrayList<>(); // not called yet
   private final SerialExecutor callbacks;
   private final RenewalTimer renewal;
+  private @Nullable LeaseLoss reportedLoss;
   private @Nullable Timer nextCheck; // of the remaining time
 
   /**
@@ -106,20 +105,21 @@ final class RenewedLease implements KeptLease {
     this.executor = executor;
     this.confirmation = confirmation;
     this.callbacks = new SerialExecutor(executor, "the listener of a lease");
-    this.renewalListeners =
-        new LeaseListeners<>(renewer.tasks(), call -> callbacks.execute(unlessClosed(call)));
+    Executor whileOpen = call -> callbacks.execute(unlessClosed(call));
+    this.stateListeners = new LeaseListeners<>(renewer.tasks(), callbacks);
+    this.lossListeners = new LeaseListeners<>(renewer.tasks(), whileOpen);
+    this.renewalListeners = new LeaseListeners<>(renewer.tasks(), whileOpen);
     this.renewal = new RenewalTimer(renewer, this);
   }
 
   void start() {
-    renewer
-        .tasks()
-        .execute(
-            () -> {
-              if (!isClosed) {
-                renewer.add(this);
-              }
-            });
+    renewer.tasks().execute(this::join);
+  }
+
+  private void join() {
+    if (!isClosed) {
+      renewer.add(this);
+    }
   }
 
   /** Returns a future that completes when a server has confirmed that the lease exists. */
@@ -148,8 +148,14 @@ final class RenewedLease implements KeptLease {
   }
 
   @Override
+  public Subscription onStateChange(Consumer<LeaseStatus> listener) {
+    return stateListeners.add(listener);
+  }
+
+  @SuppressWarnings("deprecation")
+  @Override
   public void onChange(Consumer<LeaseStatus> listener) {
-    renewer.tasks().execute(() -> listeners.add(listener));
+    onStateChange(listener);
   }
 
   @Override
@@ -158,7 +164,7 @@ final class RenewedLease implements KeptLease {
   }
 
   @Override
-  public void onExpiring(Duration before, Runnable listener) {
+  public Subscription onNearExpiry(Duration before, Runnable listener) {
     Duration most = ttl().dividedBy(3);
     if (before.isNegative() || before.compareTo(most) > 0) {
       throw new IllegalArgumentException(
@@ -167,13 +173,15 @@ final class RenewedLease implements KeptLease {
               + ", for the lease is renewed until then; was "
               + before);
     }
-    renewer
-        .tasks()
-        .execute(
-            () -> {
-              expiryListeners.add(new ExpiryListener(before.toNanos(), unlessClosed(listener)));
-              checkTime();
-            });
+    ExpiryListener expiring = new ExpiryListener(before.toNanos(), listener);
+    renewer.tasks().execute(expiring::register);
+    return expiring;
+  }
+
+  @SuppressWarnings("deprecation")
+  @Override
+  public void onExpiring(Duration before, Runnable listener) {
+    onNearExpiry(before, listener);
   }
 
   /** Suppresses notifications after the handle was closed, even of earlier events. */
@@ -186,9 +194,14 @@ final class RenewedLease implements KeptLease {
   }
 
   @Override
+  public Subscription onLoss(Consumer<LeaseLoss> listener) {
+    return lossListeners.add(listener, () -> Optional.ofNullable(reportedLoss));
+  }
+
+  @SuppressWarnings("deprecation")
+  @Override
   public void onLost(Consumer<LeaseLoss> listener) {
-    var unused =
-        loss.thenAccept(found -> callbacks.execute(unlessClosed(() -> listener.accept(found))));
+    onLoss(listener);
   }
 
   @Override
@@ -276,14 +289,13 @@ final class RenewedLease implements KeptLease {
 
   /** Renews the lease now if no renewal is due yet. */
   void renewNow() {
-    renewer
-        .tasks()
-        .execute(
-            () -> {
-              if (!renewal.isDue() && !renewalState.isOver()) {
-                renewal.renew();
-              }
-            });
+    renewer.tasks().execute(this::renewUnlessDue);
+  }
+
+  private void renewUnlessDue() {
+    if (!renewal.isDue() && !renewalState.isOver()) {
+      renewal.renew();
+    }
   }
 
   /** Returns whether it is known if the lease exists. */
@@ -349,7 +361,10 @@ final class RenewedLease implements KeptLease {
     setState(LeaseState.LOST);
     renewal.stop();
     checkTime();
-    callbacks.execute(() -> loss.complete(new LeaseLoss(id, reason)));
+    LeaseLoss found = new LeaseLoss(id, reason);
+    reportedLoss = found;
+    callbacks.execute(() -> loss.complete(found));
+    lossListeners.deliver(found);
     return true;
   }
 
@@ -401,13 +416,12 @@ final class RenewedLease implements KeptLease {
     }
     long next = left > atRisk ? atRisk : 0;
     for (ExpiryListener expiring : List.copyOf(expiryListeners)) {
-      if (expiring.beforeNanos() < left) {
-        next = Math.max(next, expiring.beforeNanos());
+      if (expiring.beforeNanos < left) {
+        next = Math.max(next, expiring.beforeNanos);
       } else {
         expiryListeners.remove(expiring);
         // Not the application's executor, which may be busy.
-        new SerialExecutor(renewer.background(), "the listener of a lease")
-            .execute(expiring.listener());
+        new SerialExecutor(renewer.background(), "the listener of a lease").execute(expiring::call);
       }
     }
     if (left > 0) { // else the next renewal restarts the checks
@@ -421,7 +435,35 @@ final class RenewedLease implements KeptLease {
     }
     renewalState = renewalState.as(state);
     log.debug("lease {} is {}", id, state);
-    LeaseStatus now = status();
-    listeners.forEach(listener -> callbacks.execute(() -> listener.accept(now)));
+    stateListeners.deliver(status());
+  }
+
+  /** A listener to call when no more than {@code beforeNanos} are left. */
+  private final class ExpiryListener implements Subscription {
+    private final long beforeNanos;
+    private final Runnable listener;
+    private volatile boolean isRemoved;
+
+    ExpiryListener(long beforeNanos, Runnable listener) {
+      this.beforeNanos = beforeNanos;
+      this.listener = listener;
+    }
+
+    void register() {
+      expiryListeners.add(this);
+      checkTime();
+    }
+
+    void call() {
+      if (!isRemoved && !isClosed) {
+        listener.run();
+      }
+    }
+
+    @Override
+    public void close() {
+      isRemoved = true;
+      renewer.tasks().execute(() -> expiryListeners.remove(this));
+    }
   }
 }

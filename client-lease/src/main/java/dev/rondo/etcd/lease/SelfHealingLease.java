@@ -2,6 +2,7 @@ package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.Subscription;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -31,7 +32,7 @@ public interface SelfHealingLease extends LeaseHandle {
   long restorations();
 
   /** Calls {@code listener} after each change of a bound key's state from now on. */
-  void onKeyChange(Consumer<BoundKey> listener);
+  Subscription onKeyStateChange(Consumer<BoundKey> listener);
 
   /** Returns the bound keys, in the order in which they were first bound. */
   List<BoundKey> keys();
@@ -77,4 +78,12 @@ public interface SelfHealingLease extends LeaseHandle {
 
   /** Unbinds a key as {@link #unbind} does, without blocking. */
   CompletableFuture<Void> unbindAsync(Bytes key);
+
+  /**
+   * Adds a listener that cannot be removed.
+   *
+   * @deprecated use {@link #onKeyStateChange}, which does the same and returns a subscription
+   */
+  @Deprecated
+  void onKeyChange(Consumer<BoundKey> listener);
 }

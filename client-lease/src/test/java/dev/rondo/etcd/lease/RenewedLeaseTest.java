@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.testing.CapturedLog;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,7 @@ class RenewedLeaseTest {
     given.advance(DUE);
 
     var late = new ArrayList<LeaseLoss>();
-    lease.onLost(late::add);
+    lease.onLoss(late::add);
     given.run();
 
     assertThat(late).hasSize(1);
@@ -151,12 +152,12 @@ class RenewedLeaseTest {
   @ExtendWith(CapturedLog.class)
   void goesOnWhenAListenerFails() {
     var lease = given.keep(LEASE);
-    lease.onChange(
+    lease.onStateChange(
         status -> {
           throw new IllegalStateException("thrown by the test");
         });
     var after = new ArrayList<LeaseState>();
-    lease.onChange(status -> after.add(status.state()));
+    lease.onStateChange(status -> after.add(status.state()));
     server.gone.add(LEASE);
 
     given.advance(DUE);
@@ -292,7 +293,7 @@ class RenewedLeaseTest {
   @Test
   void warnsInTimeThoughNoServerCanBeReached() {
     var lease = given.keep(LEASE);
-    lease.onExpiring(ofSeconds(2), () -> given.heard.add("stop"));
+    lease.onNearExpiry(ofSeconds(2), () -> given.heard.add("stop"));
     given.advance(ofSeconds(15)); // at 6, 9 and 15
     assertThat(given.heard).as("it is renewed").isEmpty();
 
@@ -314,11 +315,11 @@ class RenewedLeaseTest {
   @Test
   void warnsAtOnceWhenItIsLostBefore() {
     var lease = given.keep(LEASE);
-    lease.onExpiring(ofSeconds(2), () -> given.heard.add("stop"));
+    lease.onNearExpiry(ofSeconds(2), () -> given.heard.add("stop"));
     server.gone.add(LEASE);
 
     given.advance(DUE);
-    lease.onExpiring(ofSeconds(2), () -> given.heard.add("late"));
+    lease.onNearExpiry(ofSeconds(2), () -> given.heard.add("late"));
     given.run();
 
     assertThat(given.heard).contains("stop", "late");
@@ -328,7 +329,7 @@ class RenewedLeaseTest {
   void refusesToWarnSoEarlyThatItWouldDoSoBeforeEachRenewal() {
     var lease = given.keep(LEASE);
 
-    assertThatThrownBy(() -> lease.onExpiring(ofSeconds(5), () -> {}))
+    assertThatThrownBy(() -> lease.onNearExpiry(ofSeconds(5), () -> {}))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
             "before must be between PT0S and a third of the time to live, PT4S, for the lease is"
@@ -338,7 +339,7 @@ class RenewedLeaseTest {
   @Test
   void tellsNothingOnceItWasReleased() {
     var lease = given.keep(LEASE);
-    lease.onExpiring(ofSeconds(2), () -> given.heard.add("stop"));
+    lease.onNearExpiry(ofSeconds(2), () -> given.heard.add("stop"));
     server.gone.add(LEASE);
     given.time.advance(DUE); // and no listener was called yet
 
@@ -381,5 +382,54 @@ class RenewedLeaseTest {
         given.time.nanoTime(),
         () -> revocation,
         given.server.executor());
+  }
+
+  @Test
+  void tellsARenewalAfterTheChangeOfStateThatItCauses() {
+    server.silence();
+    var lease = given.keep(LEASE);
+    lease.onRenewal(grant -> given.heard.add(grant.ttl()));
+    given.advance(ofSeconds(8));
+
+    server.silent.clear();
+    given.advance(ofSeconds(1));
+
+    assertThat(given.heard).containsExactly(TTL, LeaseState.AT_RISK, LeaseState.ACTIVE, TTL);
+  }
+
+  @Test
+  void callsNoListenerWhoseSubscriptionIsClosedEvenForEarlierEvents() {
+    var lease = given.keep(LEASE);
+    var removed = new ArrayList<Object>();
+    var subscriptions =
+        List.of(
+            lease.onStateChange(removed::add),
+            lease.onRenewal(removed::add),
+            lease.onLoss(removed::add));
+    lease.onNearExpiry(ofSeconds(2), () -> removed.add("stop")).close();
+    server.gone.add(LEASE);
+    given.time.advance(DUE);
+
+    subscriptions.forEach(Subscription::close);
+    subscriptions.forEach(Subscription::close);
+    given.run();
+
+    assertThat(removed).isEmpty();
+    assertThat(given.heard).as("by the other listeners").hasSize(2);
+  }
+
+  @Test
+  @SuppressWarnings("deprecation")
+  void callsTheListenersOfDeprecatedMethods() {
+    var lease = given.keep(LEASE);
+    var heard = new ArrayList<Object>();
+    lease.onChange(status -> heard.add(status.state()));
+    lease.onExpiring(ofSeconds(2), () -> heard.add("stop"));
+    lease.onLost(loss -> heard.add(loss.reason()));
+
+    server.gone.add(LEASE);
+    given.advance(DUE);
+
+    assertThat(heard).containsExactlyInAnyOrder(LeaseState.LOST, "stop", LeaseLoss.Reason.REVOKED);
   }
 }

@@ -45,8 +45,8 @@ final class RenewerFixture {
     var lease =
         new RenewedLease(
             renewer, grant(id, ttl), time.nanoTime(), () -> revoke(id), server.executor());
-    lease.onChange(status -> heard.add(status.state()));
-    lease.onLost(heard::add);
+    lease.onStateChange(status -> heard.add(status.state()));
+    lease.onLoss(heard::add);
     lease.start();
     time.runDue();
     return lease;

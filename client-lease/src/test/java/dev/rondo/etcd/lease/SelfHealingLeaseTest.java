@@ -110,8 +110,8 @@ class SelfHealingLeaseTest {
 
   private SelfHealingLease start(LeaseClient client) {
     var lease = client.selfHealing(TTL);
-    lease.onChange(status -> states.add(status.state()));
-    lease.onKeyChange(key -> keyStates.add(key.state()));
+    lease.onStateChange(status -> states.add(status.state()));
+    lease.onKeyStateChange(key -> keyStates.add(key.state()));
     return lease;
   }
 

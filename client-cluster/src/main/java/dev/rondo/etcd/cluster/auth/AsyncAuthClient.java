@@ -52,7 +52,12 @@ public class AsyncAuthClient {
 
   /** Returns a client with changed call settings; {@code changes} receives the current ones. */
   public AsyncAuthClient with(Consumer<CallSettings.Builder> changes) {
-    return new AsyncAuthClient(calls.with(calls.settings().with(changes)));
+    return with(calls.settings().with(changes));
+  }
+
+  /** Returns a client with these call settings in place of all current ones. */
+  public AsyncAuthClient with(CallSettings settings) {
+    return new AsyncAuthClient(calls.with(settings));
   }
 
   /** See {@link AuthClient#enable}. */

@@ -56,7 +56,12 @@ public class AuthClient {
 
   /** Returns a client with changed call settings; {@code changes} receives the current ones. */
   public AuthClient with(Consumer<CallSettings.Builder> changes) {
-    return new AuthClient(calls.with(calls.settings().with(changes)));
+    return with(calls.settings().with(changes));
+  }
+
+  /** Returns a client with these call settings in place of all current ones. */
+  public AuthClient with(CallSettings settings) {
+    return new AuthClient(calls.with(settings));
   }
 
   /** Returns a client with the same operations that does not block. */

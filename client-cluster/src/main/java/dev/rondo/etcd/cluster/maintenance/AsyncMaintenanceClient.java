@@ -44,7 +44,12 @@ public class AsyncMaintenanceClient {
 
   /** Returns a client with changed call settings; {@code changes} receives the current ones. */
   public AsyncMaintenanceClient with(Consumer<CallSettings.Builder> changes) {
-    return new AsyncMaintenanceClient(calls.with(calls.settings().with(changes)));
+    return with(calls.settings().with(changes));
+  }
+
+  /** Returns a client with these call settings in place of all current ones. */
+  public AsyncMaintenanceClient with(CallSettings settings) {
+    return new AsyncMaintenanceClient(calls.with(settings));
   }
 
   /** See {@link MaintenanceClient#status}. */

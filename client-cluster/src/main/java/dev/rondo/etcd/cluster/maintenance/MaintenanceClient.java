@@ -46,7 +46,12 @@ public class MaintenanceClient {
 
   /** Returns a client with changed call settings; {@code changes} receives the current ones. */
   public MaintenanceClient with(Consumer<CallSettings.Builder> changes) {
-    return new MaintenanceClient(calls.with(calls.settings().with(changes)));
+    return with(calls.settings().with(changes));
+  }
+
+  /** Returns a client with these call settings in place of all current ones. */
+  public MaintenanceClient with(CallSettings settings) {
+    return new MaintenanceClient(calls.with(settings));
   }
 
   /** Returns a client with the same operations that does not block. */
@@ -79,8 +84,8 @@ public class MaintenanceClient {
    *
    * <p>The member does not respond to other requests in the meantime, so defragment one member
    * after another. The call takes about as long as writing the file. Set a sufficient timeout with
-   * {@link #with} and {@link CallSettings.Builder#timeout}. If the timeout expires, the server
-   * still completes the operation.
+   * {@link #with(Consumer)} and {@link CallSettings.Builder#timeout}. If the timeout expires, the
+   * server still completes the operation.
    */
   public void defragment(Endpoint endpoint) {
     Blocking.await(direct.defragment(endpoint));

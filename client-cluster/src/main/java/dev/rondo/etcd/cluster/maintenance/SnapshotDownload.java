@@ -47,7 +47,6 @@ final class SnapshotDownload extends CompletableFuture<Snapshot>
   private final Endpoint endpoint;
   private final Path target;
   private final SnapshotProgress progress;
-
   private final PartFile part;
   private volatile @Nullable RpcStream<SnapshotRequest> stream; // null until it is opened
   private final AtomicBoolean hasFailed = new AtomicBoolean();
@@ -59,7 +58,6 @@ final class SnapshotDownload extends CompletableFuture<Snapshot>
   private Optional<String> version = Optional.empty();
   private long requestedPieces;
   private final TokenRenewals tokenRenewals = new TokenRenewals();
-
   private long size;
 
   /** Creates a download; {@link #start} begins it. */
@@ -82,7 +80,6 @@ final class SnapshotDownload extends CompletableFuture<Snapshot>
   }
 
   private void open() {
-
     RpcStream<SnapshotRequest> opened = calls.open(SNAPSHOT, calls.background().executor(), this);
     stream = opened;
     opened.send(SnapshotRequest.getDefaultInstance());

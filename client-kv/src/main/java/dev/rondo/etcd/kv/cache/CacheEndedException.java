@@ -3,6 +3,7 @@ package dev.rondo.etcd.kv.cache;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,13 @@ public final class CacheEndedException extends EtcdException {
     this.end = end;
   }
 
-  /** Returns the exception for a cache with these limits that ended for this reason. */
+  /**
+   * Returns the exception for a cache with these limits that ended for this reason.
+   *
+   * @hidden
+   */
+  @Internal
+  @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
   public static CacheEndedException of(CacheEnd end, CacheOptions options) {
     if (end instanceof CacheEnd.Exceeded exceeded) {
       String detail =

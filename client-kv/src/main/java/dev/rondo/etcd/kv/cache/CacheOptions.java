@@ -1,5 +1,6 @@
 package dev.rondo.etcd.kv.cache;
 
+import dev.rondo.etcd.api.internal.Internal;
 import java.util.function.Consumer;
 
 /**
@@ -12,7 +13,13 @@ public final class CacheOptions {
 
   private CacheOptions() {}
 
-  /** Returns the options that {@code options} sets. */
+  /**
+   * Returns the options that {@code options} sets.
+   *
+   * @hidden
+   */
+  @Internal
+  @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
   public static CacheOptions of(Consumer<CacheOptions> options) {
     CacheOptions chosen = new CacheOptions();
     options.accept(chosen);

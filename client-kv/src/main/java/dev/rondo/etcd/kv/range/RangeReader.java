@@ -61,7 +61,6 @@ public final class RangeReader {
    * @param operation the name of the operation in exceptions
    */
   public RangeReader(Calls calls, Namespace namespace, String operation) {
-
     this.calls = calls;
     this.namespace = namespace;
     this.rpc = Rpc.read(operation, KVGrpc.getRangeMethod(), RangeResponse::getHeader);

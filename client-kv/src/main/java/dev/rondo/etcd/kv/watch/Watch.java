@@ -29,7 +29,7 @@ public interface Watch extends AutoCloseable {
   /**
    * Returns the header of the response with which a server first created this watch. It stays the
    * same when the watch resumes. A watch that begins by reading its range, such as an iterator with
-   * {@link WatchOptions#currentFirst}, has {@link ResponseHeader#NONE} until it was created after
+   * {@link WatchOptions#currentFirst()}, has {@link ResponseHeader#NONE} until it was created after
    * the last page.
    */
   ResponseHeader header();
@@ -47,7 +47,7 @@ public interface Watch extends AutoCloseable {
   /**
    * Requests a progress notification from the server. When the server confirms that it has sent all
    * changes up to some revision, {@link #revision} advances to it. The watch also delivers a {@link
-   * WatchEvent.Progress} if {@link WatchOptions#progressNotify} was set.
+   * WatchEvent.Progress} if {@link WatchOptions#progressNotify()} was set.
    *
    * <p>Does nothing unless the watch is {@link WatchState#ACTIVE}. Also does nothing with etcd
    * before 3.4.25 and 3.5.8, where the response could overtake changes, and with etcd's gRPC proxy,

@@ -3,6 +3,7 @@ package dev.rondo.etcd.kv.watch;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,13 @@ public final class WatchEndedException extends EtcdException {
     this.end = end;
   }
 
-  /** Returns the exception for a watch that ended for this reason. */
+  /**
+   * Returns the exception for a watch that ended for this reason.
+   *
+   * @hidden
+   */
+  @Internal
+  @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
   public static WatchEndedException of(WatchEnd end) {
     if (end instanceof WatchEnd.Compacted compacted) {
       String detail = "revisions before " + compacted.revision() + " are compacted";

@@ -60,7 +60,7 @@ public interface WatchEvent {
   }
 
   /**
-   * All changes up to a revision were delivered; see {@link WatchOptions#progressNotify}.
+   * All changes up to a revision were delivered; see {@link WatchOptions#progressNotify()}.
    *
    * @param revision the revision
    */
@@ -75,10 +75,11 @@ public interface WatchEvent {
 
   /**
    * A page of the current contents of the range, delivered at the beginning of a watch or in place
-   * of changes that it missed; see {@link WatchOptions#currentFirst} and {@link
-   * WatchOptions#resyncWhenCompacted}. The pages follow each other in key order, and keys that are
-   * in none of them do not exist. Later changes follow the last page. If the revision is compacted
-   * before the last page was read, the resync starts over with a first page at a later revision.
+   * of changes that it missed; see {@link WatchOptions#currentFirst()} and {@link
+   * WatchOptions#resyncWhenCompacted()}. The pages follow each other in key order, and keys that
+   * are in none of them do not exist. Later changes follow the last page. If the revision is
+   * compacted before the last page was read, the resync starts over with a first page at a later
+   * revision.
    *
    * @param revision the revision of all pages
    * @param kvs the key-value pairs of this page; may be empty

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.kv.watch;
 
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.api.internal.Internal;
 import java.util.function.Consumer;
 
 /** Options of a watch. By default, it delivers all changes from now on. */
@@ -21,7 +22,10 @@ public final class WatchOptions {
    * Returns the options that {@code options} sets.
    *
    * @throws IllegalArgumentException if writes and deletions are both filtered out
+   * @hidden
    */
+  @Internal
+  @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
   public static WatchOptions of(Consumer<WatchOptions> options) {
     WatchOptions chosen = new WatchOptions();
     options.accept(chosen);
@@ -44,29 +48,49 @@ public final class WatchOptions {
 
   /**
    * Delivers the current contents of the range first, as {@link WatchEvent.Resynced}, and then all
-   * later changes. Includes {@link #resyncWhenCompacted}. With a listener, the watch is created
+   * later changes. Includes {@link #resyncWhenCompacted()}. With a listener, the watch is created
    * when the listener has received the contents, which counts towards the timeout of the call.
    */
   public WatchOptions currentFirst() {
-    this.isCurrentFirst = true;
-    return resyncWhenCompacted();
+    return currentFirst(true);
+  }
+
+  /** Sets or unsets {@link #currentFirst()}. */
+  public WatchOptions currentFirst(boolean isSet) {
+    this.isCurrentFirst = isSet;
+    return this;
   }
 
   /** Adds the previous key-value pair to each change. */
   public WatchOptions prevKv() {
-    this.isPrevKv = true;
+    return prevKv(true);
+  }
+
+  /** Sets or unsets {@link #prevKv()}. */
+  public WatchOptions prevKv(boolean isSet) {
+    this.isPrevKv = isSet;
     return this;
   }
 
   /** Filters out writes. */
   public WatchOptions noPuts() {
-    this.hasPuts = false;
+    return noPuts(true);
+  }
+
+  /** Sets or unsets {@link #noPuts()}. */
+  public WatchOptions noPuts(boolean isSet) {
+    this.hasPuts = !isSet;
     return this;
   }
 
   /** Filters out deletions. */
   public WatchOptions noDeletes() {
-    this.hasDeletes = false;
+    return noDeletes(true);
+  }
+
+  /** Sets or unsets {@link #noDeletes()}. */
+  public WatchOptions noDeletes(boolean isSet) {
+    this.hasDeletes = !isSet;
     return this;
   }
 
@@ -75,7 +99,12 @@ public final class WatchOptions {
    * client requests progress about once a minute, and by default etcd sends it every ten minutes.
    */
   public WatchOptions progressNotify() {
-    this.isProgressNotify = true;
+    return progressNotify(true);
+  }
+
+  /** Sets or unsets {@link #progressNotify()}. */
+  public WatchOptions progressNotify(boolean isSet) {
+    this.isProgressNotify = isSet;
     return this;
   }
 
@@ -117,7 +146,12 @@ public final class WatchOptions {
    * WatchEnd.Compacted} or {@link WatchEnd.StoreReplaced}.
    */
   public WatchOptions resyncWhenCompacted() {
-    this.resyncsWhenCompacted = true;
+    return resyncWhenCompacted(true);
+  }
+
+  /** Sets or unsets {@link #resyncWhenCompacted()}. */
+  public WatchOptions resyncWhenCompacted(boolean isSet) {
+    this.resyncsWhenCompacted = isSet;
     return this;
   }
 
@@ -163,6 +197,6 @@ public final class WatchOptions {
 
   /** Returns whether the watch reads the range again after changes it missed. */
   public boolean resyncsWhenCompacted() {
-    return resyncsWhenCompacted;
+    return resyncsWhenCompacted || isCurrentFirst;
   }
 }

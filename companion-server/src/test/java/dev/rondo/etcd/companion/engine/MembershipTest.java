@@ -170,7 +170,7 @@ class MembershipTest {
   void followersLetTheLeaderPromote() {
     consensus.follow(OTHER, 3);
     consensus.others =
-        (to, request) ->
+        (to, message) ->
             CompletableFuture.completedFuture(
                 PeerResponse.newBuilder().setRefusal(EtcdError.LEARNER_NOT_READY.name()).build());
 
@@ -199,7 +199,7 @@ class MembershipTest {
     long other = addedVoter();
     publish(other);
     consensus.others =
-        (to, request) -> CompletableFuture.completedFuture(PeerResponse.getDefaultInstance());
+        (to, message) -> CompletableFuture.completedFuture(PeerResponse.getDefaultInstance());
     member.time.advance(Duration.ofSeconds(6));
 
     var removal = engine.memberRemove(MemberRemoveRequest.newBuilder().setID(ID).build());
@@ -232,7 +232,7 @@ class MembershipTest {
     engine.onRemoved(told::incrementAndGet);
     addedLearner();
     consensus.others =
-        (to, request) ->
+        (to, message) ->
             CompletableFuture.completedFuture(
                 PeerResponse.newBuilder()
                     .setPing(PingResponse.newBuilder().setRemoved(true))
@@ -267,7 +267,7 @@ class MembershipTest {
     assertRefused(engine.memberAdd(request), EtcdError.UNHEALTHY);
 
     consensus.others =
-        (to, request) -> CompletableFuture.completedFuture(PeerResponse.getDefaultInstance());
+        (to, message) -> CompletableFuture.completedFuture(PeerResponse.getDefaultInstance());
     member.time.advance(Duration.ofSeconds(4));
     assertRefused(engine.memberAdd(request), EtcdError.UNHEALTHY);
     member.time.advance(Duration.ofSeconds(2));
@@ -281,12 +281,12 @@ class MembershipTest {
     var request = MemberAddRequest.newBuilder().addPeerURLs("http://third:1").build();
     var answers = consensus.others;
     consensus.others =
-        (to, request) -> CompletableFuture.completedFuture(PeerResponse.getDefaultInstance());
+        (to, message) -> CompletableFuture.completedFuture(PeerResponse.getDefaultInstance());
     member.time.advance(Duration.ofSeconds(6));
     consensus.others = answers;
     member.time.advance(TICK);
     consensus.others =
-        (to, request) -> CompletableFuture.completedFuture(PeerResponse.getDefaultInstance());
+        (to, message) -> CompletableFuture.completedFuture(PeerResponse.getDefaultInstance());
     member.time.advance(TICK);
 
     assertRefused(engine.memberAdd(request), EtcdError.UNHEALTHY);

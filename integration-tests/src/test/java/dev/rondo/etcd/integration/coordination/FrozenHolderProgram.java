@@ -32,7 +32,7 @@ public final class FrozenHolderProgram {
       HeldLock held = etcd.coordination().withTtl(TTL).lock(LOCK).acquire(ofSeconds(30));
       KvClient kv = held.kv();
       AtomicInteger losses = new AtomicInteger();
-      held.onLost(losses::incrementAndGet);
+      held.onLoss(losses::incrementAndGet);
       System.out.println("held");
       BufferedReader input =
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

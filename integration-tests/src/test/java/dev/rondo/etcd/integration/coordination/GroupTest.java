@@ -81,7 +81,7 @@ class GroupTest {
     List<BoundKey.State> states = new CopyOnWriteArrayList<>();
     try (Group group = etcd.namespace("tenant/").coordination().group("workers");
         GroupMember member = group.join("a", "idle")) {
-      member.onKeyChange(key -> states.add(key.state()));
+      member.onKeyStateChange(key -> states.add(key.state()));
 
       etcd.kv().delete("tenant/workers/a");
 
@@ -96,7 +96,7 @@ class GroupTest {
     List<BoundKey.State> states = new CopyOnWriteArrayList<>();
     try (Group group = etcd.coordination().group("workers");
         GroupMember first = group.join("a", "first")) {
-      first.onKeyChange(key -> states.add(key.state()));
+      first.onKeyStateChange(key -> states.add(key.state()));
 
       try (GroupMember second = group.join("a", "second")) {
         await().until(() -> !first.isRegistered());

@@ -274,7 +274,7 @@ class LockTest {
     Lock own = etcd.coordination().with(session).lock("lock/a");
     HeldLock held = own.acquire(LONG);
     CountDownLatch lost = new CountDownLatch(1);
-    held.onLost(lost::countDown);
+    held.onLoss(lost::countDown);
     CompletableFuture<HeldLock> waiter = own.acquireAsync(LONG);
     await().until(() -> etcd.kv().get(KeyRange.prefix("lock/a/")).count() == 2);
 

@@ -76,7 +76,7 @@ class RestoredLeaseTest {
     lease.bind("workers/changed", "new");
     lease.bind("workers/later", "added");
     List<String> changes = new CopyOnWriteArrayList<>();
-    lease.onKeyChange(key -> changes.add(key.key().utf8() + " " + key.state()));
+    lease.onKeyStateChange(key -> changes.add(key.key().utf8() + " " + key.state()));
 
     restore(backup);
 

@@ -13,10 +13,12 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.integration.SingleMember;
+import dev.rondo.etcd.kv.GetResult;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.RangeResult;
 import dev.rondo.etcd.kv.SortOrder;
 import dev.rondo.etcd.kv.SortTarget;
+import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -300,5 +302,20 @@ class KvReadTest {
     assertThat(kv.async().get(prefix + "a").join()).isEqualTo(kv.get(prefix + "a"));
     assertThat(kv.async().get(all(), get -> get.limit(1)).join().kvs())
         .isEqualTo(kv.get(all(), get -> get.limit(1)).kvs());
+  }
+
+  @Test
+  void aWatchContinuesAReadOfAMissingKey() {
+    Revision before = put("other", "1");
+    GetResult missing = kv.getWithHeader(prefix + "a");
+    Revision created = put("a", "1");
+
+    Revision next = missing.header().revision().next();
+    try (var changes = kv.watchIterator(all(), watch -> watch.startRevision(next))) {
+      assertThat(changes.next().events()).extracting(WatchEvent::revision).containsExactly(created);
+    }
+    assertThat(missing.kv()).isEmpty();
+    assertThat(next).isGreaterThan(before);
+    assertThat(kv.async().getWithHeader(prefix + "a").join().kv()).isEqualTo(kv.get(prefix + "a"));
   }
 }

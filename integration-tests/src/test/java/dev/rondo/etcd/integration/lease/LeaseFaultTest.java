@@ -88,7 +88,7 @@ class LeaseFaultTest {
 
   private static List<LeaseState> statesOf(KeptLease lease) {
     var states = new CopyOnWriteArrayList<LeaseState>();
-    lease.onChange(status -> states.add(status.state()));
+    lease.onStateChange(status -> states.add(status.state()));
     return states;
   }
 

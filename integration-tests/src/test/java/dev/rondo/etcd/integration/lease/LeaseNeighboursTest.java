@@ -49,7 +49,7 @@ class LeaseNeighboursTest {
   private final Queue<LeaseState> changes = new ConcurrentLinkedQueue<>();
 
   private KeptLease watched(KeptLease lease) {
-    lease.onChange(status -> changes.add(status.state()));
+    lease.onStateChange(status -> changes.add(status.state()));
     return lease;
   }
 

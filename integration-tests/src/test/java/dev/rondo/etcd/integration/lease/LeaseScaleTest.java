@@ -43,7 +43,7 @@ class LeaseScaleTest {
       long closed;
       try (var connection = connect(cluster)) {
         for (var lease : keepMany(connection)) {
-          lease.onChange(status -> changes.add(status.state()));
+          lease.onStateChange(status -> changes.add(status.state()));
         }
         assertThat(count(kv)).isEqualTo(LEASES);
 

@@ -131,7 +131,7 @@ class LeaseSurvivalTest {
       var kept = new ArrayList<>(keep(leases, SHORT_LEASES, SHORT));
       kept.addAll(keep(leases, LONG_LEASES, LONG));
       for (var lease : kept) {
-        lease.onChange(
+        lease.onStateChange(
             status -> {
               if (status.state() == LeaseState.LOST) {
                 lost.add(lease);

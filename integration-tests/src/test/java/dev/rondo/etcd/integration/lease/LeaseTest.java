@@ -102,7 +102,7 @@ class LeaseTest {
           IntStream.range(0, 1000).mapToObj(i -> leases.async().keep(ttl)).toList().stream()
               .map(CompletableFuture::join)
               .toList();
-      kept.forEach(lease -> lease.onChange(status -> changes.add(status.state())));
+      kept.forEach(lease -> lease.onStateChange(status -> changes.add(status.state())));
 
       cluster.leader().kill();
 
@@ -171,7 +171,7 @@ class LeaseTest {
         var past = Connection.builder().endpoints(cluster.member(0).directEndpoint()).build()) {
       var changes = new CopyOnWriteArrayList<LeaseState>();
       var lease = LeaseClient.over(connection).keep(ofSeconds(2));
-      lease.onChange(status -> changes.add(status.state()));
+      lease.onStateChange(status -> changes.add(status.state()));
 
       cluster.member(0).proxy().refuse();
       await()
@@ -197,7 +197,7 @@ class LeaseTest {
         var past = Connection.builder().endpoints(cluster.member(0).directEndpoint()).build()) {
       var lease = LeaseClient.over(connection).keep(ofSeconds(6));
       var seenByOthers = new CompletableFuture<List<LeaseId>>();
-      lease.onExpiring(ofSeconds(2), () -> seenByOthers.complete(LeaseClient.over(past).list()));
+      lease.onNearExpiry(ofSeconds(2), () -> seenByOthers.complete(LeaseClient.over(past).list()));
 
       cluster.member(0).proxy().blackhole();
 
@@ -237,7 +237,7 @@ class LeaseTest {
       var lease = leases.keep(ofSeconds(2));
       var blocked = new CountDownLatch(1);
       var release = new CountDownLatch(1);
-      lease.onChange(
+      lease.onStateChange(
           status -> {
             blocked.countDown();
             awaitUninterruptibly(release);
@@ -271,7 +271,7 @@ class LeaseTest {
         var connection = connect(cluster)) {
       var told = new CopyOnWriteArrayList<LeaseStatus>();
       var lease = LeaseClient.over(connection).keep(ofSeconds(3));
-      lease.onChange(told::add);
+      lease.onStateChange(told::add);
 
       cluster.member(0).proxy().blackhole();
       await()

@@ -220,12 +220,12 @@ class ApplicationCodeTest {
                 .build());
     KeptLease lease = client.leases().keep(Duration.ofSeconds(3));
     List<Object> heard = new CopyOnWriteArrayList<>();
-    lease.onChange(
+    lease.onStateChange(
         status -> {
           heard.add(status.state());
           throw new AssertionError("thrown by the test");
         });
-    lease.onLost(heard::add);
+    lease.onLoss(heard::add);
     client.connection().replaceEndpoints(List.of("http://127.0.0.1:1"));
     await().atMost(PATIENCE).until(() -> events.stream().anyMatch(this::isDisconnected));
     client.connection().replaceEndpoints(etcd.cluster().endpoints());

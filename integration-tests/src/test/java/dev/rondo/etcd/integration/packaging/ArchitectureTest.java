@@ -460,4 +460,25 @@ class ArchitectureTest {
         .haveNameMatching(".*(Impl|Utils?|Helper)([A-Z].*)?")
         .check(CLASSES);
   }
+
+  @Test
+  void whatIsPublicForOurOwnUseIsHiddenFromTheJavadoc() throws IOException {
+    List<JavaClass> marked =
+        CLASSES.stream()
+            .filter(
+                type ->
+                    type.getMethods().stream()
+                        .anyMatch(
+                            method -> method.isAnnotatedWith(ROOT + ".api.internal.Internal")))
+            .toList();
+
+    assertThat(marked)
+        .extracting(JavaClass::getSimpleName)
+        .contains("Code", "EtcdException", "WatchOptions", "CacheOptions");
+    for (JavaClass type : marked) {
+      Path sources = Path.of("..", "client-" + moduleOf(type), "src/main/java");
+      String source = Files.readString(sources.resolve(type.getName().replace('.', '/') + ".java"));
+      assertThat(source.replaceAll("@hidden\\s+\\*/\\s+@Internal", "")).doesNotContain("@Internal");
+    }
+  }
 }

@@ -165,7 +165,7 @@ class GuideTest {
   @Test
   void leases() {
     try (KeptLease lease = etcd.leases().keep(Duration.ofSeconds(10))) {
-      lease.onExpiring(Duration.ofSeconds(2), this::stopWorking);
+      lease.onNearExpiry(Duration.ofSeconds(2), this::stopWorking);
       etcd.kv().put("workers/7", "10.0.0.7:8080", put -> put.lease(lease.id()));
     } // revokes the lease, which deletes the key
 

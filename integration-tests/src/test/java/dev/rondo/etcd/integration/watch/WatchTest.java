@@ -153,6 +153,9 @@ class WatchTest {
     var page = batches.take();
     var written = put("key", "1");
     var change = batches.take();
+    while (!(change.events().get(0) instanceof WatchEvent.Put)) {
+      change = batches.take();
+    }
     cutAll();
     var notice = batches.take();
 

@@ -99,9 +99,9 @@ final class Resync {
   private void deliver(RangeReader.Page page) {
     boolean isFirst = revision.equals(Revision.NONE);
     long remaining = page.count() - page.kvs().size();
-    if (!watch.acceptPage(
-        new WatchEvent.Resynced(page.revision(), page.kvs(), isFirst, remaining, isRestored),
-        page.header())) {
+    var event =
+        new WatchEvent.Resynced(page.revision(), page.kvs(), isFirst, remaining, isRestored);
+    if (!watch.acceptPage(event, page.header())) {
       return;
     }
     waiting = null;

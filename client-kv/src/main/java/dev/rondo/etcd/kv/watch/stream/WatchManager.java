@@ -33,7 +33,6 @@ final class WatchManager implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WatchManager.class);
 
   private final Calls calls;
-
   private final LongSupplier nanoTime;
   private final DoubleSupplier random; // from 0 to 1
   private final TaskLoop tasks;
@@ -50,9 +49,7 @@ final class WatchManager implements AutoCloseable {
   private final AvoidedEndpoints avoided = new AvoidedEndpoints(); // since a watch was last created
 
   WatchManager(Calls calls, LongSupplier nanoTime, DoubleSupplier random) {
-
     this.calls = calls;
-
     this.tasks = new TaskLoop(calls.scheduler(), this::close);
     this.nanoTime = nanoTime;
     this.random = random;
