@@ -4,9 +4,12 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.OutageWait;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.lease.KeptLease;
+import dev.rondo.etcd.lease.LeaseClient;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +39,7 @@ public final class Session implements AutoCloseable {
   private final Duration margin;
   private final Executor tasks;
   private final LeftoverKeys leftovers;
-  private final ReleaseWait releaseWait;
+  private final OutageWait releaseWait;
 
   /** Random, so that no key of the application looks like one of a lock. */
   private final long firstNumber = ThreadLocalRandom.current().nextLong(100_000_000, 900_000_000);
@@ -52,13 +55,18 @@ public final class Session implements AutoCloseable {
    * @param tasks runs one task at a time
    */
   Session(Connection connection, KeptLease lease, Duration margin, ScheduledExecutorService tasks) {
+    Duration most = lease.ttl().dividedBy(3); // known only now: the server may have granted more
+    if (margin.compareTo(most) > 0) {
+      throw new IllegalArgumentException(
+          "margin must be at most a third of the time to live, " + most + ", was " + margin);
+    }
     this.connection = connection;
     this.lease = lease;
     this.margin = margin;
     this.tasks = tasks;
     this.leftovers = new LeftoverKeys(connection, lease, tasks, this::isReleased);
-    this.releaseWait = new ReleaseWait(connection, tasks);
-    lease.onExpiring(margin, this::end);
+    this.releaseWait = new OutageWait(this::isOutage, tasks);
+    lease.onNearExpiry(margin, this::end);
     var unused = lease.whenLost().whenComplete((loss, closed) -> end());
   }
 
@@ -101,12 +109,25 @@ public final class Session implements AutoCloseable {
         });
   }
 
-  ReleaseWait releaseWait() {
+  OutageWait releaseWait() {
     return releaseWait;
+  }
+
+  private boolean isOutage() {
+    return connection.endpoints().stream()
+        .noneMatch(status -> status.state() == EndpointStatus.State.CONNECTED);
   }
 
   boolean isOf(Connection other) {
     return connection.equals(other);
+  }
+
+  /** Checks what can be checked before a lease is granted. */
+  static void check(Duration ttl, Duration margin) {
+    LeaseClient.checkTtl(ttl);
+    if (margin.isNegative()) {
+      throw new IllegalArgumentException("margin must be at least PT0S, was " + margin);
+    }
   }
 
   /** Returns the default margin: a tenth of the time to live. */

@@ -4,14 +4,16 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Backoff;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.TaskFuture;
+import dev.rondo.etcd.balancer.internal.TaskLoop;
 import dev.rondo.etcd.balancer.internal.Timer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +38,9 @@ final class RegrantingLease implements SelfHealingLease {
   private final Namespace namespace;
   private final AsyncLeaseClient leases;
   private final Duration ttl; // as requested
-  private final SerialExecutor tasks;
-  private final SerialExecutor callbacks;
+  private final TaskLoop tasks;
+  private final LeaseListeners<LeaseStatus> stateListeners;
+  private final LeaseListeners<BoundKey> keyListeners;
   private final LeaseListeners<LeaseGrant> renewalListeners;
   private final AtomicBoolean isClosed = new AtomicBoolean(); // by the user, or the connection
 
@@ -48,8 +51,6 @@ final class RegrantingLease implements SelfHealingLease {
   private volatile List<BoundKey> keys = List.of();
 
   // Used by tasks only.
-  private final List<Consumer<LeaseStatus>> listeners = new ArrayList<>();
-  private final List<Consumer<BoundKey>> keyListeners = new ArrayList<>();
   private final Map<Bytes, KeyBinding> bindings = new LinkedHashMap<>();
   private final Backoff backoff = new Backoff(() -> ThreadLocalRandom.current().nextDouble());
   private boolean followsRenewals; // only once there is a listener, because it wakes the executor
@@ -66,9 +67,12 @@ final class RegrantingLease implements SelfHealingLease {
     this.leases = leases;
     this.ttl = ttl;
     this.lease = first;
-    this.tasks = new SerialExecutor(calls.scheduler());
-    this.callbacks = new SerialExecutor(calls.executor(), "the listener of a lease");
-    this.renewalListeners = new LeaseListeners<>(tasks, callbacks);
+    this.tasks = new TaskLoop(calls.scheduler(), this::end);
+    Executor callbacks = new SerialExecutor(calls.executor(), "the listener of a lease");
+    this.stateListeners = new LeaseListeners<>(tasks, callbacks);
+    this.keyListeners = new LeaseListeners<>(tasks, callbacks);
+    this.renewalListeners =
+        new LeaseListeners<>(tasks, call -> callbacks.execute(() -> runUnlessClosed(call)));
   }
 
   void start() {
@@ -77,12 +81,12 @@ final class RegrantingLease implements SelfHealingLease {
   }
 
   private void follow(KeptLease kept) {
-    kept.onChange(status -> run(() -> changed(kept, status)));
+    kept.onStateChange(status -> tasks.execute(() -> changed(kept, status)));
   }
 
   private void followRenewals(KeptLease kept) {
     followsRenewals = true;
-    kept.onRenewal(grant -> run(() -> renewed(kept, grant)));
+    kept.onRenewal(grant -> tasks.execute(() -> renewed(kept, grant)));
   }
 
   private void renewed(KeptLease from, LeaseGrant grant) {
@@ -92,17 +96,14 @@ final class RegrantingLease implements SelfHealingLease {
     }
   }
 
-  void run(Runnable task) {
-    tasks.execute(task);
+  TaskLoop tasks() {
+    return tasks;
   }
 
-  /** Runs {@code task} after this time. To be called by a task. */
-  Timer after(Duration wait, Runnable task) {
-    return tasks.schedule(calls.scheduler(), Timer.nanos(wait), task, this::end);
-  }
-
-  private <T> void notify(List<Consumer<T>> notified, T change) {
-    notified.forEach(listener -> callbacks.execute(() -> listener.accept(change)));
+  private void runUnlessClosed(Runnable call) {
+    if (!isClosed.get()) {
+      call.run();
+    }
   }
 
   private void changed(KeptLease from, LeaseStatus status) {
@@ -113,11 +114,11 @@ final class RegrantingLease implements SelfHealingLease {
       case LOST -> {
         isLost = true;
         bindings.values().forEach(KeyBinding::lost);
-        notify(listeners, status);
+        stateListeners.deliver(status);
         regrant();
       }
       case CLOSED -> end();
-      default -> notify(listeners, status);
+      default -> stateListeners.deliver(status);
     }
   }
 
@@ -125,7 +126,7 @@ final class RegrantingLease implements SelfHealingLease {
     var unused =
         leases
             .keepAgain(id(), ttl)
-            .whenComplete((granted, refusal) -> run(() -> regranted(granted, refusal)));
+            .whenComplete((granted, refusal) -> tasks.execute(() -> regranted(granted, refusal)));
   }
 
   private void regranted(@Nullable KeptLease granted, @Nullable Throwable refusal) {
@@ -138,7 +139,7 @@ final class RegrantingLease implements SelfHealingLease {
     if (granted == null) {
       failure = refusal instanceof EtcdException known ? known : failure;
       log.debug("lease {} could not be granted again yet", id(), refusal);
-      retry = after(backoff.next(), this::regrant);
+      retry = tasks.after(backoff.next(), this::regrant);
       return;
     }
     log.debug("lease {} was granted again", id());
@@ -152,7 +153,7 @@ final class RegrantingLease implements SelfHealingLease {
     if (followsRenewals) {
       followRenewals(granted);
     }
-    notify(listeners, granted.status());
+    stateListeners.deliver(granted.status());
     bindings.values().forEach(KeyBinding::restore);
   }
 
@@ -183,21 +184,21 @@ final class RegrantingLease implements SelfHealingLease {
   }
 
   @Override
+  public Subscription onStateChange(Consumer<LeaseStatus> listener) {
+    return stateListeners.add(listener);
+  }
+
+  @SuppressWarnings("deprecation")
+  @Override
   public void onChange(Consumer<LeaseStatus> listener) {
-    run(() -> listeners.add(listener));
+    onStateChange(listener);
   }
 
   @Override
   public Subscription onRenewal(Consumer<LeaseGrant> listener) {
     Subscription subscription =
-        renewalListeners.add(
-            grant -> {
-              if (!isClosed.get()) {
-                listener.accept(grant);
-              }
-            },
-            () -> Optional.ofNullable(lastRenewal));
-    run(
+        renewalListeners.add(listener, () -> Optional.ofNullable(lastRenewal));
+    tasks.execute(
         () -> {
           if (!followsRenewals) {
             followRenewals(lease);
@@ -207,8 +208,14 @@ final class RegrantingLease implements SelfHealingLease {
   }
 
   @Override
+  public Subscription onKeyStateChange(Consumer<BoundKey> listener) {
+    return keyListeners.add(listener);
+  }
+
+  @SuppressWarnings("deprecation")
+  @Override
   public void onKeyChange(Consumer<BoundKey> listener) {
-    run(() -> keyListeners.add(listener));
+    onKeyStateChange(listener);
   }
 
   @Override
@@ -230,8 +237,9 @@ final class RegrantingLease implements SelfHealingLease {
     if (key.isEmpty()) {
       throw new IllegalArgumentException("a key must have at least one byte, was empty");
     }
-    TaskFuture<Void> bindingFuture = new TaskFuture<>(BindingRpcs.OPERATION, completion);
-    run(
+    TaskFuture<Void> bindingFuture =
+        new TaskFuture<>(BindingRpcs.OPERATION, WriteOutcome.UNKNOWN, completion);
+    tasks.execute(
         () -> {
           if (isOver) {
             bindingFuture.end(null, BindingRpcs.closed());
@@ -257,8 +265,9 @@ final class RegrantingLease implements SelfHealingLease {
   }
 
   private CompletableFuture<Void> unbind(Bytes key, Executor completion) {
-    TaskFuture<Void> bindingFuture = new TaskFuture<>(BindingRpcs.OPERATION, completion);
-    run(
+    TaskFuture<Void> bindingFuture =
+        new TaskFuture<>(BindingRpcs.OPERATION, WriteOutcome.UNKNOWN, completion);
+    tasks.execute(
         () -> {
           KeyBinding binding = bindings.get(key);
           if (binding == null || !binding.isBound()) {
@@ -277,7 +286,7 @@ final class RegrantingLease implements SelfHealingLease {
 
   void changed(KeyBinding binding) {
     updateKeys();
-    notify(keyListeners, binding.toBoundKey());
+    keyListeners.deliver(binding.toBoundKey());
   }
 
   void updateKeys() {
@@ -324,7 +333,7 @@ final class RegrantingLease implements SelfHealingLease {
   private boolean closeByUser() {
     boolean isFirst = isClosed.compareAndSet(false, true);
     if (isFirst) {
-      run(
+      tasks.execute(
           () -> {
             lease.release();
             end();
@@ -341,6 +350,6 @@ final class RegrantingLease implements SelfHealingLease {
     isOver = true;
     Timer.stop(retry);
     bindings.values().forEach(binding -> binding.close(BindingRpcs.closed()));
-    notify(listeners, status());
+    stateListeners.deliver(status());
   }
 }

@@ -44,7 +44,12 @@ public class AsyncMaintenanceClient {
 
   /** Returns a client with changed call settings; {@code changes} receives the current ones. */
   public AsyncMaintenanceClient with(Consumer<CallSettings.Builder> changes) {
-    return new AsyncMaintenanceClient(calls.with(calls.settings().with(changes)));
+    return with(calls.settings().with(changes));
+  }
+
+  /** Returns a client with these call settings in place of all current ones. */
+  public AsyncMaintenanceClient with(CallSettings settings) {
+    return new AsyncMaintenanceClient(calls.with(settings));
   }
 
   /** See {@link MaintenanceClient#status}. */
@@ -176,9 +181,8 @@ public class AsyncMaintenanceClient {
       throw new IllegalArgumentException(
           "file must name a file in an existing directory, was \"" + file + '"');
     }
-    SnapshotDownload download =
-        new SnapshotDownload(endpoint, target, progress, calls.completion());
-    download.start(calls);
+    SnapshotDownload download = new SnapshotDownload(calls, endpoint, target, progress);
+    download.start();
     return download;
   }
 }
