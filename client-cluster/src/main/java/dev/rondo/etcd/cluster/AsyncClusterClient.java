@@ -1,27 +1,21 @@
 package dev.rondo.etcd.cluster;
 
-import com.google.protobuf.ByteString;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.ChainedCall;
+import dev.rondo.etcd.balancer.internal.MemberChanges;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.wire.ClusterGrpc;
-import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.MemberAddRequest;
 import dev.rondo.etcd.wire.MemberListRequest;
 import dev.rondo.etcd.wire.MemberListResponse;
 import dev.rondo.etcd.wire.MemberPromoteRequest;
 import dev.rondo.etcd.wire.MemberRemoveRequest;
 import dev.rondo.etcd.wire.MemberUpdateRequest;
-import dev.rondo.etcd.wire.RangeRequest;
 import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Lists and changes the members of the cluster without blocking. Has the operations of {@link
@@ -32,9 +26,6 @@ import java.util.function.Function;
  * connection. Cancelling a future cancels the call.
  */
 public class AsyncClusterClient {
-  private static final RangeRequest ANY_READ =
-      RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[1])).setCountOnly(true).build();
-
   private final Calls calls;
 
   AsyncClusterClient(Calls calls) {
@@ -85,7 +76,8 @@ public class AsyncClusterClient {
   }
 
   private CompletableFuture<MemberAdded> add(boolean isLearner, URI... peerUrls) {
-    return change(
+    return MemberChanges.call(
+        calls,
         Rpc.write("member add", ClusterGrpc.getMemberAddMethod(), answer -> answer.getHeader()),
         MemberAddRequest.newBuilder()
             .addAllPeerURLs(PeerUrlRules.checked(peerUrls))
@@ -96,7 +88,8 @@ public class AsyncClusterClient {
 
   /** See {@link ClusterClient#promote}. */
   public CompletableFuture<List<Member>> promote(MemberId member) {
-    return change(
+    return MemberChanges.call(
+        calls,
         Rpc.write(
             "member promote", ClusterGrpc.getMemberPromoteMethod(), answer -> answer.getHeader()),
         MemberPromoteRequest.newBuilder().setID(checked(member)).build(),
@@ -105,7 +98,8 @@ public class AsyncClusterClient {
 
   /** See {@link ClusterClient#update}. */
   public CompletableFuture<List<Member>> update(MemberId member, URI... peerUrls) {
-    return change(
+    return MemberChanges.call(
+        calls,
         Rpc.write(
             "member update", ClusterGrpc.getMemberUpdateMethod(), answer -> answer.getHeader()),
         MemberUpdateRequest.newBuilder()
@@ -117,30 +111,12 @@ public class AsyncClusterClient {
 
   /** See {@link ClusterClient#remove}. */
   public CompletableFuture<List<Member>> remove(MemberId member) {
-    return change(
+    return MemberChanges.call(
+        calls,
         Rpc.write(
             "member remove", ClusterGrpc.getMemberRemoveMethod(), answer -> answer.getHeader()),
         MemberRemoveRequest.newBuilder().setID(checked(member)).build(),
         answer -> members(answer.getMembersList()));
-  }
-
-  /**
-   * Changes the members after a linearizable read. Before 3.6, etcd responds to a change a moment
-   * before its leader accepts the next one, and drops that without a response. A read waits for
-   * this moment, even if the user lacks the permission for it. So its result does not matter, and
-   * it gets a quarter of the time.
-   */
-  private <Q, R, T> CompletableFuture<T> change(Rpc<Q, R> rpc, Q request, Function<R, T> result) {
-    long start = System.nanoTime();
-    Duration timeout = calls.settings().timeout();
-    var read = Rpc.read(rpc.operation(), KVGrpc.getRangeMethod(), answer -> answer.getHeader());
-    return ChainedCall.of(
-        rpc.operation(),
-        calls.within(timeout.dividedBy(4)).background().call(read, ANY_READ, Function.identity()),
-        (response, failure) -> {
-          long spent = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-          return calls.within(timeout.minusMillis(spent)).call(rpc, request, result);
-        });
   }
 
   private static long checked(MemberId member) {

@@ -41,6 +41,7 @@ public class LeaseTimeToLiveResponse
    * @deprecated the old name of {@link #getTTL}
    */
   @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
   public long getTTl() {
     return getTTL();
   }

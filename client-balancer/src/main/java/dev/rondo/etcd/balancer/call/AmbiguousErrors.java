@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.call;
 import com.google.protobuf.MessageLite;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.MessageCopies;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
@@ -34,7 +35,7 @@ final class AmbiguousErrors {
    * they are nested. If it refuses one, all other members still apply the writes.
    */
   static WriteOutcome outcome(Code code, Object request) {
-    return request instanceof TxnRequest txn && mayBeAboutGet(code, txn)
+    return MessageCopies.ours(request) instanceof TxnRequest txn && mayBeAboutGet(code, txn)
         ? WriteOutcome.UNKNOWN
         : code.outcome();
   }

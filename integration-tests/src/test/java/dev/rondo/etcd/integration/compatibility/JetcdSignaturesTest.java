@@ -34,8 +34,10 @@ class JetcdSignaturesTest {
         .filteredOn(
             line -> !line.matches("io.etcd.jetcd.(impl\\.|resolver\\.|ClientBuilder.vertx\\().*"))
         // jetcd itself has added some since
-.filteredOn(line -> version.equals(JetcdJars.VERSION) || !line.endsWith("method added to interface"))
-.isEmpty();
+        .filteredOn(
+            line ->
+                version.equals(JetcdJars.VERSION) || !line.endsWith("method added to interface"))
+        .isEmpty();
   }
 
   @Test

@@ -11,8 +11,10 @@ final class GrpcStatuses {
 
   /** Returns the code and the exact text of the server, if it has responded. */
   static Status of(EtcdException failure) {
-    if (failure.code() == Code.REQUEST_TOO_LARGE && failure.reason().startsWith("grpc:")) { // refused before etcd saw it
-return Status.RESOURCE_EXHAUSTED.withDescription(failure.reason()).withCause(failure); }
+    if (failure.code() == Code.REQUEST_TOO_LARGE
+        && failure.reason().startsWith("grpc:")) { // refused before etcd saw it
+      return Status.RESOURCE_EXHAUSTED.withDescription(failure.reason()).withCause(failure);
+    }
     Status status = code(failure.code()).withDescription(description(failure)).withCause(failure);
     // jetcd reports a refused login so, with the response of the server as the cause.
     return failure.code() == Code.AUTH_FAILED
@@ -38,8 +40,8 @@ return Status.RESOURCE_EXHAUSTED.withDescription(failure.reason()).withCause(fai
       case LEASE_NOT_FOUND, MEMBER_NOT_FOUND, NOT_FOUND -> Status.NOT_FOUND;
       case CLUSTER_ID_MISMATCH, NOT_LEADER, BAD_LEADER_TRANSFEREE -> Status.FAILED_PRECONDITION;
       // etcd defines codes for these two, but does not send them
-case TOO_MANY_REQUESTS, MEMBER_NOT_ENOUGH_STARTED -> Status.UNKNOWN;
-case RESPONSE_TOO_LARGE -> Status.RESOURCE_EXHAUSTED;
+      case TOO_MANY_REQUESTS, MEMBER_NOT_ENOUGH_STARTED -> Status.UNKNOWN;
+      case RESPONSE_TOO_LARGE -> Status.RESOURCE_EXHAUSTED;
       case INVALID_AUTH_TOKEN, UNAUTHENTICATED -> Status.UNAUTHENTICATED;
       case SERVER_DEADLINE_EXCEEDED, DEADLINE_EXCEEDED -> Status.DEADLINE_EXCEEDED;
       case INTERNAL, INCOMPATIBLE_LIBRARY, MALFORMED_RESPONSE -> Status.INTERNAL;

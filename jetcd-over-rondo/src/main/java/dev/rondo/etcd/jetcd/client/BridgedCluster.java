@@ -1,5 +1,6 @@
 package dev.rondo.etcd.jetcd.client;
 
+import dev.rondo.etcd.balancer.internal.MemberChanges;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.jetcd.call.FailureStyle;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
@@ -78,7 +79,7 @@ final class BridgedCluster implements Cluster {
   }
 
   private <Q, R, T> CompletableFuture<T> change(Rpc<Q, R> rpc, Q request, Function<R, T> result) {
-    return calls.start(() -> calls.direct().call(rpc, request, result));
+    return calls.start(() -> MemberChanges.call(calls.direct(), rpc, request, result));
   }
 
   private static List<String> texts(List<URI> urls) {

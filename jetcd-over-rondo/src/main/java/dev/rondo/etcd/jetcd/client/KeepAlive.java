@@ -61,7 +61,7 @@ final class KeepAlive implements CloseableClient {
 
   private void follow(KeptLease lease) {
     var unused = ended.thenRun(lease::release);
-    lease.onChange(this::changed);
+    lease.onStateChange(this::changed);
     changed(lease.status());
     lease.onRenewal(this::renewed);
   }

@@ -7,7 +7,7 @@ import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.SerialExecutor;
 import dev.rondo.etcd.balancer.internal.StreamListener;
-import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.TokenRenewals;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.jetcd.call.Messages;
 import io.etcd.jetcd.api.MaintenanceGrpc;
@@ -30,9 +30,9 @@ final class SnapshotStream implements StreamListener<io.etcd.jetcd.api.SnapshotR
   private final PieceConsumer consumer;
   private final Executor tasks;
   private final CompletableFuture<Long> result = new CompletableFuture<>();
+  private final TokenRenewals tokens = new TokenRenewals();
   private @Nullable RpcStream<SnapshotRequest> stream;
   private long size;
-  private int tokenRenewals;
 
   private SnapshotStream(JetcdCalls calls, PieceConsumer consumer) {
     this.calls = calls;
@@ -72,9 +72,7 @@ final class SnapshotStream implements StreamListener<io.etcd.jetcd.api.SnapshotR
   public void onEnd(@Nullable EtcdException failure) {
     if (failure == null) {
       result.complete(size);
-    } else if (size == 0
-        && TokenRefusal.isTokenRefused(failure.code())
-        && tokenRenewals++ < calls.direct().maxTokenRenewals()) {
+    } else if (size == 0 && tokens.tryAnother(failure.code(), calls.direct().maxTokenRenewals())) {
       open();
     } else {
       result.completeExceptionally(failure);

@@ -58,7 +58,9 @@ final class QueueWait {
   private boolean isStarted;
   private boolean mayHavePut;
 
-  /** Whether the wait must start over: that caller may have unlocked since the key was last read. */
+  /**
+   * Whether the wait must start over: that caller may have unlocked since the key was last read.
+   */
   private boolean hasNewCaller;
 
   /** False while an earlier call may hold the lock with this key, which must stay then. */
@@ -95,7 +97,11 @@ final class QueueWait {
     }
   }
 
-private void start() { isStarted = true; hasNewCaller = false; removals.beforeUse(key, this::join); }
+  private void start() {
+    isStarted = true;
+    hasNewCaller = false;
+    removals.beforeUse(key, this::join);
+  }
 
   private void left(Caller<?> caller) {
     callers.remove(caller);
@@ -177,15 +183,20 @@ private void start() { isStarted = true; hasNewCaller = false; removals.beforeUs
 
   private void keyLost() {
     isRemovable = false;
-if (hasNewCaller) { start(); } else { // with the text of etcd's lock service, which programs look for
-fail(JetcdCalls.refusal(Code.UNKNOWN, "lock", "mutex: session is expired")); }
+    if (hasNewCaller) {
+      start();
+    } else { // with the text of etcd's lock service, which programs look for
+      fail(JetcdCalls.refusal(Code.UNKNOWN, "lock", "mutex: session is expired"));
+    }
   }
 
   private void decide(QueueHead own, List<KeyValue> older) {
     isRemovable |= !older.isEmpty();
     if (callers.isEmpty()) {
       end();
-    } else if (hasNewCaller) { start(); } else if (value != null && !value.equals(own.kv().value())) {
+    } else if (hasNewCaller) {
+      start();
+    } else if (value != null && !value.equals(own.kv().value())) {
       send(context.patientKv(), update(key, created, value), updated -> check(), this::fail);
     } else if (older.isEmpty()) {
       hold(own);

@@ -1,0 +1,37 @@
+package dev.rondo.etcd.balancer.internal;
+
+import com.google.protobuf.ByteString;
+import dev.rondo.etcd.wire.KVGrpc;
+import dev.rondo.etcd.wire.RangeRequest;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** Sends the calls that add, promote, update or remove a member. */
+public final class MemberChanges {
+  private static final RangeRequest ANY_READ =
+      RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[1])).setCountOnly(true).build();
+
+  private MemberChanges() {}
+
+  /**
+   * Changes the members after a linearizable read. Before 3.6, etcd responds to a change a moment
+   * before its leader accepts the next one, and drops that without a response. A read waits for
+   * this moment, even if the user lacks the permission for it. So its result does not matter, and
+   * it gets a quarter of the time.
+   */
+  public static <Q, R, T> CompletableFuture<T> call(
+      Calls calls, Rpc<Q, R> rpc, Q request, Function<R, T> result) {
+    long start = System.nanoTime();
+    Duration timeout = calls.settings().timeout();
+    var read = Rpc.read(rpc.operation(), KVGrpc.getRangeMethod(), answer -> answer.getHeader());
+    return ChainedCall.of(
+        rpc.operation(),
+        calls.within(timeout.dividedBy(4)).background().call(read, ANY_READ, Function.identity()),
+        (response, failure) -> {
+          long spent = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+          return calls.within(timeout.minusMillis(spent)).call(rpc, request, result);
+        });
+  }
+}
