@@ -8,4 +8,6 @@ module dev.rondo.etcd.kv {
   exports dev.rondo.etcd.kv;
   exports dev.rondo.etcd.kv.cache;
   exports dev.rondo.etcd.kv.watch;
+  exports dev.rondo.etcd.kv.write to
+      dev.rondo.etcd.jetcd;
 }

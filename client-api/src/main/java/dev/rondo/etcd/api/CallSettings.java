@@ -23,12 +23,14 @@ public final class CallSettings {
 
   private final Duration timeout;
   private final boolean idempotent;
+  private final boolean exactlyOnce;
   private final boolean waitForReady;
   private final @Nullable Executor executor;
 
   private CallSettings(Builder builder) {
     this.timeout = builder.timeout;
     this.idempotent = builder.idempotent;
+    this.exactlyOnce = builder.exactlyOnce;
     this.waitForReady = builder.waitForReady;
     this.executor = builder.executor;
   }
@@ -43,6 +45,7 @@ public final class CallSettings {
     Builder builder = new Builder();
     builder.timeout = timeout;
     builder.idempotent = idempotent;
+    builder.exactlyOnce = exactlyOnce;
     builder.waitForReady = waitForReady;
     builder.executor = executor;
     changes.accept(builder);
@@ -57,6 +60,11 @@ public final class CallSettings {
   /** Returns whether a write may be retried although an earlier attempt may have been applied. */
   public boolean isIdempotent() {
     return idempotent;
+  }
+
+  /** Returns whether writes of keys are retried like reads, and still applied only once. */
+  public boolean isExactlyOnce() {
+    return exactlyOnce;
   }
 
   /** Returns whether a call waits, within its timeout, while no endpoint is reachable. */
@@ -75,6 +83,7 @@ public final class CallSettings {
         + timeout
         + ", idempotent="
         + idempotent
+        + (exactlyOnce ? ", exactlyOnce" : "")
         + ", waitForReady="
         + waitForReady
         + "]";
@@ -84,6 +93,7 @@ public final class CallSettings {
   public static final class Builder {
     private Duration timeout = Duration.ofSeconds(10);
     private boolean idempotent;
+    private boolean exactlyOnce;
     private boolean waitForReady = true;
     private @Nullable Executor executor;
 
@@ -111,6 +121,20 @@ public final class CallSettings {
      */
     public Builder idempotent(boolean idempotent) {
       this.idempotent = idempotent;
+      return this;
+    }
+
+    /**
+     * Sets whether puts, deletes and transactions are retried like reads, and still applied only
+     * once. No fault that leaves a quorum fails them then. False by default. For these calls,
+     * {@link #idempotent} no longer matters.
+     *
+     * <p>Each such write also puts a <i>slot</i>: a small key of the connection, from which a retry
+     * learns what became of earlier attempts. So the user needs the permission to read and write
+     * the slots, and a transaction has room for up to two operations less.
+     */
+    public Builder exactlyOnce(boolean exactlyOnce) {
+      this.exactlyOnce = exactlyOnce;
       return this;
     }
 

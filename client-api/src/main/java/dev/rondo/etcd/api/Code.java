@@ -228,6 +228,13 @@ public enum Code {
    * the write was not applied.
    */
   GUARD_FAILED(Category.CONFLICT, WriteOutcome.NOT_APPLIED),
+  /**
+   * The slot of an exactly-once write was deleted while a response was missing. The write may have
+   * been applied, but cannot be applied any more.
+   */
+  SLOT_LOST(Category.UNKNOWN, WriteOutcome.UNKNOWN),
+  /** An exactly-once write was applied, but its result is gone; see {@link ResultLostException}. */
+  RESULT_LOST(Category.UNKNOWN, WriteOutcome.UNKNOWN),
   /** A {@link Codec} cannot decode the bytes of a key or value; see {@link DecodingException}. */
   UNDECODABLE(Category.UNKNOWN, WriteOutcome.NOT_APPLIED);
 

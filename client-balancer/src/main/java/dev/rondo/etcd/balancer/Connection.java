@@ -106,7 +106,8 @@ public sealed interface Connection extends AutoCloseable permits GrpcConnection 
 
   /**
    * Closes the connection. Calls in flight fail. Waits only for the end of its threads for I/O, if
-   * no other connection uses them, which takes milliseconds. Closing twice has no effect.
+   * no other connection uses them, which takes milliseconds. After exactly-once writes, it first
+   * deletes their slots, for two seconds at most. Closing twice has no effect.
    */
   @Override
   void close();

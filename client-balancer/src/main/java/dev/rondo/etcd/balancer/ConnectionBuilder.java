@@ -3,12 +3,14 @@ package dev.rondo.etcd.balancer;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.channel.ConnectionSettings;
 import dev.rondo.etcd.balancer.channel.HttpProxy;
 import dev.rondo.etcd.balancer.discovery.EndpointSource;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.balancer.internal.WriteSettings;
 import dev.rondo.etcd.balancer.login.UserCredentials;
 import dev.rondo.etcd.balancer.transport.LivenessSettings;
 import java.net.InetSocketAddress;
@@ -39,6 +41,7 @@ public final class ConnectionBuilder<T> {
   private boolean allowsNewCluster;
   private @Nullable Tls tls;
   private CallSettings calls = CallSettings.DEFAULT;
+  private WriteSettings writes = WriteSettings.DEFAULT;
   private int maxResponseBytes = Integer.MAX_VALUE;
   private ConnectionListener listener = event -> {};
   private @Nullable Executor executor;
@@ -276,6 +279,44 @@ public final class ConnectionBuilder<T> {
     return this;
   }
 
+  /**
+   * Makes all puts, deletes and transactions {@linkplain CallSettings.Builder#exactlyOnce exactly
+   * once}.
+   */
+  public ConnectionBuilder<T> exactlyOnce() {
+    return calls(call -> call.exactlyOnce(true));
+  }
+
+  /**
+   * Sets where the slots of exactly-once writes are stored. No namespace is added to this prefix,
+   * so namespaces do not see the slots unless it begins with theirs.
+   *
+   * @param prefix ends with a slash, and has no other keys; {@code _rondo/slots/} by default
+   */
+  public ConnectionBuilder<T> slotPrefix(String prefix) {
+    String text = Required.text("slotPrefix", prefix);
+    if (text.length() < 2 || !text.endsWith("/")) {
+      throw new IllegalArgumentException(
+          "slotPrefix must be a name followed by a slash, was \"" + text + '"');
+    }
+    writes = new WriteSettings(KeyRange.prefix(text), writes.maxTxnOps());
+    return this;
+  }
+
+  /**
+   * Tells the client the {@code --max-txn-ops} of the servers, which they do not report.
+   * Exactly-once writes and {@code transact} refuse larger transactions without sending them.
+   *
+   * @param limit at least 4; 128 by default, as in etcd
+   */
+  public ConnectionBuilder<T> maxTxnOps(int limit) {
+    if (limit < 4) {
+      throw new IllegalArgumentException("maxTxnOps must be at least 4, was " + limit);
+    }
+    writes = new WriteSettings(writes.slots(), limit);
+    return this;
+  }
+
   /** Sets the listener that is notified of the events of the connection. */
   public ConnectionBuilder<T> listener(ConnectionListener listener) {
     this.listener = listener;
@@ -387,6 +428,7 @@ public final class ConnectionBuilder<T> {
     var settings =
         new ConnectionSettings(
             calls,
+            writes,
             maxResponseBytes,
             executor,
             policy,

@@ -21,6 +21,7 @@ import dev.rondo.etcd.balancer.dns.HostLookup;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.balancer.internal.BeforeClose;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.CallsSource;
 import dev.rondo.etcd.balancer.internal.Timer;
@@ -112,6 +113,7 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
             reachability,
             inFlight,
             new RetryBudget(scheduler, System::nanoTime),
+            settings.writes(),
             channel.cluster().store(),
             shared,
             scheduler,
@@ -266,6 +268,12 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
 
   @Override
   public void close() {
+    inFlight.startClosing();
+    for (Object each : shared.values()) {
+      if (each instanceof BeforeClose last && !inFlight.isClosed() && reachability.isConnected()) {
+        last.beforeClose();
+      }
+    }
     if (!inFlight.markClosed()) {
       return;
     }

@@ -18,6 +18,9 @@ import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.kv.watch.stream.WatchHandle;
+import dev.rondo.etcd.kv.write.Guards;
+import dev.rondo.etcd.kv.write.OpenEndedDeleteCheck;
+import dev.rondo.etcd.kv.write.WriteSender;
 import dev.rondo.etcd.wire.CompactionRequest;
 import dev.rondo.etcd.wire.CompactionResponse;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
@@ -58,8 +61,6 @@ public class AsyncKvClient {
       Rpc.write("put", KVGrpc.getPutMethod(), PutResponse::getHeader);
   private static final Rpc<DeleteRangeRequest, DeleteRangeResponse> DELETE =
       Rpc.write("delete", KVGrpc.getDeleteRangeMethod(), DeleteRangeResponse::getHeader);
-  private static final Rpc<TxnRequest, TxnResponse> TXN =
-      Rpc.write("txn", KVGrpc.getTxnMethod(), TxnResponse::getHeader);
   private static final Rpc<TxnRequest, TxnResponse> READ_TXN =
       Rpc.read("txn", KVGrpc.getTxnMethod(), TxnResponse::getHeader);
   private static final Rpc<TxnRequest, TxnResponse> LOCAL_TXN =
@@ -72,11 +73,13 @@ public class AsyncKvClient {
   private final Requests requests;
   private final Results results;
   private final Guards guards;
+  private final WriteSender writes;
 
   AsyncKvClient(Calls calls, Namespace namespace, Guards guards) {
     this.calls = calls;
     this.namespace = namespace;
     this.guards = guards;
+    this.writes = new WriteSender(calls, guards);
     this.requests = new Requests(calls, namespace);
     this.results = new Results(namespace);
   }
@@ -170,9 +173,9 @@ public class AsyncKvClient {
    */
   public CompletableFuture<PutResult> put(Bytes key, Bytes value, Consumer<PutOptions> options) {
     PutRequest request = requests.put(key, value, PutOptions.request(options));
-    return guards.isEmpty()
+    return writes.isPlain()
         ? calls.call(PUT, request, results::put)
-        : guarded(RequestOp.newBuilder().setRequestPut(request), result -> result.put(0));
+        : inTxn(PUT, RequestOp.newBuilder().setRequestPut(request), result -> result.put(0));
   }
 
   /** Deletes one key, encoded in UTF-8. Does not fail if the key does not exist. */
@@ -203,14 +206,18 @@ public class AsyncKvClient {
   /** Deletes all keys in a range with options. */
   public CompletableFuture<DeleteResult> delete(KeyRange range, Consumer<DeleteOptions> options) {
     DeleteRangeRequest request = requests.delete(range, DeleteOptions.request(options));
-    return guards.isEmpty()
+    return writes.isPlain()
         ? calls.call(DELETE, request, results::delete)
-        : guarded(
-            RequestOp.newBuilder().setRequestDeleteRange(request), result -> result.delete(0));
+        : inTxn(
+            DELETE,
+            RequestOp.newBuilder().setRequestDeleteRange(request),
+            result -> result.delete(0));
   }
 
-  private <T> CompletableFuture<T> guarded(RequestOp.Builder write, Function<TxnResult, T> result) {
-    return write(
+  private <T> CompletableFuture<T> inTxn(
+      Rpc<?, ?> plain, RequestOp.Builder write, Function<TxnResult, T> result) {
+    return writes.send(
+        plain.operation(),
         TxnRequest.newBuilder().addSuccess(write).build(),
         response -> result.apply(results.txn(response)));
   }
@@ -230,15 +237,7 @@ public class AsyncKvClient {
     }
     return isReadOnly(request)
         ? calls.call(isSerializable(request) ? LOCAL_TXN : READ_TXN, request, results::txn)
-        : write(request, results::txn);
-  }
-
-  private <T> CompletableFuture<T> write(TxnRequest txn, Function<TxnResponse, T> result) {
-    if (guards.isEmpty()) {
-      return calls.call(TXN, txn, result);
-    }
-    GuardedTxn guarded = GuardedTxn.of(guards, txn);
-    return calls.call(TXN, guarded.request(), result.compose(guarded::withoutGuards));
+        : writes.send("txn", request, results::txn);
   }
 
   private static boolean isReadOnly(TxnRequest txn) {
@@ -339,7 +338,7 @@ public class AsyncKvClient {
   private CompletableFuture<ConditionalPutResult> putIf(
       Compare condition, Bytes key, Bytes value, Consumer<PutOptions> options) {
     Txn txn = Txn.when(condition).then(Op.put(key, value, options)).orElse(Op.get(key));
-    return write(requests.txn(txn), results::conditionalPut);
+    return writes.send("txn", requests.txn(txn), results::conditionalPut);
   }
 
   /** Compacts the history before {@code revision}; see {@link #compact(Revision, Consumer)}. */

@@ -19,6 +19,7 @@ import dev.rondo.etcd.kv.watch.WatchIterator;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.kv.watch.stream.WatchHandle;
+import dev.rondo.etcd.kv.write.Guards;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

@@ -8,6 +8,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Namespace;
+import dev.rondo.etcd.kv.write.Guards;
 import dev.rondo.etcd.wire.KeyValue;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,7 @@ package dev.rondo.etcd.kv;
 
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
+import dev.rondo.etcd.kv.write.Guards;
 
 /** Makes clients for tests without a connection. */
 public final class TestClient {

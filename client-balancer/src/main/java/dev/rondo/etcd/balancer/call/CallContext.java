@@ -5,6 +5,7 @@ import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.WriteSettings;
 import dev.rondo.etcd.wire.ResponseHeader;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -18,6 +19,7 @@ import java.util.function.Consumer;
  * @param reachability tells which endpoints are connected, and why others are not
  * @param inFlight all calls and streams that have not ended
  * @param budget limits retries
+ * @param writes the settings for writes
  * @param history detects restored clusters; belongs to the cluster of the channel
  * @param shared objects of which the connection has one each, by type
  * @param scheduler runs timers; tasks must not block
@@ -30,6 +32,7 @@ public record CallContext(
     Reachability reachability,
     InFlightCalls inFlight,
     RetryBudget budget,
+    WriteSettings writes,
     RestoreDetector history,
     Map<Class<?>, Object> shared,
     ScheduledExecutorService scheduler,

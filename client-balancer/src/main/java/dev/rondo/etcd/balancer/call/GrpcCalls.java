@@ -12,6 +12,7 @@ import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.Timer;
+import dev.rondo.etcd.balancer.internal.WriteSettings;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.login.TokenSource;
 import io.grpc.CallOptions;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param pinned the only endpoint that may be used; null for any
  * @param avoided endpoints that streams avoid while another one is connected
  * @param tokens the source of tokens; null if these calls carry none
- * @param isLogin whether these calls log in, so that others may wait for them
+ * @param isFollowUp whether earlier calls may wait for these, as for a login
  */
 public record GrpcCalls(
     CallContext context,
@@ -42,7 +43,7 @@ public record GrpcCalls(
     @Nullable Endpoint pinned,
     Set<Endpoint> avoided,
     @Nullable TokenSource tokens,
-    boolean isLogin)
+    boolean isFollowUp)
     implements Calls {
   /** Where futures complete. */
   enum CompletionMode {
@@ -77,7 +78,7 @@ public record GrpcCalls(
 
   @Override
   public Calls with(CallSettings changed) {
-    return new GrpcCalls(context, changed, completionMode, pinned, avoided, tokens, isLogin);
+    return new GrpcCalls(context, changed, completionMode, pinned, avoided, tokens, isFollowUp);
   }
 
   @Override
@@ -90,8 +91,26 @@ public record GrpcCalls(
     return with(CompletionMode.BACKGROUND);
   }
 
+  @Override
+  public Runnable begin(String operation) {
+    if (!context.inFlight().enter(false)) {
+      throw InFlightCalls.closed(operation);
+    }
+    return context.inFlight()::leave;
+  }
+
+  @Override
+  public Calls followUp() {
+    return new GrpcCalls(context, settings, CompletionMode.BLOCKING, pinned, avoided, tokens, true);
+  }
+
+  @Override
+  public WriteSettings writeSettings() {
+    return context.writes();
+  }
+
   private Calls with(CompletionMode other) {
-    return new GrpcCalls(context, settings, other, pinned, avoided, tokens, isLogin);
+    return new GrpcCalls(context, settings, other, pinned, avoided, tokens, isFollowUp);
   }
 
   @Override
@@ -101,13 +120,13 @@ public record GrpcCalls(
       throw new IllegalArgumentException(
           "endpoint must be one of " + endpoints + ", was " + endpoint);
     }
-    return new GrpcCalls(context, settings, completionMode, endpoint, avoided, tokens, isLogin);
+    return new GrpcCalls(context, settings, completionMode, endpoint, avoided, tokens, isFollowUp);
   }
 
   @Override
   public Calls avoiding(Set<Endpoint> endpoints) {
     return new GrpcCalls(
-        context, settings, completionMode, pinned, Set.copyOf(endpoints), tokens, isLogin);
+        context, settings, completionMode, pinned, Set.copyOf(endpoints), tokens, isFollowUp);
   }
 
   @Override

@@ -34,11 +34,12 @@ public final class InFlightCalls {
 
   /**
    * Counts a unary call as in flight. Returns false if the connection accepts no more calls. A
-   * login is accepted until the connection is closed, because earlier calls may wait for it.
+   * follow-up, such as a login, is accepted until the connection is closed, because earlier calls
+   * may wait for it.
    */
-  boolean enter(boolean isLogin) {
+  boolean enter(boolean isFollowUp) {
     unary.incrementAndGet();
-    if (isLogin ? isClosed() : isClosing) {
+    if (isFollowUp ? isClosed() : isClosing) {
       leave();
       return false;
     }

@@ -44,7 +44,7 @@ final class UnaryCall<Q, R, T> extends CompletableFuture<T>
   }
 
   void start() {
-    if (calls.context().inFlight().enter(calls.isLogin())) {
+    if (calls.context().inFlight().enter(calls.isFollowUp())) {
       attempt(Set.of(), this);
     } else {
       finish(null, InFlightCalls.closed(rpc.operation()));

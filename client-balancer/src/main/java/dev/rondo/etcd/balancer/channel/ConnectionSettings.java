@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.channel;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.balancer.internal.WriteSettings;
 import dev.rondo.etcd.balancer.login.UserCredentials;
 import dev.rondo.etcd.balancer.transport.LivenessSettings;
 import java.net.InetSocketAddress;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConnectionSettings(
     CallSettings calls,
+    WriteSettings writes,
     int maxResponseBytes,
     @Nullable Executor executor,
     PickPolicy policy,

@@ -105,6 +105,29 @@ public interface Calls {
     return TokenRefusal.MAX_TOKEN_RENEWALS;
   }
 
+  /** Returns the connection's settings for writes. */
+  default WriteSettings writeSettings() {
+    return WriteSettings.DEFAULT;
+  }
+
+  /**
+   * Begins an operation of several calls, for which a graceful close waits as for one.
+   *
+   * @return to be run once, at the end of the operation
+   * @throws EtcdException if the connection accepts no more calls
+   */
+  default Runnable begin(String operation) {
+    return () -> {};
+  }
+
+  /**
+   * Returns calls for the steps of an operation that has begun. They are accepted until the
+   * connection is closed, and complete on I/O threads.
+   */
+  default Calls followUp() {
+    return this;
+  }
+
   /** Returns the detector that sees the responses of all calls over this connection. */
   RestoreDetector history();
 

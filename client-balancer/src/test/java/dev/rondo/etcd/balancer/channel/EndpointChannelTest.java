@@ -15,6 +15,7 @@ import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.balancer.internal.WriteSettings;
 import dev.rondo.etcd.balancer.transport.LivenessSettings;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.ScriptedServer;
@@ -55,6 +56,7 @@ class EndpointChannelTest {
           new ChannelContext(
               new ConnectionSettings(
                   CallSettings.DEFAULT,
+                  WriteSettings.DEFAULT,
                   1_000,
                   null,
                   PickPolicy.ROUND_ROBIN,

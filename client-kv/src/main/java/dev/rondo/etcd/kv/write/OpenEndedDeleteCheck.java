@@ -1,4 +1,4 @@
-package dev.rondo.etcd.kv;
+package dev.rondo.etcd.kv.write;
 
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.api.Code;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * every member fails when it applies the transaction, and again at each start. In other cases newer
  * versions may lose the key.
  */
-final class OpenEndedDeleteCheck {
+public final class OpenEndedDeleteCheck {
   private static final ByteString NO_END = ByteString.copyFrom(new byte[1]);
   private static final Comparator<ByteString> ORDER =
       ByteString.unsignedLexicographicalComparator();
@@ -59,7 +59,7 @@ final class OpenEndedDeleteCheck {
    * @throws EtcdException if the transaction must not be sent; the code is the one that etcd uses
    *     for duplicate keys
    */
-  static void check(TxnRequest txn) {
+  public static void check(TxnRequest txn) {
     var unused = writes(txn);
   }
 

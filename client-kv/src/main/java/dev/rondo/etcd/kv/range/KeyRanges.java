@@ -1,0 +1,44 @@
+package dev.rondo.etcd.kv.range;
+
+import com.google.protobuf.ByteString;
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.balancer.internal.Wire;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Intersects and subtracts ranges of keys. */
+public final class KeyRanges {
+  private KeyRanges() {}
+
+  /** Returns the range of a request; empty if it has no keys or etcd refuses it. */
+  public static Optional<KeyRange> of(ByteString key, ByteString end) {
+    try {
+      return Optional.of(new KeyRange(Wire.bytes(key), Wire.bytes(end)));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns whether a key can be in both ranges. */
+  public static boolean overlap(KeyRange one, KeyRange other) {
+    return one.contains(other.start()) || other.contains(one.start());
+  }
+
+  /** Returns the parts of {@code range} before and after {@code hole}: none, one or two. */
+  public static List<KeyRange> minus(KeyRange range, KeyRange hole) {
+    if (!overlap(range, hole)) {
+      return List.of(range);
+    }
+    List<KeyRange> parts = new ArrayList<>();
+    if (!hole.contains(range.start())) {
+      parts.add(KeyRange.interval(range.start(), hole.start()));
+    }
+    Bytes after = hole.isSingleKey() ? hole.start().append(Bytes.of((byte) 0)) : hole.end();
+    if (!hole.isOpenEnded() && range.contains(after)) {
+      parts.add(new KeyRange(after, range.end()));
+    }
+    return parts;
+  }
+}

@@ -1,0 +1,181 @@
+package dev.rondo.etcd.kv.write;
+
+import com.google.protobuf.ByteString;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.ResultLostException;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.kv.range.KeyRanges;
+import dev.rondo.etcd.kv.write.WriteSlot.SlotReading;
+import dev.rondo.etcd.wire.DeleteRangeRequest;
+import dev.rondo.etcd.wire.DeleteRangeResponse;
+import dev.rondo.etcd.wire.KVGrpc;
+import dev.rondo.etcd.wire.KeyValue;
+import dev.rondo.etcd.wire.PutRequest;
+import dev.rondo.etcd.wire.PutResponse;
+import dev.rondo.etcd.wire.RangeRequest;
+import dev.rondo.etcd.wire.RangeResponse;
+import dev.rondo.etcd.wire.RequestOp;
+import dev.rondo.etcd.wire.ResponseHeader;
+import dev.rondo.etcd.wire.ResponseOp;
+import dev.rondo.etcd.wire.TxnRequest;
+import dev.rondo.etcd.wire.TxnResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the lost response to a transaction again, from the store just before and just after it.
+ *
+ * <p>The reads are calls of their own: before 3.7, a get with a revision in a transaction that
+ * writes can make members diverge.
+ */
+final class ResponseRecovery {
+  private static final Rpc<RangeRequest, RangeResponse> GET =
+      Rpc.read("get", KVGrpc.getRangeMethod(), RangeResponse::getHeader);
+
+  private final Calls calls;
+  private final String operation;
+  private final boolean succeeded;
+  private final List<RequestOp> branch;
+  private final ResponseHeader header;
+  private final long revision;
+
+  ResponseRecovery(Calls calls, String operation, TxnRequest txn, SlotReading mark) {
+    this.calls = calls;
+    this.operation = operation;
+    this.succeeded = mark.state() == WriteSlot.SlotState.THEN;
+    this.branch = succeeded ? txn.getSuccessList() : txn.getFailureList();
+    this.header = mark.header();
+    this.revision = header.getRevision();
+  }
+
+  /** Returns the response, or fails with a {@link ResultLostException}. */
+  CompletableFuture<TxnResponse> start() {
+    if (branch.stream().anyMatch(RequestOp::hasRequestTxn)) {
+      return CompletableFuture.failedFuture(
+          lost("a nested transaction leaves no mark of its branch", null));
+    }
+    List<CompletableFuture<ResponseOp.Builder>> results =
+        IntStream.range(0, branch.size()).mapToObj(this::result).toList();
+    return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
+        .thenApply(all -> response(results.stream().map(CompletableFuture::join).toList()));
+  }
+
+  private CompletableFuture<ResponseOp.Builder> result(int index) {
+    RequestOp op = branch.get(index);
+    List<KeyRange> earlier = written(branch.subList(0, index));
+    ResponseOp.Builder result = ResponseOp.newBuilder();
+    return switch (op.getRequestCase()) {
+      case REQUEST_PUT -> put(op.getRequestPut()).thenApply(result::setResponsePut);
+      case REQUEST_DELETE_RANGE ->
+          delete(op.getRequestDeleteRange(), earlier).thenApply(result::setResponseDeleteRange);
+      default ->
+          get(op.getRequestRange(), earlier, written(branch.subList(index, branch.size())))
+              .thenApply(result::setResponseRange);
+    };
+  }
+
+  private static List<KeyRange> written(List<RequestOp> ops) {
+    List<KeyRange> ranges = new ArrayList<>();
+    for (RequestOp op : ops) { // the request of another kind has no key
+      KeyRanges.of(op.getRequestPut().getKey(), ByteString.EMPTY).ifPresent(ranges::add);
+      KeyRanges.of(op.getRequestDeleteRange().getKey(), op.getRequestDeleteRange().getRangeEnd())
+          .ifPresent(ranges::add);
+    }
+    return ranges;
+  }
+
+  private CompletableFuture<PutResponse.Builder> put(PutRequest put) {
+    PutResponse.Builder result = PutResponse.newBuilder();
+    if (!put.getPrevKv()) {
+      return CompletableFuture.completedFuture(result);
+    }
+    return read(RangeRequest.newBuilder().setKey(put.getKey()), revision - 1)
+        .thenApply(
+            before -> before.getKvsCount() == 0 ? result : result.setPrevKv(before.getKvs(0)));
+  }
+
+  private CompletableFuture<DeleteRangeResponse.Builder> delete(
+      DeleteRangeRequest delete, List<KeyRange> earlier) {
+    RangeRequest.Builder range =
+        RangeRequest.newBuilder().setKey(delete.getKey()).setRangeEnd(delete.getRangeEnd());
+    range
+        .setKeysOnly(!delete.getPrevKv())
+        .setCountOnly(!delete.getPrevKv() && !overlaps(range, earlier));
+    return read(range, revision - 1)
+        .thenApply(
+            before -> {
+              List<KeyValue> left =
+                  before.getKvsList().stream()
+                      .filter(
+                          kv ->
+                              earlier.stream()
+                                  .noneMatch(gone -> gone.contains(Wire.bytes(kv.getKey()))))
+                      .toList();
+              return DeleteRangeResponse.newBuilder()
+                  .setDeleted(range.getCountOnly() ? before.getCount() : left.size())
+                  .addAllPrevKvs(delete.getPrevKv() ? left : List.of());
+            });
+  }
+
+  private CompletableFuture<RangeResponse> get(
+      RangeRequest get, List<KeyRange> earlier, List<KeyRange> later) {
+    RangeRequest.Builder range = get.toBuilder().setSerializable(false);
+    if (get.getRevision() > 0) {
+      return read(range, get.getRevision());
+    }
+    if (!overlaps(range, earlier)) {
+      return read(range, revision - 1);
+    }
+    return overlaps(range, later)
+        ? CompletableFuture.failedFuture(
+            lost("a get between two writes to its range saw a state that no revision has", null))
+        : read(range, revision);
+  }
+
+  private static boolean overlaps(RangeRequest.Builder read, List<KeyRange> written) {
+    return KeyRanges.of(read.getKey(), read.getRangeEnd())
+        .filter(range -> written.stream().anyMatch(each -> KeyRanges.overlap(range, each)))
+        .isPresent();
+  }
+
+  private CompletableFuture<RangeResponse> read(RangeRequest.Builder range, long at) {
+    return calls
+        .call(GET, range.setRevision(at).build(), Function.identity())
+        .exceptionally(
+            failure -> {
+              throw lost(
+                  failure instanceof EtcdException known ? known.reason() : failure.toString(),
+                  failure);
+            });
+  }
+
+  /** As in etcd, results have the new revision from the first operation on that changed a key. */
+  private TxnResponse response(List<ResponseOp.Builder> results) {
+    TxnResponse.Builder response =
+        TxnResponse.newBuilder().setHeader(header).setSucceeded(succeeded);
+    boolean isChanged = false;
+    for (ResponseOp.Builder result : results) {
+      isChanged |= result.hasResponsePut() || result.getResponseDeleteRange().getDeleted() > 0;
+      ResponseHeader.Builder own =
+          ResponseHeader.newBuilder().setRevision(isChanged ? revision : revision - 1);
+      switch (result.getResponseCase()) {
+        case RESPONSE_PUT -> result.getResponsePutBuilder().setHeader(own);
+        case RESPONSE_DELETE_RANGE -> result.getResponseDeleteRangeBuilder().setHeader(own);
+        default -> result.getResponseRangeBuilder().setHeader(own);
+      }
+      response.addResponses(result);
+    }
+    return response.build();
+  }
+
+  private ResultLostException lost(String why, @Nullable Throwable cause) {
+    return new ResultLostException(operation, Wire.revision(revision), succeeded, why, cause);
+  }
+}

@@ -1,0 +1,88 @@
+package dev.rondo.etcd.kv.write;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.wire.LeaseGrantRequest;
+import dev.rondo.etcd.wire.LeaseGrpc;
+import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
+import dev.rondo.etcd.wire.LeaseRevokeRequest;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * The lease with which the slots of a connection end. Safe for use by many threads.
+ *
+ * <p>It has none of the states of a kept lease, because no write depends on it: only a slot itself
+ * says whether it is lost.
+ */
+final class SlotLease {
+  /** Nobody waits for the expiry, so a shorter time would only lose slots in an outage. */
+  static final Duration TTL = Duration.ofMinutes(1);
+
+  private final long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+  private volatile boolean isGranted;
+
+  long id() {
+    return id;
+  }
+
+  /**
+   * Grants the lease unless that was done. The id is random, so a lease that has it is this one.
+   */
+  CompletableFuture<?> grant(Calls calls) {
+    if (isGranted) {
+      return CompletableFuture.completedFuture(null);
+    }
+    var rpc =
+        Rpc.repeatable(
+            "lease grant", LeaseGrpc.getLeaseGrantMethod(), answer -> answer.getHeader());
+    CompletableFuture<Boolean> grant =
+        calls.call(
+            rpc,
+            LeaseGrantRequest.newBuilder().setID(id).setTTL(TTL.toSeconds()).build(),
+            answer -> true);
+    return grant
+        .exceptionallyCompose(
+            failure ->
+                failure instanceof EtcdException known && known.code() == Code.LEASE_EXIST
+                    ? CompletableFuture.completedFuture(true)
+                    : grant)
+        .thenRun(() -> isGranted = true);
+  }
+
+  /** Renews the lease if it was granted, and runs {@code ifGone} if it no longer exists. */
+  void renew(Calls calls, Runnable ifGone) {
+    if (isGranted) {
+      var rpc =
+          Rpc.repeatable(
+              "lease keep alive",
+              LeaseGrpc.getLeaseKeepAliveMethod(),
+              answer -> answer.getHeader());
+      var unused =
+          calls
+              .call(
+                  rpc,
+                  LeaseKeepAliveRequest.newBuilder().setID(id).build(),
+                  answer -> answer.getTTL())
+              .thenAccept(
+                  ttl -> {
+                    if (ttl <= 0) {
+                      ifGone.run();
+                    }
+                  });
+    }
+  }
+
+  /** Revokes the lease if it was granted. */
+  CompletableFuture<?> revoke(Calls calls) {
+    var rpc =
+        Rpc.repeatable(
+            "lease revoke", LeaseGrpc.getLeaseRevokeMethod(), answer -> answer.getHeader());
+    return isGranted
+        ? calls.call(rpc, LeaseRevokeRequest.newBuilder().setID(id).build(), answer -> true)
+        : CompletableFuture.completedFuture(null);
+  }
+}

@@ -1,0 +1,141 @@
+package dev.rondo.etcd.kv.write;
+
+import com.google.protobuf.ByteString;
+import dev.rondo.etcd.balancer.internal.MalformedResponse;
+import dev.rondo.etcd.wire.Compare;
+import dev.rondo.etcd.wire.DeleteRangeRequest;
+import dev.rondo.etcd.wire.KeyValue;
+import dev.rondo.etcd.wire.PutRequest;
+import dev.rondo.etcd.wire.RangeRequest;
+import dev.rondo.etcd.wire.RequestOp;
+import dev.rondo.etcd.wire.ResponseHeader;
+import dev.rondo.etcd.wire.ResponseOp;
+import dev.rondo.etcd.wire.TxnRequest;
+import dev.rondo.etcd.wire.TxnResponse;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A key that one write at a time compares and marks. Each attempt that takes effect moves the slot
+ * to a new revision, and revisions do not come back. So at most one attempt of a write takes
+ * effect, and none after the next write has begun.
+ *
+ * @param revision the mod revision; 0 until the key is known to exist
+ * @param write the number of the write that has the slot, which its mark names
+ */
+record WriteSlot(ByteString key, SlotLease lease, long revision, long write) {
+  /** What a slot says about its current write. The first three are marks. */
+  enum SlotState {
+    /** The write was applied, and its comparisons held. */
+    THEN,
+    /** The write was applied, and a comparison failed. */
+    ELSE,
+    /** The slot was closed: the write was not applied, and never will be. */
+    VOID,
+    /** No attempt has taken effect yet. */
+    UNCHANGED,
+    /** The slot was deleted, overwritten or restored. No further attempt takes effect. */
+    LOST
+  }
+
+  /**
+   * The state of a slot.
+   *
+   * @param header that of the response, but with the mod revision of the slot
+   */
+  record SlotReading(SlotState state, ResponseHeader header) {}
+
+  /** Returns the slot for the next write, given its mod revision or 0 if that is unknown. */
+  WriteSlot at(long modRevision) {
+    return new WriteSlot(key, lease, modRevision, write + 1);
+  }
+
+  /** Returns the transaction that creates the slot if necessary, and reads it. */
+  TxnRequest creation() {
+    return whenUnchanged().addSuccess(put("")).addSuccess(get()).build();
+  }
+
+  /** Returns {@code txn} so that it takes effect only once, and marks the slot in either branch. */
+  GuardedTxn guard(TxnRequest txn, Guards guards, int maxSize) {
+    TxnRequest.Builder marked = txn.toBuilder().addSuccess(put(mark(SlotState.THEN)));
+    if (txn.getCompareCount() > 0) {
+      marked.addFailure(put(mark(SlotState.ELSE)));
+    }
+    return GuardedTxn.of(
+        guards.and(List.of(isUnchanged())).compares(), marked.build(), List.of(get()), maxSize);
+  }
+
+  /**
+   * Returns the transaction after which no attempt of the write takes effect. It reads the slot.
+   */
+  TxnRequest closing() {
+    return whenUnchanged().addSuccess(put(mark(SlotState.VOID))).addSuccess(get()).build();
+  }
+
+  /**
+   * Returns a {@link #closing} for a server without space. Unlike that, its retry finds no mark.
+   */
+  TxnRequest deletion() {
+    return whenUnchanged()
+        .addSuccess(
+            RequestOp.newBuilder()
+                .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key)))
+        .build();
+  }
+
+  /** Returns the state of the slot, given a response whose last result is about it. */
+  SlotReading read(TxnResponse response) {
+    if (response.getResponsesCount() == 0) {
+      throw MalformedResponse.exception("txn", "the response about a slot is missing");
+    }
+    ResponseOp last = response.getResponses(response.getResponsesCount() - 1);
+    List<KeyValue> found = last.getResponseRange().getKvsList();
+    KeyValue stored = found.isEmpty() ? KeyValue.getDefaultInstance() : found.get(0);
+    return new SlotReading(
+        last.hasResponseDeleteRange() ? SlotState.VOID : state(stored),
+        response.getHeader().toBuilder().setRevision(stored.getModRevision()).build());
+  }
+
+  private SlotState state(KeyValue stored) {
+    if (stored.getModRevision() == revision) {
+      return SlotState.UNCHANGED;
+    }
+    return Stream.of(SlotState.THEN, SlotState.ELSE, SlotState.VOID)
+        .filter(state -> mark(state).equals(stored.getValue().toStringUtf8()))
+        .findAny()
+        .orElse(SlotState.LOST);
+  }
+
+  private String mark(SlotState state) {
+    return write + " " + state;
+  }
+
+  private TxnRequest.Builder whenUnchanged() {
+    return TxnRequest.newBuilder().addCompare(isUnchanged()).addFailure(get());
+  }
+
+  private Compare isUnchanged() {
+    return Compare.newBuilder()
+        .setKey(key)
+        .setTarget(Compare.CompareTarget.MOD)
+        .setModRevision(revision)
+        .build();
+  }
+
+  /**
+   * Names the lease: with {@code ignore_lease}, etcd fails for good if the key was just deleted.
+   */
+  private RequestOp put(String value) {
+    return RequestOp.newBuilder()
+        .setRequestPut(
+            PutRequest.newBuilder()
+                .setKey(key)
+                .setValue(ByteString.copyFromUtf8(value))
+                .setLease(lease.id()))
+        .build();
+  }
+
+  private RequestOp get() {
+    return RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key)).build();
+  }
+}
