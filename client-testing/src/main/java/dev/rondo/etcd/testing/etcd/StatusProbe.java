@@ -126,8 +126,8 @@ final class StatusProbe {
   /** Returns headers with a token, or without one if no member issues one. */
   private Metadata token() {
     var headers = new Metadata();
-    for (var executor : loginMembers) {
-      var channel = channel(executor);
+    for (var member : loginMembers) {
+      var channel = channel(member);
       try {
         var answer =
             AuthGrpc.newBlockingStub(channel)

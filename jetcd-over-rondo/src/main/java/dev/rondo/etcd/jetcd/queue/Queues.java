@@ -28,6 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,11 +110,7 @@ public final class Queues {
    * @param created the create revision that the key must have; null for any
    */
   public CompletableFuture<ResponseHeader> leave(Bytes key, @Nullable Revision created) {
-    return key.isEmpty()
-        ? emptyKey()
-        : CompletableFuture.supplyAsync(
-                () -> removals.remove(context.kv(), key, created), context.tasks())
-            .thenCompose(Function.identity());
+    return key.isEmpty() ? emptyKey() : inTask(() -> removals.remove(context.kv(), key, created));
   }
 
   /** Changes the value of a key if it has this create revision. */
@@ -140,9 +137,7 @@ public final class Queues {
    * them until their leases end.
    */
   public void close() {
-    CompletableFuture<?> left =
-        CompletableFuture.supplyAsync(this::giveUp, context.tasks())
-            .thenCompose(Function.identity());
+    CompletableFuture<?> left = inTask(this::giveUp);
     try {
       left.get(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
@@ -159,5 +154,9 @@ public final class Queues {
     return CompletableFuture.allOf(
             open.stream().map(QueueWait::ended).toArray(CompletableFuture<?>[]::new))
         .thenCompose(none -> removals.pending());
+  }
+
+  private <T> CompletableFuture<T> inTask(Supplier<CompletableFuture<T>> task) {
+    return CompletableFuture.completedFuture(task).thenComposeAsync(Supplier::get, context.tasks());
   }
 }
