@@ -7,6 +7,8 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.kv.write.WriteSlot.SlotReading;
+import dev.rondo.etcd.wire.DeleteRangeRequest;
+import dev.rondo.etcd.wire.DeleteRangeResponse;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
@@ -24,18 +26,25 @@ import java.util.stream.Stream;
  * back to the pool once.
  */
 final class ExactlyOnceWrite {
+  private static final Rpc<DeleteRangeRequest, DeleteRangeResponse> DELETE_SLOT =
+      Rpc.repeatable("delete", KVGrpc.getDeleteRangeMethod(), DeleteRangeResponse::getHeader);
+
   private final WriteFuture<?> caller;
   private final Guards guards;
   private final String operation;
-  private final TxnRequest txn;
+  private final TxnRequest original;
+  private final SlotGap gap;
+  private final TxnRequest txn; // with the slots cut out
   private final SlotPool pool;
   private final int maxSize;
 
-  ExactlyOnceWrite(WriteSender sender, TxnRequest txn, WriteFuture<?> caller) {
+  ExactlyOnceWrite(WriteSender sender, TxnRequest original, WriteFuture<?> caller) {
     this.caller = caller;
     this.guards = sender.guards();
     this.operation = caller.operation();
-    this.txn = txn;
+    this.original = original;
+    this.gap = new SlotGap(sender.calls().writeSettings().slots());
+    this.txn = gap.cut(original);
     this.pool = SlotPool.of(sender.calls());
     this.maxSize = sender.calls().writeSettings().maxTxnOps();
   }
@@ -45,6 +54,9 @@ final class ExactlyOnceWrite {
   }
 
   void start() {
+    if (!caller.begin()) {
+      return;
+    }
     then(
         caller.untilDeadline(pool.acquire(), "all " + SlotPool.MAX_SLOTS + " slots were in use"),
         this::send,
@@ -59,24 +71,23 @@ final class ExactlyOnceWrite {
       caller.fail(
           caller.notApplied(
               Code.TOO_MANY_OPS,
-              "with its slot, the transaction counts %d operations, and maxTxnOps is %d. Split it, or send it without exactlyOnce"
-                  .formatted(size, maxSize)));
+              "with its slot, the transaction counts "
+                  + size
+                  + " operations, and maxTxnOps is "
+                  + maxSize
+                  + ". Split it, or send it without exactlyOnce"));
     } else if (caller.isDone() || pool.isClosed()) {
       pool.release(slot);
       caller.fail(caller.notApplied(Code.CLOSED, "the client was closed"));
     } else if (slot.revision() == 0) {
       create(slot);
     } else {
-      then(
-          caller.cancellable(
-              caller
-                  .step()
-                  .call(
-                      rpc(operation),
-                      guarded.request(),
-                      response -> nextStep(slot, guarded, response))),
-          Runnable::run,
-          failure -> sendFailed(slot, failure));
+      var sent =
+          caller
+              .step()
+              .call(
+                  rpc(operation), guarded.request(), response -> nextStep(slot, guarded, response));
+      then(caller.cancellable(sent), Runnable::run, failure -> sendFailed(slot, failure));
     }
   }
 
@@ -87,7 +98,7 @@ final class ExactlyOnceWrite {
             .grant(caller.step())
             .thenCompose(
                 granted -> caller.step().call(rpc(operation), slot.creation(), slot::read)),
-        created -> send(slot.at(created.header().getRevision())),
+        created -> send(created.next()),
         failure -> createFailed(slot, failure));
   }
 
@@ -115,12 +126,12 @@ final class ExactlyOnceWrite {
     if (applied.isPresent()) {
       return () -> {
         pool.release(slot.at(response.getHeader().getRevision()));
-        caller.succeed(applied.get());
+        succeed(applied.get());
       };
     }
     SlotReading reading = slot.read(guarded.lastCheck(response));
     return switch (reading.state()) {
-      case THEN, ELSE -> () -> appliedEarlier(slot, reading);
+      case THEN, ELSE -> () -> appliedEarlier(reading);
       case UNCHANGED -> throw guards.refusal();
       case VOID, LOST -> throw caller.notApplied(Code.SLOT_LOST, "its slot is lost");
     };
@@ -157,15 +168,15 @@ final class ExactlyOnceWrite {
     return marked.exceptionallyCompose(
         failure ->
             has(failure, Code.NO_SPACE)
-                ? caller.step().call(rpc(operation), slot.deletion(), slot::read)
+                ? caller.step().call(DELETE_SLOT, slot.deletion(), slot::readDeleted)
                 : marked);
   }
 
   private void closed(WriteSlot slot, SlotReading reading, EtcdException last) {
     switch (reading.state()) {
-      case THEN, ELSE -> appliedEarlier(slot, reading);
+      case THEN, ELSE -> appliedEarlier(reading);
       case VOID -> {
-        pool.release(slot.at(reading.header().getRevision()));
+        pool.release(reading.next());
         refused(caller.notApplied("", last));
       }
       case UNCHANGED, LOST -> slotLost(slot, last);
@@ -180,7 +191,8 @@ final class ExactlyOnceWrite {
             Code.SLOT_LOST,
             WriteOutcome.UNKNOWN,
             operation,
-            "its slot was deleted while a response was missing. The write may have been applied, but cannot be applied any more: read the keys to find out",
+            "its slot was deleted while a response was missing. The write may have been applied,"
+                + " but cannot be applied any more: read the keys to find out",
             last));
   }
 
@@ -189,23 +201,25 @@ final class ExactlyOnceWrite {
     caller.fail(failure);
   }
 
-  private void appliedEarlier(WriteSlot slot, SlotReading mark) {
-    pool.release(slot.at(mark.header().getRevision()));
+  private void appliedEarlier(SlotReading mark) {
+    pool.release(mark.next());
     then(
         new ResponseRecovery(caller.step(), operation, txn, mark).start(),
-        caller::succeed,
+        this::succeed,
         caller::fail);
+  }
+
+  private void succeed(TxnResponse response) {
+    caller.succeed(() -> gap.join(original, response));
   }
 
   /** Deletes are what makes space again, and etcd refuses only the mark. */
   private void refused(EtcdException refusal) {
     if (refusal.code() == Code.NO_SPACE && !hasPut(txn) && !caller.isDone()) {
       pool.warnOfPlainDeletes();
-      then(
-          caller.cancellable(
-              new WriteSender(caller.step(), guards).sendWithoutSlot(txn, response -> response)),
-          caller::succeed,
-          caller::fail);
+      pool.slotLost(); // the range may have them
+      var sent = new WriteSender(caller.step(), guards).sendWithoutSpace(original);
+      then(caller.cancellable(sent), response -> caller.succeed(() -> response), caller::fail);
     } else {
       caller.fail(refusal);
     }

@@ -134,8 +134,7 @@ final class SlotPool implements BeforeClose {
             .within(SlotLease.TTL)
             .call(ExactlyOnceWrite.rpc("txn"), slot.closing(), slot::read)
             .whenComplete(
-                (closed, failure) ->
-                    release(failure == null ? slot.at(closed.header().getRevision()) : newSlot()));
+                (closed, failure) -> release(failure == null ? closed.next() : newSlot()));
   }
 
   /**

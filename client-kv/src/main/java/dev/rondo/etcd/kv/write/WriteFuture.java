@@ -13,6 +13,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,10 +101,10 @@ final class WriteFuture<T> extends CompletableFuture<T> implements Blocking.Awai
         failure.code(), WriteOutcome.NOT_APPLIED, call, preface + last.reason(), last.getCause());
   }
 
-  void succeed(TxnResponse response) {
+  void succeed(Supplier<TxnResponse> response) {
     T value;
     try {
-      value = result.apply(response);
+      value = result.apply(response.get());
     } catch (RuntimeException | Error e) {
       fail(e);
       return;

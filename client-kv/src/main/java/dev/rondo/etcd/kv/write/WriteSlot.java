@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.rondo.etcd.balancer.internal.MalformedResponse;
 import dev.rondo.etcd.wire.Compare;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
+import dev.rondo.etcd.wire.DeleteRangeResponse;
 import dev.rondo.etcd.wire.KeyValue;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -42,8 +43,9 @@ record WriteSlot(ByteString key, SlotLease lease, long revision, long write) {
    * The state of a slot.
    *
    * @param header that of the response, but with the mod revision of the slot
+   * @param next the slot for the next write
    */
-  record SlotReading(SlotState state, ResponseHeader header) {}
+  record SlotReading(SlotState state, ResponseHeader header, WriteSlot next) {}
 
   /** Returns the slot for the next write, given its mod revision or 0 if that is unknown. */
   WriteSlot at(long modRevision) {
@@ -73,14 +75,11 @@ record WriteSlot(ByteString key, SlotLease lease, long revision, long write) {
   }
 
   /**
-   * Returns a {@link #closing} for a server without space. Unlike that, its retry finds no mark.
+   * Returns a {@link #closing} for a server without space, which may refuse any transaction. Unlike
+   * that, its retry finds no mark.
    */
-  TxnRequest deletion() {
-    return whenUnchanged()
-        .addSuccess(
-            RequestOp.newBuilder()
-                .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(key)))
-        .build();
+  DeleteRangeRequest deletion() {
+    return DeleteRangeRequest.newBuilder().setKey(key).setPrevKv(true).build();
   }
 
   /** Returns the state of the slot, given a response whose last result is about it. */
@@ -89,11 +88,21 @@ record WriteSlot(ByteString key, SlotLease lease, long revision, long write) {
       throw MalformedResponse.exception("txn", "the response about a slot is missing");
     }
     ResponseOp last = response.getResponses(response.getResponsesCount() - 1);
-    List<KeyValue> found = last.getResponseRange().getKvsList();
-    KeyValue stored = found.isEmpty() ? KeyValue.getDefaultInstance() : found.get(0);
+    return reading(response.getHeader(), last.getResponseRange().getKvsList());
+  }
+
+  /** Returns the state in which a {@link #deletion} has left the write. */
+  SlotReading readDeleted(DeleteRangeResponse response) {
+    SlotReading before = reading(response.getHeader(), response.getPrevKvsList());
     return new SlotReading(
-        last.hasResponseDeleteRange() ? SlotState.VOID : state(stored),
-        response.getHeader().toBuilder().setRevision(stored.getModRevision()).build());
+        before.state == SlotState.UNCHANGED ? SlotState.VOID : before.state, before.header, at(0));
+  }
+
+  private SlotReading reading(ResponseHeader header, List<KeyValue> found) {
+    KeyValue stored = found.isEmpty() ? KeyValue.getDefaultInstance() : found.get(0);
+    long modRevision = stored.getModRevision();
+    return new SlotReading(
+        state(stored), header.toBuilder().setRevision(modRevision).build(), at(modRevision));
   }
 
   private SlotState state(KeyValue stored) {

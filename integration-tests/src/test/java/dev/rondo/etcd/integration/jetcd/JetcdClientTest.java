@@ -24,6 +24,8 @@ import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.Txn;
 import io.etcd.jetcd.kv.PutResponse;
+import io.etcd.jetcd.op.Cmp;
+import io.etcd.jetcd.op.CmpTarget;
 import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
@@ -40,6 +42,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -181,6 +185,40 @@ class JetcdClientTest {
       kv.put(key, key, PutOption.builder().withAutoRetry().build()).join();
 
       assertThat(kv.get(key).join().getKvs().get(0).getVersion()).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void withOneSystemPropertyWritesOutlastLostResponses() {
+    AtomicInteger txns = new AtomicInteger();
+    var losing =
+        new LostResponses(method -> method.equals("Txn") && txns.incrementAndGet() % 2 == 1);
+    System.setProperty("rondo.jetcd.exactlyOnce", "true");
+    System.setProperty("rondo.jetcd.slotPrefix", "once/slots/");
+    try (Client client = builder().namespace(bytes("once/")).interceptor(losing).build()) {
+      KV kv = client.getKVClient();
+      Txn creation =
+          kv.txn()
+              .If(new Cmp(KEY, Cmp.Op.EQUAL, CmpTarget.version(0)))
+              .Then(Op.put(KEY, KEY, PutOption.DEFAULT));
+      Op[] full =
+          IntStream.range(0, 128)
+              .mapToObj(i -> Op.put(bytes("full/" + i), KEY, PutOption.DEFAULT))
+              .toArray(Op[]::new);
+
+      assertThat(creation.commit().join().isSucceeded()).isTrue();
+      PutResponse put = kv.put(KEY, KEY, PutOption.builder().withPrevKV().build()).join();
+      assertThat(put.getPrevKv().getVersion()).isOne();
+      assertThat(put.getHeader().getMemberId()).isNotZero();
+      assertThat(kv.delete(KEY).join().getDeleted()).isOne();
+      assertThat(
+              kv.get(bytes("slots/"), GetOption.builder().isPrefix(true).build()).join().getCount())
+          .isOne();
+      txns.set(1); // so the next response arrives
+      assertThat(kv.txn().Then(full).commit().join().getPutResponses()).hasSize(128);
+    } finally {
+      System.clearProperty("rondo.jetcd.exactlyOnce");
+      System.clearProperty("rondo.jetcd.slotPrefix");
     }
   }
 

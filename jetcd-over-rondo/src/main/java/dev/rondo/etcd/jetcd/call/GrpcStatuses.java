@@ -2,7 +2,7 @@ package dev.rondo.etcd.jetcd.call;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.OutcomeUnknownException;
 import io.grpc.Status;
 
 /** Turns Rondo's exceptions back into the statuses that jetcd's users branch on. */
@@ -29,7 +29,9 @@ final class GrpcStatuses {
     if (text != null) {
       return text;
     }
-    boolean isUnknown = failure.outcome() == WriteOutcome.UNKNOWN;
+    boolean isUnknown =
+        failure instanceof OutcomeUnknownException unknown
+            && unknown.mayStillBeApplied(); // the others say it themselves
     return failure.reason() + (isUnknown ? "; the request may have been applied" : "");
   }
 

@@ -27,8 +27,11 @@ import io.etcd.jetcd.options.TxnOption;
 import io.etcd.jetcd.support.Requests;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
-/** Keys. Requests and responses stay jetcd's messages, so nothing is converted or refused here. */
+/**
+ * Keys. Requests and responses stay jetcd's messages, so plain calls convert and refuse nothing.
+ */
 final class BridgedKv implements KV {
   private static final Rpc<RangeRequest, io.etcd.jetcd.api.RangeResponse> GET =
       Rpc.read("get", KVGrpc.getRangeMethod(), response -> Messages.toWire(response.getHeader()));
@@ -49,11 +52,13 @@ final class BridgedKv implements KV {
 
   private final JetcdCalls calls;
   private final JetcdCalls idempotent;
+  private final ExactlyOnceTxns exactlyOnce;
   private final ByteSequence namespace;
 
   BridgedKv(JetcdCalls calls, ByteSequence namespace) {
     this.calls = calls;
     this.idempotent = calls.with(call -> call.idempotent(true));
+    this.exactlyOnce = new ExactlyOnceTxns(calls);
     this.namespace = namespace;
   }
 
@@ -82,11 +87,11 @@ final class BridgedKv implements KV {
   @Override
   public CompletableFuture<PutResponse> put(
       ByteSequence key, ByteSequence value, PutOption option) {
-    return writes(option.isAutoRetry())
-        .call(
-            PUT,
-            Requests.mapPutRequest(key, value, option, namespace),
-            response -> new PutResponse(response, namespace));
+    PutRequest put = Requests.mapPutRequest(key, value, option, namespace);
+    return exactlyOnce.isOn()
+        ? exactlyOnce.put(put, namespace)
+        : writes(option.isAutoRetry())
+            .call(PUT, put, response -> new PutResponse(response, namespace));
   }
 
   @Override
@@ -96,11 +101,11 @@ final class BridgedKv implements KV {
 
   @Override
   public CompletableFuture<DeleteResponse> delete(ByteSequence key, DeleteOption option) {
-    return writes(option.isAutoRetry())
-        .call(
-            DELETE,
-            Requests.mapDeleteRequest(key, option, namespace),
-            response -> new DeleteResponse(response, namespace));
+    DeleteRangeRequest delete = Requests.mapDeleteRequest(key, option, namespace);
+    return exactlyOnce.isOn()
+        ? exactlyOnce.delete(delete, namespace)
+        : writes(option.isAutoRetry())
+            .call(DELETE, delete, response -> new DeleteResponse(response, namespace));
   }
 
   @Override
@@ -131,9 +136,15 @@ final class BridgedKv implements KV {
   }
 
   private CompletableFuture<TxnResponse> commit(TxnRequest txn, TxnOption option) {
-    boolean onlyGets = hasOnlyGets(txn.getSuccessList()) && hasOnlyGets(txn.getFailureList());
-    return writes(option.isAutoRetry())
-        .call(onlyGets ? READ_TXN : TXN, txn, response -> new TxnResponse(response, namespace));
+    Function<io.etcd.jetcd.api.TxnResponse, TxnResponse> result =
+        response -> new TxnResponse(response, namespace);
+    if (hasOnlyGets(txn.getSuccessList()) && hasOnlyGets(txn.getFailureList())) {
+      return calls.call(READ_TXN, txn, result);
+    }
+    JetcdCalls writes = writes(option.isAutoRetry());
+    return exactlyOnce.isOn()
+        ? exactlyOnce.txn(txn, result, () -> writes.direct().call(TXN, txn, result))
+        : writes.call(TXN, txn, result);
   }
 
   private static boolean hasOnlyGets(List<RequestOp> branch) {

@@ -24,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 public final class BuilderSettings {
   /** A shorter {@code retryMaxDuration} is meant against retries, and would fail first attempts. */
   static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
+
+  private static final String EXACTLY_ONCE = "rondo.jetcd.exactlyOnce";
+  private static final String SLOT_PREFIX = "rondo.jetcd.slotPrefix";
 
   private BuilderSettings() {}
 
@@ -57,8 +61,20 @@ public final class BuilderSettings {
     if (from.maxInboundMessageSize() != null) {
       to.maxResponseBytes(from.maxInboundMessageSize());
     }
+    addSystemProperties(to);
     UnusedSettings.log(from, target);
     return to;
+  }
+
+  /** Adds what jetcd's builder has no method for. */
+  private static void addSystemProperties(ConnectionBuilder<?> to) {
+    String exactlyOnce = System.getProperty(EXACTLY_ONCE, "false").strip();
+    if (!exactlyOnce.matches("(?i)true|false|")) {
+      throw new IllegalArgumentException(
+          EXACTLY_ONCE + " must be true or false, was " + exactlyOnce);
+    }
+    to.calls(call -> call.exactlyOnce(!exactlyOnce.equalsIgnoreCase("false")));
+    Optional.ofNullable(System.getProperty(SLOT_PREFIX)).ifPresent(to::slotPrefix);
   }
 
   static boolean hasLogin(ClientBuilder from) {
