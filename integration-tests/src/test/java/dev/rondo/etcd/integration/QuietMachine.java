@@ -16,6 +16,6 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
     named = "rondo.ci",
     matches = "false",
     disabledReason = "needs a quiet machine (mvn verify -Pci)")
-@Target(ElementType.TYPE)
+@Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 public @interface QuietMachine {}

@@ -14,6 +14,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.integration.Figure;
+import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
@@ -91,10 +92,11 @@ class LeaseTest {
 
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.integration.Lengths#backends")
+  @QuietMachine
   void keepsAThousandLeasesThroughTheLossOfTheLeader(EtcdBackend backend) {
     try (var cluster = backend.cluster().members(3).start();
         var connection = connect(cluster)) {
-      // A third of the TTL must be enough for an election and a thousand renewals after it.
+      // A follower may get the renewals, and forwards them one by one. That may take two seconds.
       var ttl = ofSeconds(12);
       var changes = new CopyOnWriteArrayList<LeaseState>();
       var leases = LeaseClient.over(connection);
