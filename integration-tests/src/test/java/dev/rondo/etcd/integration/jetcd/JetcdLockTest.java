@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.jetcd;
 
+import dev.rondo.etcd.testing.etcd.Etcdctl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -165,6 +166,19 @@ class JetcdLockTest {
 
     assertThat(etcd.coordination().lock(name).tryAcquire()).isEmpty();
   }
+
+@Test void itExcludesEtcdctl() throws Exception {
+Etcdctl etcdctl = shared.backend().etcdctl();
+List<String> command = List.of("--endpoints", shared.cluster().endpoints().get(0), "lock", name, "true");
+ByteSequence key = client.getLockClient().lock(lock, lease()).get().getKey();
+
+CompletableFuture<?> other = CompletableFuture.runAsync(() -> etcdctl.run(command));
+
+awaitQueueOf(2);
+assertThat(other).isNotDone();
+client.getLockClient().unlock(key).get();
+other.get();
+}
 
   @Test
   void aClientThatIsClosedLeavesTheQueue() {

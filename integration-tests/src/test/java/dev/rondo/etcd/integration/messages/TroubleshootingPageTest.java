@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Keeps the page and the client's texts together. {@link MistakesTest} does so for real errors. */
 class TroubleshootingPageTest {
   private static final List<String> MODULES =
-      List.of("api", "balancer", "kv", "lease", "cluster", "coordination");
+      List.of("client-api", "client-balancer", "client-kv", "client-lease", "client-cluster", "client-coordination", "jetcd-over-rondo");
 
   /** Texts of the JDK, which the other tests of this package provoke. */
   private static final List<String> FOREIGN =
@@ -42,7 +42,7 @@ class TroubleshootingPageTest {
   private static String sources() throws IOException {
     StringBuilder all = new StringBuilder();
     for (String module : MODULES) {
-      try (Stream<Path> files = Files.walk(Path.of("../client-" + module, "src/main/java"))) {
+      try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           all.append(Files.readString(file));
         }
