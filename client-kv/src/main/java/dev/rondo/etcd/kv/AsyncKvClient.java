@@ -14,6 +14,10 @@ import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.kv.cache.CacheOptions;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.kv.cache.sync.WatchedKeyCache;
+import dev.rondo.etcd.kv.transact.TransactResult;
+import dev.rondo.etcd.kv.transact.Transaction;
+import dev.rondo.etcd.kv.transact.run.TransactCall;
+import dev.rondo.etcd.kv.transact.run.TransactScope;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchOptions;
@@ -39,6 +43,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes keys without blocking. Has the operations of {@link KvClient}, but returns
@@ -260,6 +265,29 @@ public class AsyncKvClient {
     List<RequestOp> operations = new ArrayList<>(txn.getSuccessList());
     operations.addAll(txn.getFailureList());
     return operations;
+  }
+
+  /**
+   * Runs {@code code} as a transaction; see {@link KvClient#transact}. The transaction occupies a
+   * thread of this client's executor until it ends. Code that is running when the future is
+   * cancelled or the timeout expires is not interrupted, but its writes are dropped.
+   */
+  public <T extends @Nullable Object> CompletableFuture<T> transact(Function<Transaction, T> code) {
+    return new TransactCall<>(transactScope(), code).start(TransactResult::value);
+  }
+
+  /** Does the same as {@link #transact}, and also returns the revision of the transaction. */
+  public <T extends @Nullable Object> CompletableFuture<TransactResult<T>> transactWithRevision(
+      Function<Transaction, T> code) {
+    return new TransactCall<>(transactScope(), code).start(Function.identity());
+  }
+
+  TransactScope transactScope() {
+    return new TransactScope(
+        calls,
+        namespace,
+        guards,
+        range -> requests.delete(range, DeleteRangeRequest.getDefaultInstance()));
   }
 
   /** Writes a key if it does not exist. The key and the value are encoded in UTF-8. */

@@ -14,6 +14,9 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.kv.cache.CacheOptions;
 import dev.rondo.etcd.kv.cache.KeyCache;
+import dev.rondo.etcd.kv.transact.TransactResult;
+import dev.rondo.etcd.kv.transact.Transaction;
+import dev.rondo.etcd.kv.transact.run.TransactCall;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchIterator;
 import dev.rondo.etcd.kv.watch.WatchListener;
@@ -23,6 +26,8 @@ import dev.rondo.etcd.kv.write.Guards;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes keys. Safe for use by many threads.
@@ -203,6 +208,31 @@ public class KvClient {
    */
   public TxnResult txn(Txn txn) {
     return Blocking.await(direct.txn(txn));
+  }
+
+  /**
+   * Runs {@code code} on this thread as a serializable {@link Transaction}, and returns its result.
+   * Its writes are applied together, and only if nothing that it has read has changed. Otherwise it
+   * runs again, so it should have no other effects. If it throws, nothing is written, and this
+   * method throws the same exception. The timeout of this client covers all runs.
+   *
+   * <p>The commit has the guards of this client, and is exactly once if its other writes are.
+   * {@link CallSettings#isIdempotent} does not apply.
+   *
+   * @throws OutcomeUnknownException if the commit may have been applied; the code does not run
+   *     again
+   * @throws EtcdException with code {@code TOO_MANY_OPS} if code that writes has read or written
+   *     more keys and ranges than the connection's {@code maxTxnOps}, less one for each guard and
+   *     two for {@code exactlyOnce}
+   */
+  public <T extends @Nullable Object> T transact(Function<Transaction, T> code) {
+    return transactWithRevision(code).value();
+  }
+
+  /** Does the same as {@link #transact}, and also returns the revision of the transaction. */
+  public <T extends @Nullable Object> TransactResult<T> transactWithRevision(
+      Function<Transaction, T> code) {
+    return new TransactCall<>(direct.transactScope(), code).run();
   }
 
   /** Writes a key if it does not exist. The key and the value are encoded in UTF-8. */

@@ -254,6 +254,7 @@ class ArchitectureTest {
             ROOT + ".balancer.endpoint",
             ROOT + ".kv",
             ROOT + ".kv.cache",
+            ROOT + ".kv.transact",
             ROOT + ".kv.watch",
             ROOT + ".lease",
             ROOT + ".cluster",

@@ -171,6 +171,7 @@ class ExamplesTest {
       import dev.rondo.etcd.coordination.*;
       import dev.rondo.etcd.kv.*;
       import dev.rondo.etcd.kv.cache.*;
+      import dev.rondo.etcd.kv.transact.*;
       import dev.rondo.etcd.kv.watch.*;
       import dev.rondo.etcd.lease.*;
       import java.nio.file.Path;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.OutcomeUnknownException;
@@ -137,6 +138,22 @@ class GuideTest {
 
   private static void startServer(MemberAdded added, CompanionCluster servers) {
     servers.join(added.member().peerUrls().get(0).toString(), member -> {});
+  }
+
+  @Test
+  void transactions() {
+    KvClient kv = etcd.kv();
+
+    long visits =
+        kv.transact(
+            tx -> {
+              long next = tx.get("visits").map(found -> found.value(Codec.int64())).orElse(0L) + 1;
+              tx.put("visits", Long.toString(next));
+              return next;
+            });
+
+    assertThat(visits).isEqualTo(1);
+    assertThat(kv.get("visits")).isPresent();
   }
 
   @Test

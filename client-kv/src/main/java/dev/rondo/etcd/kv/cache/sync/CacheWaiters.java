@@ -86,7 +86,7 @@ final class CacheWaiters {
    * Returns the latest snapshot, unless its store was replaced. The response to the caller's own
    * write may show that before the watch hears of it.
    */
-  private @Nullable HeldSnapshot current() {
+  @Nullable HeldSnapshot current() {
     return loadedEpoch == calls.history().latest().epoch() ? contents.current() : null;
   }
 

@@ -44,6 +44,7 @@ public final class WatchedKeyCache implements KeyCache {
   private static final int MAX_BUFFERED_EVENTS = 100_000;
 
   private final Calls calls;
+  private final Namespace namespace;
   private final KeyRange range;
   private final CacheOptions options;
   private final CacheContents contents = new CacheContents();
@@ -54,6 +55,7 @@ public final class WatchedKeyCache implements KeyCache {
   /** Creates a cache that has not started yet; see {@link #start}. */
   public WatchedKeyCache(Calls calls, Namespace namespace, KeyRange range, CacheOptions options) {
     this.calls = calls;
+    this.namespace = namespace;
     this.range = range;
     this.options = options;
     Calls background = calls.background();
@@ -98,6 +100,19 @@ public final class WatchedKeyCache implements KeyCache {
     return known instanceof WatchEndedException
         ? known
         : EtcdException.of(code, WriteOutcome.NOT_APPLIED, "cache", known.reason(), known);
+  }
+
+  /** Returns whether this cache has the connection of {@code others}, and this namespace. */
+  public boolean isOf(Calls others, Namespace names) {
+    return calls.history().equals(others.history())
+        && namespace.addPrefix(range).equals(names.addPrefix(range));
+  }
+
+  /**
+   * Returns the contents; empty if the cache has ended, or they are of a store that was replaced.
+   */
+  public Optional<CacheSnapshot> currentSnapshot() {
+    return Optional.ofNullable(waiters.current());
   }
 
   @Override

@@ -1,0 +1,135 @@
+package dev.rondo.etcd.kv.transact.run;
+
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.MalformedResponse;
+import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.kv.cache.CacheSnapshot;
+import dev.rondo.etcd.kv.range.RangeReader;
+import dev.rondo.etcd.wire.KVGrpc;
+import dev.rondo.etcd.wire.RangeRequest;
+import dev.rondo.etcd.wire.RangeResponse;
+import dev.rondo.etcd.wire.ResponseOp;
+import dev.rondo.etcd.wire.TxnRequest;
+import dev.rondo.etcd.wire.TxnResponse;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the store at one revision, that of a cache or of the first response, and keeps what it has
+ * read.
+ */
+final class RevisionReader {
+  private static final Rpc<RangeRequest, RangeResponse> GET =
+      Rpc.read(TransactSteps.OPERATION, KVGrpc.getRangeMethod(), RangeResponse::getHeader);
+  private static final Rpc<TxnRequest, TxnResponse> GET_MANY =
+      Rpc.read(TransactSteps.OPERATION, KVGrpc.getTxnMethod(), TxnResponse::getHeader);
+
+  private record CachedRange(KeyRange range, CacheSnapshot snapshot) {}
+
+  private final TransactScope scope;
+  private final TransactSteps steps;
+  private final KeyRangeSet loadedRanges = new KeyRangeSet();
+  private final NavigableMap<Bytes, KeyValue> loaded = new TreeMap<>();
+  private @Nullable CachedRange cached;
+  private Revision revision = Revision.NONE;
+
+  RevisionReader(TransactScope scope, TransactSteps steps) {
+    this.scope = scope;
+    this.steps = steps;
+  }
+
+  /** Returns the revision of all reads; {@link Revision#NONE} before the first. */
+  Revision revision() {
+    return revision;
+  }
+
+  /** Reads a range from a snapshot from now on, unless the revision is already chosen. */
+  void useCache(KeyRange range, CacheSnapshot snapshot) {
+    if (revision.equals(Revision.NONE)) {
+      revision = snapshot.revision();
+      cached = new CachedRange(range, snapshot);
+    }
+  }
+
+  boolean usesCache() {
+    return cached != null;
+  }
+
+  /** Returns the first keys in a range. */
+  List<KeyValue> read(KeyRange range, long limit) {
+    NavigableMap<Bytes, KeyValue> local = localCopy(range);
+    if (local != null) {
+      return KeyRangeSet.slice(local, range).values().stream().limit(limit).toList();
+    }
+    RangeRequest request = request(range).setLimit(limit < Integer.MAX_VALUE ? limit : 0).build();
+    List<KeyValue> found = keep(call(GET, request));
+    loadedRanges.add(KeyRangeSet.partRead(range, found, limit));
+    return found;
+  }
+
+  void prefetch(Collection<Bytes> keys) {
+    List<KeyRange> missing =
+        keys.stream().map(KeyRange::key).filter(key -> localCopy(key) == null).toList();
+    int perCall = scope.calls().writeSettings().maxTxnOps();
+    try {
+      for (int from = 0; from < missing.size(); from += perCall) {
+        load(missing.subList(from, Math.min(from + perCall, missing.size())));
+      }
+    } catch (EtcdException e) {
+      if (e.code() != Code.RESPONSE_TOO_LARGE) { // else they are read one by one
+        throw e;
+      }
+    }
+  }
+
+  private void load(List<KeyRange> keys) {
+    TxnRequest.Builder gets = TxnRequest.newBuilder();
+    keys.forEach(key -> gets.addSuccessBuilder().setRequestRange(request(key)));
+    List<ResponseOp> results = call(GET_MANY, gets.build()).getResponsesList();
+    if (results.stream().filter(ResponseOp::hasResponseRange).count() != keys.size()) {
+      throw MalformedResponse.exception(
+          TransactSteps.OPERATION, "the response to a get is missing");
+    }
+    results.forEach(result -> keep(result.getResponseRange()));
+    keys.forEach(loadedRanges::add);
+  }
+
+  /** Returns a map that has all keys of a range; null if that takes a call. */
+  private @Nullable NavigableMap<Bytes, KeyValue> localCopy(KeyRange range) {
+    if (cached != null && KeyRangeSet.isWithin(range, cached.range())) {
+      return cached.snapshot().map();
+    }
+    return loadedRanges.covers(range) ? loaded : null;
+  }
+
+  private RangeRequest.Builder request(KeyRange range) {
+    return RangeReader.request(scope.namespace(), range).setRevision(revision.value());
+  }
+
+  private <Q, R> R call(Rpc<Q, R> rpc, Q request) {
+    R response = steps.await(calls -> calls.call(rpc, request, Function.<R>identity()));
+    if (revision.equals(Revision.NONE)) {
+      revision = Wire.revision(rpc.header().apply(response).getRevision());
+    }
+    return response;
+  }
+
+  private List<KeyValue> keep(RangeResponse response) {
+    List<KeyValue> found =
+        response.getKvsList().stream()
+            .map(kv -> scope.namespace().removePrefix(Wire.keyValue(kv), TransactSteps.OPERATION))
+            .toList();
+    found.forEach(kv -> loaded.put(kv.key(), kv));
+    return found;
+  }
+}

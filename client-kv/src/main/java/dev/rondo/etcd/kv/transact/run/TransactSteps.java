@@ -1,0 +1,110 @@
+package dev.rondo.etcd.kv.transact.run;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.Backoff;
+import dev.rondo.etcd.balancer.internal.Blocking;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Timer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls and pauses of one transaction, within one deadline. One thread makes them, and any
+ * other may cancel them.
+ */
+final class TransactSteps {
+  static final String OPERATION = "transact";
+
+  /** With longer pauses, a transaction that has lost a few times would starve. */
+  private static final Duration MAX_BACKOFF = Duration.ofMillis(100);
+
+  private final Calls calls;
+  private final long deadline;
+  private final Backoff backoff =
+      new Backoff(MAX_BACKOFF, () -> ThreadLocalRandom.current().nextDouble());
+  private final AtomicInteger conflicts = new AtomicInteger();
+  private volatile @Nullable Future<?> current;
+  private Future<?> caller = new CompletableFuture<>(); // replaced before the first step, if at all
+
+  TransactSteps(Calls calls) {
+    // The blind retry of an applied commit would look like a conflict, and the code would run
+    // again.
+    this.calls = calls.followUp().with(calls.settings().with(call -> call.idempotent(false)));
+    this.deadline = System.nanoTime() + Timer.nanos(calls.settings().timeout());
+  }
+
+  long nanosLeft() {
+    return deadline - System.nanoTime();
+  }
+
+  /** Makes a call with the time that is left, and waits for it. */
+  <R> R await(Function<Calls, CompletableFuture<R>> step) {
+    requireActive();
+    Duration left = Duration.ofMillis(TimeUnit.NANOSECONDS.toMillis(nanosLeft()) + 1);
+    CompletableFuture<R> call = step.apply(calls.within(left));
+    current = call;
+    if (caller.isDone()) { // concurrently, before cancelCurrent could see this call
+      call.cancel(true);
+    }
+    return Blocking.await(call);
+  }
+
+  /**
+   * Pauses after a conflict. Gives up just before the deadline, which would leave the outcome of a
+   * commit unknown.
+   */
+  void backOff() {
+    conflicts.incrementAndGet();
+    long pause = backoff.next().toNanos();
+    if (nanosLeft() < 2 * pause) {
+      throw timedOut();
+    }
+    try {
+      TimeUnit.NANOSECONDS.sleep(pause);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // for requireActive
+    }
+  }
+
+  /** Throws if the caller has given up, or the deadline has expired. */
+  void requireActive() {
+    if (caller.isDone() || Thread.currentThread().isInterrupted()) {
+      throw notApplied(Code.CANCELLED, caller.isDone() ? "the call was cancelled" : "interrupted");
+    }
+    if (nanosLeft() <= 0) {
+      throw timedOut();
+    }
+  }
+
+  /** Lets the steps end when the caller's future does. */
+  void endWith(CompletableFuture<?> future) {
+    caller = future;
+    var unused = future.whenComplete((value, failure) -> cancelCurrent());
+  }
+
+  private void cancelCurrent() {
+    Future<?> call = current;
+    if (call != null) {
+      call.cancel(true);
+    }
+  }
+
+  EtcdException timedOut() {
+    String detail =
+        "not committed within %s, after %s conflicts"
+            .formatted(calls.settings().timeout(), conflicts);
+    return calls.timedOut(OPERATION, WriteOutcome.NOT_APPLIED, detail, null);
+  }
+
+  static EtcdException notApplied(Code code, String detail) {
+    return EtcdException.of(code, WriteOutcome.NOT_APPLIED, OPERATION, detail, null);
+  }
+}

@@ -1,0 +1,192 @@
+package dev.rondo.etcd.kv.transact.run;
+
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.balancer.internal.RestoreDetector.StorePosition;
+import dev.rondo.etcd.kv.cache.KeyCache;
+import dev.rondo.etcd.kv.cache.sync.WatchedKeyCache;
+import dev.rondo.etcd.kv.transact.TransactResult;
+import dev.rondo.etcd.kv.transact.Transaction;
+import dev.rondo.etcd.wire.TxnRequest;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One run of the application's code. Confined to the thread that has created it. */
+final class TransactionRun implements Transaction {
+  private final TransactScope scope;
+  private final RevisionReader store;
+  private final boolean mayUseCache;
+  private final StorePosition knownAtStart;
+  private final ReadSet reads = new ReadSet();
+  private final WriteSet writes = new WriteSet();
+  private @Nullable Thread owner = Thread.currentThread(); // null after the code
+  private @Nullable EtcdException failedRead;
+
+  TransactionRun(TransactScope scope, TransactSteps steps, boolean mayUseCache) {
+    this.scope = scope;
+    this.store = new RevisionReader(scope, steps);
+    this.mayUseCache = mayUseCache;
+    this.knownAtStart = scope.calls().history().latest();
+  }
+
+  /**
+   * Runs the code.
+   *
+   * @param likelyKeys the keys to prefetch
+   * @return its result at the revision of its reads; empty if these turn out to be outdated
+   */
+  <T extends @Nullable Object> Optional<TransactResult<T>> execute(
+      Function<Transaction, T> code, List<Bytes> likelyKeys) {
+    try {
+      prefetch(likelyKeys);
+      T value = code.apply(this);
+      requireUsable();
+      return isRevisionGone() || (writes.isEmpty() && isCacheBehind())
+          ? Optional.empty()
+          : Optional.of(new TransactResult<>(value, store.revision()));
+    } catch (Exception e) { // code in Kotlin may throw checked exceptions
+      if (isRevisionGone() || (failedRead == null && isCacheBehind())) {
+        return Optional.empty();
+      }
+      throw e;
+    } finally {
+      owner = null;
+    }
+  }
+
+  /** Returns whether the revision of the reads was compacted, or the store was restored. */
+  private boolean isRevisionGone() {
+    if (failedRead != null) {
+      return failedRead.code() == Code.COMPACTED || failedRead.code() == Code.FUTURE_REVISION;
+    }
+    return scope.calls().history().latest().epoch() != knownAtStart.epoch();
+  }
+
+  private boolean isCacheBehind() {
+    return usesCache() && store.revision().value() < knownAtStart.revision();
+  }
+
+  boolean usesCache() {
+    return store.usesCache();
+  }
+
+  boolean isReadOnly() {
+    return writes.isEmpty();
+  }
+
+  List<Bytes> singleKeysRead() {
+    return reads.singleKeys();
+  }
+
+  TxnRequest commitRequest() {
+    return TxnRequest.newBuilder()
+        .addAllCompare(reads.compares(scope.namespace(), store.revision()))
+        .addAllSuccess(writes.operations(scope))
+        .build();
+  }
+
+  @Override
+  public List<KeyValue> get(KeyRange range, int limit) {
+    if (limit < 1) {
+      throw new IllegalArgumentException("limit must be at least 1, was " + limit);
+    }
+    requireUsable();
+    List<KeyValue> found = new ArrayList<>();
+    for (KeyRange part : scope.withoutSlots(range)) {
+      if (found.size() < limit) {
+        reading(() -> found.addAll(read(part, limit - found.size())));
+      }
+    }
+    return List.copyOf(found);
+  }
+
+  private List<KeyValue> read(KeyRange range, int limit) {
+    if (writes.replaces(range)) {
+      return writes.putsIn(range).stream().limit(limit).toList();
+    }
+    List<KeyValue> stored = notReplaced(range, limit);
+    List<KeyValue> found =
+        Stream.concat(stored.stream(), writes.putsIn(range).stream())
+            .sorted(Comparator.comparing(KeyValue::key))
+            .limit(limit)
+            .toList();
+    reads.add(KeyRangeSet.partRead(range, found, limit), stored);
+    return found;
+  }
+
+  /**
+   * Returns the first stored keys that this run has not written: at least {@code count}, or all.
+   */
+  private List<KeyValue> notReplaced(KeyRange range, int count) {
+    for (long limit = count; ; limit *= 2) {
+      List<KeyValue> stored = store.read(range, limit);
+      List<KeyValue> left =
+          stored.stream().filter(kv -> !writes.replaces(KeyRange.key(kv.key()))).toList();
+      if (left.size() >= count || stored.size() < limit) {
+        return left;
+      }
+    }
+  }
+
+  @Override
+  public void prefetch(Collection<Bytes> keys) {
+    requireUsable();
+    reading(() -> store.prefetch(keys));
+  }
+
+  /** Keeps a failure, because the code may catch it and go on without what it meant to read. */
+  private void reading(Runnable read) {
+    try {
+      read.run();
+    } catch (EtcdException e) {
+      failedRead = e;
+      throw e;
+    }
+  }
+
+  @Override
+  public void readFrom(KeyCache cache) {
+    requireUsable();
+    if (!(cache instanceof WatchedKeyCache own && own.isOf(scope.calls(), scope.namespace()))) {
+      throw new IllegalArgumentException("the cache must be of the same connection and namespace");
+    }
+    if (mayUseCache) {
+      own.currentSnapshot().ifPresent(snapshot -> store.useCache(cache.range(), snapshot));
+    }
+  }
+
+  @Override
+  public void put(Bytes key, Bytes value, LeaseId lease) {
+    requireUsable();
+    if (scope.withoutSlots(KeyRange.key(key)).isEmpty()) {
+      throw new IllegalArgumentException("a key must not begin with the slotPrefix");
+    }
+    writes.put(key, value, lease);
+  }
+
+  @Override
+  public void delete(KeyRange range) {
+    requireUsable();
+    scope.withoutSlots(range).forEach(writes::delete);
+  }
+
+  private void requireUsable() {
+    if (!Thread.currentThread().equals(owner)) {
+      throw new IllegalStateException(
+          "a transaction may be used only while its code runs, and on that thread");
+    }
+    if (failedRead != null) {
+      throw failedRead;
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package dev.rondo.etcd.kv.transact.run;
+
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.kv.range.KeyRanges;
+import dev.rondo.etcd.wire.PutRequest;
+import dev.rondo.etcd.wire.RequestOp;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** What one run has written, until its commit. */
+final class WriteSet {
+  private final KeyRangeSet deletes = new KeyRangeSet();
+  private final NavigableMap<Bytes, KeyValue> puts = new TreeMap<>(); // not deleted since
+
+  void put(Bytes key, Bytes value, LeaseId lease) {
+    puts.put(key, new KeyValue(key, value, Revision.NONE, Revision.NONE, 0, lease));
+  }
+
+  void delete(KeyRange range) {
+    putsIn(range).clear();
+    deletes.add(range);
+  }
+
+  boolean isEmpty() {
+    return puts.isEmpty() && deletes.ranges().isEmpty();
+  }
+
+  /** Returns whether it no longer matters what the store has in {@code range}. */
+  boolean replaces(KeyRange range) {
+    return deletes.covers(range) || (range.isSingleKey() && puts.containsKey(range.start()));
+  }
+
+  Collection<KeyValue> putsIn(KeyRange range) {
+    return KeyRangeSet.slice(puts, range).values();
+  }
+
+  List<RequestOp> operations(TransactScope scope) {
+    List<RequestOp> operations = new ArrayList<>();
+    for (KeyRange deleted : deletes.ranges()) {
+      for (KeyRange part : withoutPuts(deleted)) {
+        operations.add(
+            RequestOp.newBuilder()
+                .setRequestDeleteRange(scope.deleteRequest().apply(part))
+                .build());
+      }
+    }
+    for (KeyValue kv : puts.values()) {
+      PutRequest.Builder put =
+          PutRequest.newBuilder()
+              .setKey(Wire.bytes(scope.namespace().addPrefix(kv.key())))
+              .setValue(Wire.bytes(kv.value()))
+              .setLease(kv.lease().value());
+      operations.add(RequestOp.newBuilder().setRequestPut(put).build());
+    }
+    return operations;
+  }
+
+  /** etcd does not allow a transaction to delete and put the same key. */
+  private List<KeyRange> withoutPuts(KeyRange deleted) {
+    List<KeyRange> parts = new ArrayList<>(List.of(deleted));
+    for (KeyValue put : putsIn(deleted)) { // in key order, so each is in the last part
+      KeyRange last = parts.remove(parts.size() - 1);
+      parts.addAll(KeyRanges.minus(last, KeyRange.key(put.key())));
+    }
+    return parts;
+  }
+}
