@@ -3,6 +3,7 @@ package dev.rondo.etcd.testing.history;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Checks a history. Cheap checks with simple explanations come first.
@@ -18,13 +19,13 @@ final class Checker {
   private final Timeline timeline;
   private final Provenance provenance;
 
-  Checker(Baseline baseline, List<RecordedOperation> calls) {
+  Checker(Baseline baseline, List<RecordedOperation> calls, Set<Long> otherRevisions) {
     this.baseline = baseline;
     this.calls = calls;
     this.replies =
         calls.stream().flatMap(CompletedOperation::of).filter(this::canBeJudged).toList();
     this.timeline = new Timeline(replies);
-    this.provenance = new Provenance(baseline.revision(), calls);
+    this.provenance = new Provenance(baseline.revision(), calls, otherRevisions);
   }
 
   /** Excludes stale reads of states from before the history, which are unknown. */
@@ -73,7 +74,8 @@ final class Checker {
     for (long revision = baseline.revision() + 1;
         gaps.size() <= calls.size() && timeline.firstProofOf(revision).isPresent();
         revision++) {
-      if (provenance.confirmedAt(revision).isEmpty()
+      if (!provenance.isOfOtherKeys(revision)
+          && provenance.confirmedAt(revision).isEmpty()
           && provenance.discoveredAt(revision).isEmpty()) {
         gaps.add(revision);
       }

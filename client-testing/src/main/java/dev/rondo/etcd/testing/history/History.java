@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -29,15 +31,16 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Each value must be written by only one operation. Nothing else may write to the cluster during
- * the recording, not even to other keys, because each revision must have its write. If the cluster
- * itself changes keys, for example when a lease expires, record an operation that begins before the
- * change is possible and never ends.
+ * the recording, not even to other keys, because each revision must have its write, unless it is
+ * passed to {@link #changedOtherKeys}. If the cluster itself changes keys, for example when a lease
+ * expires, record an operation that begins before the change is possible and never ends.
  */
 public final class History {
   private final Baseline baseline;
   private final LongSupplier nanoTime;
   private final long origin;
   private final Queue<OpenOperation> openOperations = new ConcurrentLinkedQueue<>();
+  private final Set<Long> otherRevisions = ConcurrentHashMap.newKeySet();
 
   /** Creates a history of a cluster in which nothing was ever written. */
   public History() {
@@ -70,6 +73,13 @@ public final class History {
     return openOperation;
   }
 
+  /**
+   * Records that a revision is known to have changed no key of this history, so it needs no write.
+   */
+  public void changedOtherKeys(long revision) {
+    otherRevisions.add(revision);
+  }
+
   /** Checks the operations so far. Those that have not ended may or may not have been applied. */
   public Verdict check() {
     // a thread may be suspended between the start of an operation and its entry in the list
@@ -79,7 +89,7 @@ public final class History {
     for (var call : begun) {
       recorded.add(call.recorded(recorded.size() + 1));
     }
-    return new Checker(baseline, recorded).check();
+    return new Checker(baseline, recorded, Set.copyOf(otherRevisions)).check();
   }
 
   /** Throws an {@link AssertionError} unless {@link #check} finds the history linearizable. */

@@ -27,12 +27,14 @@ final class Provenance {
   }
 
   private final long baseline;
+  private final Set<Long> otherRevisions;
   private final Map<Value, RecordedOperation> byValue = new HashMap<>();
   private final Map<Long, CompletedOperation> confirmed = new HashMap<>();
   private final Map<Long, RecordedOperation> discovered = new HashMap<>();
   private final Map<RecordedOperation, Evidence> evidence = new HashMap<>(); // if discovered
 
-  Provenance(long baseline, List<RecordedOperation> calls) {
+  Provenance(long baseline, List<RecordedOperation> calls, Set<Long> otherRevisions) {
+    this.otherRevisions = otherRevisions;
     this.baseline = baseline;
     for (var call : calls) {
       call.operation().parts().forEach(part -> index(part, call));
@@ -64,6 +66,11 @@ final class Provenance {
 
   private @Nullable RecordedOperation find(KeyState keyState) {
     return byValue.get(new Value(keyState.key(), keyState.value()));
+  }
+
+  /** Returns whether a revision is known to have changed no key of the history. */
+  boolean isOfOtherKeys(long revision) {
+    return otherRevisions.contains(revision);
   }
 
   /** Returns the acknowledged write of a revision. */

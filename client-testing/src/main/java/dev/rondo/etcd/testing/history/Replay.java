@@ -107,6 +107,12 @@ final class Replay {
   private Optional<String> write(long revision) {
     var confirmed = provenance.confirmedAt(revision);
     var discovered = provenance.discoveredAt(revision);
+    if (provenance.isOfOtherKeys(revision)) {
+      return confirmed
+          .map(CompletedOperation::call)
+          .or(() -> discovered)
+          .map(call -> call + " has a revision that changed only other keys");
+    }
     var objection =
         confirmed.isPresent()
             ? keepThoseThatAnswer(confirmed.get())

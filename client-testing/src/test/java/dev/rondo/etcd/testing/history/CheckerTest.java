@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests small histories, with explicit start and end times of all operations. */
@@ -295,7 +296,7 @@ class CheckerTest {
   }
 
   private Verdict check() {
-    return new Checker(Baseline.EMPTY, calls).check();
+    return new Checker(Baseline.EMPTY, calls, Set.of()).check();
   }
 
   private String explanation() {

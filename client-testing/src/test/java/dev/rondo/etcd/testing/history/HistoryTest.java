@@ -132,4 +132,16 @@ class HistoryTest {
         .hasMessageStartingWith(
             "each value must be of one operation, but put a=1 is of #1 put a=1");
   }
+
+  @Test
+  void exactlyTheRevisionsOfOtherKeysHaveNoWrite() {
+    history.begin(Operation.put("a", "1")).answered(new OperationResponse(4, WRITTEN.result()));
+
+    history.changedOtherKeys(2);
+    assertThatThrownBy(history::requireLinearizable).hasMessageContaining("there was a revision 3");
+    history.changedOtherKeys(3);
+    history.requireLinearizable();
+    history.changedOtherKeys(4);
+    assertThatThrownBy(history::requireLinearizable).hasMessageContaining("only other keys");
+  }
 }

@@ -6,6 +6,7 @@ import dev.rondo.etcd.testing.history.Operation;
 import dev.rondo.etcd.testing.history.OperationResponse;
 import dev.rondo.etcd.testing.history.TxnCondition;
 import dev.rondo.etcd.testing.history.TxnCondition.ConditionOperator;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,30 @@ final class RandomOperations {
       return delete();
     }
     return kind < 93 ? compareAndPut() : putTwo();
+  }
+
+  /** Returns a transaction for {@link RecordedKv#transact}. Some only read. */
+  Operation.Txn readsAndWrites() {
+    List<Operation> steps = new ArrayList<>();
+    steps.add(Operation.get(key()));
+    steps.add(random.nextBoolean() ? everything() : Operation.get(key()));
+    steps.add(
+        switch (random.nextInt(4)) {
+          case 0 -> Operation.get(key());
+          case 1 -> Operation.delete(key());
+          default -> Operation.put(key(), value());
+        });
+    return new Operation.Txn(List.of(), steps, List.of());
+  }
+
+  /** Returns a transaction for {@link RecordedKv#compareAndSet}. */
+  Operation.Txn compareAndSet() {
+    String key = key();
+    long expected = seen.containsKey(key) ? seen.get(key).modRevision() : 0;
+    return new Operation.Txn(
+        List.of(TxnCondition.modRevision(key, ConditionOperator.EQUAL, expected)),
+        List.of(Operation.put(key, value())),
+        List.of(Operation.get(key)));
   }
 
   /** Records the keys that a response shows. */

@@ -8,6 +8,7 @@ import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.kv.Compare;
+import dev.rondo.etcd.kv.ConditionalPutResult;
 import dev.rondo.etcd.kv.DeleteOptions;
 import dev.rondo.etcd.kv.DeleteResult;
 import dev.rondo.etcd.kv.GetOptions;
@@ -19,6 +20,8 @@ import dev.rondo.etcd.kv.PutResult;
 import dev.rondo.etcd.kv.RangeResult;
 import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.kv.TxnResult;
+import dev.rondo.etcd.kv.transact.TransactResult;
+import dev.rondo.etcd.kv.transact.Transaction;
 import dev.rondo.etcd.testing.history.History;
 import dev.rondo.etcd.testing.history.KeySpan;
 import dev.rondo.etcd.testing.history.KeyState;
@@ -27,7 +30,9 @@ import dev.rondo.etcd.testing.history.OperationResponse;
 import dev.rondo.etcd.testing.history.Result;
 import dev.rondo.etcd.testing.history.TxnCondition;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Runs operations with a {@link KvClient}, and records their results in a history. */
 final class RecordedKv {
@@ -41,9 +46,56 @@ final class RecordedKv {
 
   /** Returns the response. Records a failure before throwing it. */
   OperationResponse call(Operation operation) {
+    return recorded(operation, () -> send(operation));
+  }
+
+  /** Runs the steps of a transaction as code. Its reads must hold at the revision of its commit. */
+  OperationResponse transact(Operation.Txn txn) {
+    return recorded(
+        txn,
+        () -> {
+          TransactResult<List<Result>> done =
+              kv.transactWithRevision(
+                  tx -> txn.then().stream().map(step -> run(step, tx)).toList());
+          return new OperationResponse(done.revision().value(), new Result.Txn(true, done.value()));
+        });
+  }
+
+  private static Result run(Operation step, Transaction tx) {
+    if (step instanceof Operation.Put put) {
+      tx.put(put.key(), put.value());
+      return new Result.Put(Optional.empty());
+    }
+    if (step instanceof Operation.Delete delete) {
+      int count = tx.get(range(delete.keys())).size();
+      tx.delete(range(delete.keys()));
+      return new Result.Delete(count, List.of());
+    }
+    return new Result.Get(entries(tx.get(range(((Operation.Get) step).keys()))));
+  }
+
+  /** Runs a transaction that compares the mod revision of a key, and puts or else reads it. */
+  OperationResponse compareAndSet(Operation.Txn txn) {
+    var expected = (TxnCondition.OfNumber) txn.conditions().get(0);
+    var put = (Operation.Put) txn.then().get(0);
+    return recorded(
+        txn,
+        () -> {
+          ConditionalPutResult done =
+              kv.compareAndSet(put.key(), Revision.of(expected.number()), put.value());
+          Result result =
+              done.succeeded()
+                  ? new Result.Put(Optional.empty())
+                  : new Result.Get(entries(done.existing().stream().toList()));
+          return new OperationResponse(
+              done.header().revision().value(), new Result.Txn(done.succeeded(), List.of(result)));
+        });
+  }
+
+  private OperationResponse recorded(Operation operation, Supplier<OperationResponse> call) {
     History.OpenOperation openOperation = history.begin(operation);
     try {
-      OperationResponse operationResponse = send(operation);
+      OperationResponse operationResponse = call.get();
       openOperation.answered(operationResponse);
       return operationResponse;
     } catch (EtcdException e) {

@@ -1,0 +1,60 @@
+package dev.rondo.etcd.integration.kv;
+
+import dev.rondo.etcd.testing.Polling;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+/**
+ * Runs clients concurrently, in rounds: each makes a few steps and waits for the others. So none
+ * starves, and tests can wait for progress instead of time. The first failure ends the rounds.
+ */
+final class ClientRounds implements AutoCloseable {
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final AtomicInteger rounds = new AtomicInteger();
+  private final CompletableFuture<Void> running;
+  private volatile boolean isStopping;
+
+  ClientRounds(List<Runnable> clients, int steps) {
+    running = CompletableFuture.runAsync(() -> run(clients, steps), threads);
+  }
+
+  private void run(List<Runnable> clients, int steps) {
+    do {
+      CompletableFuture.allOf(
+              clients.stream()
+                  .map(client -> start(client, steps))
+                  .toArray(CompletableFuture<?>[]::new))
+          .join();
+      rounds.incrementAndGet();
+    } while (!isStopping);
+  }
+
+  private CompletableFuture<Void> start(Runnable client, int steps) {
+    return CompletableFuture.runAsync(
+        () -> IntStream.range(0, steps).forEach(step -> client.run()), threads);
+  }
+
+  /** Waits for the end of the current round. */
+  void awaitRound() {
+    int before = rounds.get();
+    Polling.await("a round", PATIENCE, () -> rounds.get() > before || running.isDone());
+  }
+
+  /** Ends after the current or the first round, and throws if a client has failed. */
+  @Override
+  public void close() {
+    isStopping = true;
+    try {
+      running.join();
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+}
