@@ -21,6 +21,9 @@ public record Contestant(String name, Path program, List<String> arguments, bool
   /** The client that the goals are for. */
   public static final String RONDO = "Rondo";
 
+  /** {@link #RONDO} with exactly-once writes. */
+  public static final String EXACTLY_ONCE = "Rondo, exactly once";
+
   /** One of the other clients, with its version. */
   public static final String JETCD = "jetcd 0.8.7";
 

@@ -54,6 +54,8 @@ public final class FailoverBenchmark {
         folder,
         "faults",
         Contestant.built(folder, Contestant.RONDO, "rondo-and-stub", "rondo.RondoUnderFaults"),
+        Contestant.built(
+            folder, Contestant.EXACTLY_ONCE, "rondo-and-stub", "rondo.ExactlyOnceUnderFaults"),
         Contestant.jetcdOverRondo(folder, "jetcd.JetcdUnderFaults"),
         Contestant.built(folder, Contestant.JETCD, "peers/jetcd", "jetcd.JetcdUnderFaults"),
         Contestant.built(folder, Contestant.IBM, "peers/ibm", "ibm.IbmUnderFaults"));

@@ -69,7 +69,7 @@ final class FailoverTable {
                 client,
                 count(summary.failedReads()),
                 count(summary.failedWrites())
-                    + (client.equals(Contestant.RONDO)
+                    + (client.startsWith(Contestant.RONDO)
                         ? " (" + count(summary.unknownWrites()) + ")"
                         : ""),
                 seconds(summary.readGap()),

@@ -3,9 +3,11 @@ package dev.rondo.etcd.benchmarks.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.rondo.ExactlyOnceUnderFaults;
 import dev.rondo.etcd.benchmarks.rondo.RondoLocks;
 import dev.rondo.etcd.benchmarks.rondo.RondoUnderFaults;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,12 +38,17 @@ class FailoverBenchmarkTest {
                     Contestant.RONDO,
                     RondoUnderFaults.class.getName(),
                     System.getProperty("java.class.path")),
+                Contestant.java(
+                    Contestant.EXACTLY_ONCE,
+                    ExactlyOnceUnderFaults.class.getName(),
+                    System.getProperty("java.class.path")),
                 Contestant.built(
                     BENCHMARKS, Contestant.JETCD, "peers/jetcd", "jetcd.JetcdUnderFaults"),
                 Contestant.built(BENCHMARKS, Contestant.IBM, "peers/ibm", "ibm.IbmUnderFaults")));
 
     assertThat(table)
         .contains("| plaintext | kill -9 | follower | Rondo | 0 |")
+        .contains("| plaintext | kill -9 | follower | Rondo, exactly once | 0 | 0 (0) |")
         .contains("| plaintext | kill -9 | follower | jetcd 0.8.7 |")
         .contains("| plaintext | kill -9 | follower | IBM 0.0.24 |");
   }
@@ -60,6 +67,13 @@ class FailoverBenchmarkTest {
             100);
 
     assertThat(table).contains("| 10 | Rondo |").contains("| 10 | jetcd 0.8.7 |");
+  }
+
+  @Test
+  void measuresAnExactlyOncePutBesideAPlainPut() {
+    assertThat(new ExactlyOnceBenchmark(1, Duration.ofMillis(20)).run())
+        .contains("| 1 | 1 | plain |", "| 3 | 64 | exactly once |")
+        .doesNotContain("| 0 |", "NaN");
   }
 
   @Test

@@ -17,14 +17,15 @@ import java.util.Optional;
 public final class RondoUnderFaults implements FaultTarget {
   private final KvClient kv;
 
-  private RondoUnderFaults(List<String> endpoints, Optional<Path> ca) {
-    ConnectionBuilder<Connection> builder = Connection.builder().endpoints(endpoints);
+  RondoUnderFaults(
+      ConnectionBuilder<Connection> builder, List<String> endpoints, Optional<Path> ca) {
     ca.ifPresent(file -> builder.tls(Tls.builder().trust(file).build()));
-    kv = KvClient.over(builder.build());
+    kv = KvClient.over(builder.endpoints(endpoints).build());
   }
 
   public static void main(String[] arguments) {
-    FaultWorker.serve(arguments, RondoUnderFaults::new);
+    FaultWorker.serve(
+        arguments, (endpoints, ca) -> new RondoUnderFaults(Connection.builder(), endpoints, ca));
   }
 
   @Override
