@@ -7,12 +7,15 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
+import dev.rondo.etcd.balancer.transport.PendingWrite;
 import dev.rondo.etcd.balancer.transport.PickRequest;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
+import dev.rondo.etcd.wire.KVGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.Set;
 import java.util.concurrent.Future;
@@ -34,6 +37,7 @@ final class AttemptSender<Q, R> {
   private final Deadline deadline;
   private volatile @Nullable ClientCall<Q, R> current; // null between two attempts
   private volatile int attempts;
+  private volatile int losses; // attempts that were taken for lost
   private volatile FailedAttempts failures = FailedAttempts.NONE;
 
   /**
@@ -64,7 +68,8 @@ final class AttemptSender<Q, R> {
               case READ, REPEATABLE -> CallAttempt.Kind.READ;
               case BLOCKING -> CallAttempt.Kind.BLOCKING;
               case WRITE -> CallAttempt.Kind.WRITE;
-            });
+            },
+            pendingWrite());
     attempts = earlier + 1;
     CallOptions options = attempt.addTo(GrpcCalls.OPTIONS.withDeadline(deadline));
     ClientCall<Q, R> call = calls.context().channel().newCall(rpc.method(), options);
@@ -91,6 +96,33 @@ final class AttemptSender<Q, R> {
       return rpc.kind() == Rpc.Idempotency.READ ? RequiredMember.QUORUM : RequiredMember.LEADER;
     }
     return rpc.isServedByLearners() ? RequiredMember.ANY : RequiredMember.VOTERS;
+  }
+
+  /** Returns what decides whether the next attempt counts as lost; null if it never does. */
+  private @Nullable PendingWrite pendingWrite() {
+    if (!rpc.requiresLeader() || calls.pinned() != null) {
+      return null;
+    }
+    return switch (rpc.kind()) {
+      case READ, BLOCKING -> null;
+      // etcd may refuse the retry of other requests, such as a grant, if the first was applied
+      case REPEATABLE ->
+          isTxn() ? PendingWrite.lostAtAnyTime(losses) : PendingWrite.lostWithLeaderOnly(losses);
+      // other writes, such as a compaction, may take long while their member serves reads
+      case WRITE -> writesKeys() ? PendingWrite.lostWithLeaderOnly(losses) : null;
+    };
+  }
+
+  private boolean isTxn() {
+    return isCallOf(KVGrpc.getTxnMethod());
+  }
+
+  private boolean writesKeys() {
+    return isCallOf(KVGrpc.getPutMethod()) || isCallOf(KVGrpc.getDeleteRangeMethod()) || isTxn();
+  }
+
+  private boolean isCallOf(MethodDescriptor<?, ?> method) {
+    return rpc.method().getFullMethodName().equals(method.getFullMethodName());
   }
 
   /** Records the failure of the attempt in flight. Recording it again changes nothing. */
@@ -191,6 +223,10 @@ final class AttemptSender<Q, R> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
+      if (attempt.isLost()) {
+        int before = losses;
+        losses = before + 1;
+      }
       if (!status.isOk() && (response == null || endOfStream == null)) {
         callback.ended(null, AttemptFailure.of(status, attempt, request));
       } else if (response == null) {

@@ -256,7 +256,11 @@ final class EndpointBalancer extends LoadBalancer {
 
   /** Handles a report of a member. */
   void reportReceived(MemberReport report) {
+    boolean wasTermKnown = leaderTracker.term() != 0;
     if (leaderTracker.reportReceived(report)) {
+      if (wasTermKnown) {
+        livenessMonitor.leaderChanged(); // before publish() lets waiting writes start
+      }
       if (report.leaderId() != 0) {
         channel
             .listener()

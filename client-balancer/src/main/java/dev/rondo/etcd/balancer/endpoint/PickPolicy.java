@@ -21,7 +21,8 @@ public enum PickPolicy {
    * <p>When the leader is disconnected, writes wait until a member reports a new leader, or until a
    * quorum still follows the old one and only this client cannot reach it; then they go through the
    * other members. Under a policy without the leader, a write that a member forwards to a leader
-   * that has just died fails with an unknown outcome after etcd's own timeout of seven seconds.
+   * that has just died fails with an unknown outcome about a second after the election, unless it
+   * is an exactly-once write.
    *
    * <p>A member is probed for the leader when it is connected, and all members are when a response
    * shows a new term. If the endpoints do not report a leader, such as proxies, writes are

@@ -37,6 +37,7 @@ public final class CallAttempt extends ClientStreamTracer {
 
   private final PickRequest request;
   private final Kind kind;
+  private final @Nullable PendingWrite write;
   private @Nullable GuardedCall<?, ?> call; // set before the attempt starts
   private @Nullable Runnable onEventLoopEnded; // set with the call
   private volatile @Nullable EndpointConnection connection;
@@ -54,15 +55,22 @@ public final class CallAttempt extends ClientStreamTracer {
       -1; // the tick in which the current message began to arrive; -1 for none
   private int evictionAttempts; // used in the synchronization context
 
+  /** Creates an attempt that is never taken for a lost write. */
+  public CallAttempt(PickRequest request, Kind kind) {
+    this(request, kind, null);
+  }
+
   /**
    * Creates an attempt.
    *
    * @param request which endpoints may be used
    * @param kind the behaviour of the attempt
+   * @param write says when the attempt counts as lost; null for never
    */
-  public CallAttempt(PickRequest request, Kind kind) {
+  public CallAttempt(PickRequest request, Kind kind, @Nullable PendingWrite write) {
     this.request = request;
     this.kind = kind;
+    this.write = write;
   }
 
   /**
@@ -166,6 +174,15 @@ public final class CallAttempt extends ClientStreamTracer {
 
   public PickRequest request() {
     return request;
+  }
+
+  /** Returns whether the attempt was evicted because the cluster seems to have lost it. */
+  public boolean isLost() {
+    return write != null && write.isLost();
+  }
+
+  @Nullable PendingWrite write() {
+    return write;
   }
 
   Kind kind() {

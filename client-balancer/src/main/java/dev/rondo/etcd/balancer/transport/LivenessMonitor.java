@@ -29,6 +29,7 @@ public final class LivenessMonitor {
   private final Set<EndpointConnection> connections = new LinkedHashSet<>();
   private final LivenessContext context;
   private final SlowReadMover slowReads;
+  private final LostWriteDetector lostWrites;
   private @Nullable ScheduledHandle warmTimer;
 
   /** Creates a monitor without connections. */
@@ -39,6 +40,7 @@ public final class LivenessMonitor {
     this.context =
         new LivenessContext(limits, clock, new SlowReadThreshold(), new RequestThroughput());
     this.slowReads = new SlowReadMover(context, connections, actions::probeQuorum);
+    this.lostWrites = new LostWriteDetector(context, actions::probeQuorum);
   }
 
   /**
@@ -94,6 +96,11 @@ public final class LivenessMonitor {
     actions.probe(connection);
   }
 
+  /** Records that the writes in flight may have been lost with the previous leader. */
+  public void leaderChanged() {
+    connections.forEach(lostWrites::leaderChanged);
+  }
+
   /** Stops the ticks, because the channel is closed. */
   public void stop() {
     context.clock().stop();
@@ -127,6 +134,7 @@ public final class LivenessMonitor {
         case DISCONNECT -> unresponsive.add(connection);
       }
       slowReads.check(connection, tick);
+      lostWrites.check(connection, tick);
     }
     updateSuspicion(tick);
     for (EndpointConnection connection : unresponsive) {

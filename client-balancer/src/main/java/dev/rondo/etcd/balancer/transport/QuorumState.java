@@ -8,6 +8,8 @@ public final class QuorumState {
   private final TickClock clock;
   private volatile int confirmedAt = -1;
   private int probedSince = -1; // the tick of the first probe after confirmedAt
+  private int probeStart; // the tick in which the latest probe began
+  private int successfulProbeStart = -1;
   private boolean isProbeInFlight;
 
   QuorumState(TickClock clock) {
@@ -18,6 +20,9 @@ public final class QuorumState {
   public boolean tryStartProbe() {
     boolean may = !isProbeInFlight;
     isProbeInFlight = true;
+    if (may) {
+      probeStart = clock.now();
+    }
     if (probedSince <= confirmedAt) {
       probedSince = clock.now();
     }
@@ -27,6 +32,7 @@ public final class QuorumState {
   public void probeCompleted(boolean hasQuorum) {
     isProbeInFlight = false;
     if (hasQuorum) {
+      successfulProbeStart = probeStart;
       confirm();
     }
   }
@@ -38,6 +44,11 @@ public final class QuorumState {
   /** Returns the tick in which a read or a probe last confirmed a quorum; -1 for none. */
   int confirmedAt() {
     return confirmedAt;
+  }
+
+  /** Returns the tick in which the latest successful probe began; -1 for none. */
+  int successfulProbeStart() {
+    return successfulProbeStart;
   }
 
   /** Returns the tick of the first probe since a quorum was last confirmed; -1 for none. */

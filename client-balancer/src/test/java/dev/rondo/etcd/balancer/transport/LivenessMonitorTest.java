@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.testing.FakeTime;
-import io.grpc.Attributes;
-import io.grpc.EquivalentAddressGroup;
-import io.grpc.LoadBalancer.Subchannel;
 import io.grpc.SynchronizationContext;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,30 +42,11 @@ class LivenessMonitorTest {
     }
   }
 
-  /** A subchannel without a connection. */
-  private static final class Unconnected extends Subchannel {
-    @Override
-    public void shutdown() {}
-
-    @Override
-    public void requestConnection() {}
-
-    @Override
-    public List<EquivalentAddressGroup> getAllAddresses() {
-      return List.of();
-    }
-
-    @Override
-    public Attributes getAttributes() {
-      return Attributes.EMPTY;
-    }
-  }
-
   private EndpointConnection connected() {
     EndpointConnection connection =
         monitor.newConnection(
             Endpoint.parse("http://member:2379"),
-            new Unconnected(),
+            new UnconnectedSubchannel(),
             new ServerStreamLimit(),
             unresponsive::add,
             () -> {});

@@ -232,10 +232,11 @@ class SilentMemberTest {
   /**
    * An etcd that was frozen for long has lost its connection to the leader. For a short time it
    * accepts writes that it cannot forward. It reports their unknown outcome itself, after its own
-   * timeout of seven seconds.
+   * timeout of seven seconds. If its return causes an election, the client reports it earlier.
    */
   private static void assertToldByTheMember(List<BackgroundLoad.LoadCall> afterwards) {
     assertThat(BackgroundLoad.unknownWrites(afterwards))
+        .filteredOn(call -> !call.failure().reason().contains("lost on its way to the leader"))
         .allSatisfy(
             loadCall ->
                 assertThat(loadCall.failure().code())

@@ -1,0 +1,65 @@
+package dev.rondo.etcd.balancer.transport;
+
+import io.grpc.Status;
+import java.util.function.Consumer;
+
+/**
+ * Evicts writes that a healthy member waits for in vain. Raft does not tell a follower that a
+ * forwarded write was dropped, so etcd would respond only after its own timeout of seven seconds.
+ * {@link PendingWrite} says when a write counts as lost.
+ *
+ * <p>Runs in gRPC's synchronization context.
+ */
+final class LostWriteDetector {
+  private static final Status LOST =
+      Status.UNAVAILABLE.withDescription(
+          "the member serves later requests, so this one was probably lost on its way to the leader");
+
+  private final LivenessContext context;
+  private final Consumer<EndpointConnection> probeQuorum;
+
+  LostWriteDetector(LivenessContext context, Consumer<EndpointConnection> probeQuorum) {
+    this.context = context;
+    this.probeQuorum = probeQuorum;
+  }
+
+  void leaderChanged(EndpointConnection connection) {
+    for (CallAttempt attempt : connection.attempts()) {
+      PendingWrite write = attempt.write();
+      if (write != null) {
+        write.leaderChanged();
+      }
+    }
+  }
+
+  void check(EndpointConnection connection, int tick) {
+    if (!connection.isFree() || connection.isSaturated(tick)) {
+      return;
+    }
+    boolean isProbeDue = false;
+    for (CallAttempt attempt : connection.attempts()) {
+      PendingWrite write = attempt.write();
+      if (write == null || !write.isOverdue(waited(attempt, tick), context.slowReads().ticks())) {
+        continue;
+      }
+      write.tick(tick, connection.quorum().successfulProbeStart());
+      isProbeDue |= write.isProbeDue(tick);
+      if (write.isLost()) {
+        attempt.evict(LOST);
+      }
+    }
+    if (isProbeDue) {
+      probeQuorum.accept(connection);
+    }
+  }
+
+  /**
+   * Returns the ticks since the request should have arrived; 0 before it is sent, and once the
+   * response begins.
+   */
+  private int waited(CallAttempt attempt, int tick) {
+    return attempt.requestBytes() == 0
+        ? 0
+        : attempt.age(tick) - context.throughput().ticksInFlight();
+  }
+}

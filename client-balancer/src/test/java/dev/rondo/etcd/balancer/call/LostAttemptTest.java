@@ -1,0 +1,104 @@
+package dev.rondo.etcd.balancer.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import dev.rondo.etcd.api.OutcomeUnknownException;
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.wire.CompactionRequest;
+import dev.rondo.etcd.wire.Compare;
+import dev.rondo.etcd.wire.KVGrpc;
+import dev.rondo.etcd.wire.LeaseGrantRequest;
+import dev.rondo.etcd.wire.LeaseGrpc;
+import dev.rondo.etcd.wire.MaintenanceGrpc;
+import dev.rondo.etcd.wire.PutRequest;
+import dev.rondo.etcd.wire.RangeResponse;
+import dev.rondo.etcd.wire.ResponseHeader;
+import dev.rondo.etcd.wire.StatusResponse;
+import dev.rondo.etcd.wire.TxnRequest;
+import dev.rondo.etcd.wire.TxnResponse;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests which calls stop waiting at a member that serves reads and leaves writes unanswered. */
+@Timeout(60)
+class LostAttemptTest {
+  private static final PutRequest PUT =
+      PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
+  private static final LeaseGrantRequest GRANT = LeaseGrantRequest.newBuilder().setID(1).build();
+
+  private volatile long term = 1;
+
+  @AutoClose private final ScriptedServer server = follower();
+
+  @AutoClose
+  private final Connection connection =
+      Connection.builder()
+          .endpoints(server.endpoint())
+          .calls(call -> call.timeout(Duration.ofMinutes(1)))
+          .build();
+
+  private ScriptedServer follower() {
+    ScriptedServer member = ScriptedServer.start();
+    member.on(
+        KVGrpc.getRangeMethod(), (request, call) -> call.reply(RangeResponse.getDefaultInstance()));
+    member.on(
+        MaintenanceGrpc.getStatusMethod(),
+        (request, call) ->
+            call.reply(StatusResponse.newBuilder().setRaftTerm(term).setLeader(7).build()));
+    return member;
+  }
+
+  private <Q, R> CompletableFuture<R> unanswered(
+      Rpc.Idempotency kind, MethodDescriptor<Q, R> method, Q request) {
+    server.on(method, (received, call) -> {});
+    var rpc = new Rpc<>("write", method, answer -> ResponseHeader.getDefaultInstance(), kind, true);
+    CompletableFuture<R> response = Calls.over(connection).call(rpc, request, answer -> answer);
+    server.awaitReceived(method, 1);
+    return response;
+  }
+
+  @Test
+  void underOneLeaderOnlyARepeatableTransactionIsRetried() {
+    var put = unanswered(Rpc.Idempotency.WRITE, KVGrpc.getPutMethod(), PUT);
+    var grant = unanswered(Rpc.Idempotency.REPEATABLE, LeaseGrpc.getLeaseGrantMethod(), GRANT);
+    var request = TxnRequest.newBuilder().addCompare(Compare.getDefaultInstance()).build();
+    long start = System.nanoTime();
+
+    var txn = unanswered(Rpc.Idempotency.REPEATABLE, KVGrpc.getTxnMethod(), request);
+    server.awaitReceived(KVGrpc.getTxnMethod(), 3);
+    server.calls(KVGrpc.getTxnMethod()).get(2).reply(TxnResponse.getDefaultInstance());
+    txn.join();
+
+    assertThat(Duration.ofNanos(System.nanoTime() - start))
+        .as("the second attempt gets more time than the first")
+        .isGreaterThan(Duration.ofSeconds(2));
+    assertThat(server.received(LeaseGrpc.getLeaseGrantMethod())).hasSize(1);
+    assertThat(put.cancel(false) && grant.cancel(false)).as("both still waited").isTrue();
+  }
+
+  @Test
+  void underANewLeaderAPutEndsAsUnknownAGrantIsRetriedAndACompactionWaits() {
+    var request = CompactionRequest.newBuilder().setPhysical(true).build();
+    var compaction = unanswered(Rpc.Idempotency.WRITE, KVGrpc.getCompactMethod(), request);
+    var put = unanswered(Rpc.Idempotency.WRITE, KVGrpc.getPutMethod(), PUT);
+    var grant = unanswered(Rpc.Idempotency.REPEATABLE, LeaseGrpc.getLeaseGrantMethod(), GRANT);
+
+    term = 2;
+
+    assertThatThrownBy(put::join)
+        .hasCauseInstanceOf(OutcomeUnknownException.class)
+        .hasMessageContaining("lost on its way to the leader");
+    server.awaitReceived(LeaseGrpc.getLeaseGrantMethod(), 2);
+    assertThat(server.received(KVGrpc.getPutMethod())).hasSize(1);
+    assertThat(compaction.cancel(false) && grant.cancel(false)).as("both still waited").isTrue();
+  }
+}

@@ -1,0 +1,165 @@
+package dev.rondo.etcd.balancer.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.testing.FakeTime;
+import io.grpc.SynchronizationContext;
+import java.time.Duration;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests when a write without a response counts as lost. Times are those of the tick clock. */
+class LostWriteDetectorTest {
+  private static final long TICK_MILLIS = LivenessSettings.TICK.toMillis();
+  private static final long NEVER = 10_000;
+
+  private final FakeTime time = new FakeTime();
+  private final SynchronizationContext synchronization =
+      new SynchronizationContext(
+          (thread, failure) -> {
+            throw new AssertionError(failure);
+          });
+  private final LivenessContext context =
+      new LivenessContext(
+          LivenessSettings.DEFAULT,
+          new TickClock(new ContextTimers(synchronization, time), this::check, () -> false),
+          new SlowReadThreshold(),
+          new RequestThroughput());
+  private final EndpointConnection connection =
+      new EndpointConnection(
+          Endpoint.parse("http://member:2379"),
+          new UnconnectedSubchannel(),
+          context,
+          new ServerStreamLimit(),
+          unresponsive -> {},
+          () -> {});
+  private final LostWriteDetector detector = new LostWriteDetector(context, this::probe);
+  private final PendingWrite write = PendingWrite.lostAtAnyTime(0);
+  private boolean hasQuorum = true;
+  private int probeTicks = 1;
+  private int probeEnd = -1;
+  private int probes;
+
+  @BeforeEach
+  void connect() {
+    connection.becomeReady(Duration.ZERO);
+  }
+
+  private void check(int tick) {
+    if (tick == probeEnd) {
+      connection.quorum().probeCompleted(hasQuorum);
+    }
+    detector.check(connection, tick);
+  }
+
+  private void probe(EndpointConnection probed) {
+    if (probed.quorum().tryStartProbe()) {
+      probes++;
+      probeEnd = probed.now() + probeTicks;
+    }
+  }
+
+  private CallAttempt send(PendingWrite pending) {
+    var request = new PickRequest(RequiredMember.LEADER, 0, Set.of(), null, true);
+    var attempt = new CallAttempt(request, CallAttempt.Kind.READ, pending);
+    attempt.startedOn(connection, connection.now());
+    attempt.outboundWireSize(100);
+    return attempt;
+  }
+
+  private long millisUntilLost(PendingWrite pending) {
+    int start = connection.now();
+    long millis = 0;
+    while (!pending.isLost() && millis < NEVER) {
+      time.advance(LivenessSettings.TICK);
+      millis = (connection.now() - start) * TICK_MILLIS;
+    }
+    return millis;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 500", "1, 1700", "2, 6500", "1000, " + NEVER})
+  void eachAttemptGetsMoreTime(int losses, long millis) {
+    PendingWrite retry = PendingWrite.lostAtAnyTime(losses);
+
+    send(retry);
+
+    assertThat(millisUntilLost(retry)).isEqualTo(millis);
+  }
+
+  @Test
+  void writesShareTheirTwoProbes() {
+    for (int i = 0; i < 100; i++) {
+      send(PendingWrite.lostAtAnyTime(0));
+    }
+
+    time.advance(Duration.ofSeconds(5));
+
+    assertThat(probes).isEqualTo(2);
+  }
+
+  @Test
+  void aWriteWaitsForTheElectionAndLittleLonger() {
+    hasQuorum = false;
+    send(write);
+    assertThat(millisUntilLost(write)).isEqualTo(NEVER);
+
+    hasQuorum = true;
+
+    assertThat(millisUntilLost(write)).isEqualTo(250);
+  }
+
+  @Test
+  void aProbeThatBeganEarlierDoesNotCount() {
+    probeTicks = 10;
+    probe(connection);
+
+    send(write);
+
+    assertThat(millisUntilLost(write)).isEqualTo(3 * 500 + 150);
+  }
+
+  @Test
+  void writesGetMoreTimeWhereCallsAreSlow() {
+    for (int i = 0; i < 200; i++) {
+      context.slowReads().readCompleted(LivenessSettings.ticks(Duration.ofSeconds(1)));
+    }
+
+    send(write);
+
+    assertThat(millisUntilLost(write)).isBetween(2_500L, 3_000L);
+  }
+
+  @Test
+  void largeRequestsGetTimeToArrive() {
+    context.throughput().setBytesInFlight(125_000);
+
+    send(write);
+
+    assertThat(millisUntilLost(write)).isEqualTo(3_500);
+  }
+
+  @Test
+  void aWriteWhoseResponseHasBegunIsNotLost() {
+    send(write).inboundHeaders();
+
+    assertThat(millisUntilLost(write)).isEqualTo(NEVER);
+  }
+
+  @Test
+  void aPlainWriteIsLostOnlyIfTheLeaderChangesWhileItIsInFlight() {
+    PendingWrite plain = PendingWrite.lostWithLeaderOnly(0);
+    detector.leaderChanged(connection);
+    send(plain);
+    assertThat(millisUntilLost(plain)).isEqualTo(NEVER);
+    assertThat(probes).isZero();
+
+    detector.leaderChanged(connection);
+
+    assertThat(millisUntilLost(plain)).isEqualTo(750);
+  }
+}
