@@ -10,8 +10,8 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.ChainedCall;
 import dev.rondo.etcd.balancer.internal.Namespace;
+import dev.rondo.etcd.balancer.internal.TaskFuture;
 import dev.rondo.etcd.kv.cache.CacheEnd;
 import dev.rondo.etcd.kv.cache.CacheEndedException;
 import dev.rondo.etcd.kv.cache.CacheListener;
@@ -70,13 +70,15 @@ public final class WatchedKeyCache implements KeyCache {
 
   /** Starts the cache. The future completes when the range is loaded and watched. */
   public CompletableFuture<KeyCache> start() {
-    return ChainedCall.of(
-        "cache",
-        watch.start(),
-        (created, failure) ->
-            failure == null
-                ? CompletableFuture.completedFuture(this)
-                : CompletableFuture.failedFuture(notCreated(failure)));
+    var started = new TaskFuture<KeyCache>("cache", WriteOutcome.NOT_APPLIED, calls.completion());
+    started.onCancel(this::close);
+    var unused =
+        watch
+            .start()
+            .whenComplete(
+                (created, failure) ->
+                    started.end(this, failure == null ? null : notCreated(failure)));
+    return started;
   }
 
   private Throwable notCreated(Throwable failure) {

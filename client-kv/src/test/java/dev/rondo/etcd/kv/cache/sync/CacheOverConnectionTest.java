@@ -197,4 +197,17 @@ class CacheOverConnectionTest {
             EtcdException.class, thrown -> assertThat(thrown.code()).isEqualTo(Code.CANCELLED));
     await().atMost(ofSeconds(20)).until(() -> given.open() == 0);
   }
+
+  @Test
+  void theFutureOfACacheCompletesOnTheExecutorOfTheApplication() {
+    var task = new CompletableFuture<Runnable>();
+
+    CompletableFuture<KeyCache> cache =
+        given.kv.async().with(call -> call.executor(task::complete)).cache(KeyRange.all());
+    CompletableFuture.anyOf(task, cache).join();
+
+    assertThat(cache).isNotDone();
+    task.join().run();
+    assertThat(cache).isCompleted();
+  }
 }
