@@ -46,6 +46,8 @@ final class Contender<H extends HeldLock> {
   /** The longest timeout of a call. */
   static final Duration LONGEST = Duration.ofDays(365);
 
+  private static final Duration SESSION_RETRY_DELAY = Duration.ofMillis(200);
+
   private final Recipes recipes;
   private final QueueRole role;
   private final boolean isWaiting; // else it leaves unless it holds at once
@@ -124,8 +126,9 @@ final class Contender<H extends HeldLock> {
         + " to be deleted. Wait longer, or have them release it";
   }
 
-  private static boolean isRetryable(Throwable failure) {
-    return failure instanceof EtcdException known
+  private boolean isRetryable(Throwable failure) {
+    return recipes.kv().settings().isWaitForReady()
+        && failure instanceof EtcdException known
         && known.code().category() == Code.Category.RETRY_LATER
         && !(known instanceof MisconfigurationException);
   }
@@ -141,6 +144,9 @@ final class Contender<H extends HeldLock> {
   }
 
   private void openSession() {
+    if (outcome.isDone()) {
+      return;
+    }
     var unused =
         recipes
             .sessions()
@@ -153,11 +159,16 @@ final class Contender<H extends HeldLock> {
                   if (opened != null) {
                     join(opened);
                   } else if (isRetryable(failure)) {
-                    openSession();
+                    openSessionLater();
                   } else {
                     fail(failure);
                   }
                 });
+  }
+
+  private void openSessionLater() {
+    var unused =
+        recipes.tasks().schedule(this::openSession, SESSION_RETRY_DELAY.toNanos(), NANOSECONDS);
   }
 
   private void join(Session session) {

@@ -47,7 +47,7 @@ public final class CoordinationClient {
         new Recipes(
             connection,
             kv,
-            kv.async().with(settings -> settings.executor(tasks)),
+            kv.async().with(settings -> settings.executor(tasks).idempotent(false)),
             tasks,
             connection.executor(),
             new SharedSession(connection, leases, TTL, tasks));

@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.OutcomeUnknownException;
+import dev.rondo.etcd.api.ResultLostException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.kv.ConditionalPutResult;
 import dev.rondo.etcd.kv.KvClient;
@@ -97,7 +98,9 @@ public final class Counter {
             .compareAndSet(key, revision, Codec.int64().encode(sum))
             .whenComplete(
                 (put, failure) -> {
-                  if (failure != null) {
+                  if (failure instanceof ResultLostException lost && !lost.succeeded()) {
+                    makeNext(); // nothing was added
+                  } else if (failure != null) {
                     finish(null, failure);
                   } else {
                     made(put, sum);

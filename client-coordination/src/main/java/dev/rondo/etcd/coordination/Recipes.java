@@ -58,7 +58,10 @@ record Recipes(
     KvClient changed = kv.with(settings);
     AsyncKvClient own =
         background.with(
-            call -> call.timeout(settings.timeout()).waitForReady(settings.isWaitForReady()));
+            call ->
+                call.timeout(settings.timeout())
+                    .waitForReady(settings.isWaitForReady())
+                    .exactlyOnce(settings.isExactlyOnce()));
     return new Recipes(connection, changed, own, tasks, changed.executor(), sessions);
   }
 

@@ -32,13 +32,27 @@ final class SharedSession implements Supplier<CompletableFuture<Session>> {
     if (last == null
         || last.isCompletedExceptionally()
         || (last.isDone() && !last.join().isAlive())) {
-      last =
-          leases
-              .keep(ttl)
-              .thenApply(
-                  lease -> new Session(connection, lease, Session.margin(lease.ttl()), tasks));
+      last = open();
       current = last;
     }
     return last;
+  }
+
+  /** Fails with the exception of the call itself, which a dependent stage would wrap. */
+  private CompletableFuture<Session> open() {
+    CompletableFuture<Session> session = new CompletableFuture<>();
+    var unused =
+        leases
+            .keep(ttl)
+            .thenAccept(
+                lease ->
+                    session.complete(
+                        new Session(connection, lease, Session.margin(lease.ttl()), tasks)))
+            .exceptionally(
+                wrapped -> {
+                  session.completeExceptionally(wrapped.getCause());
+                  return null;
+                });
+    return session;
   }
 }
