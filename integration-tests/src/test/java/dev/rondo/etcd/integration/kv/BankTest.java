@@ -48,7 +48,7 @@ class BankTest {
   private List<Connection> connections;
 
   static Stream<SharedCluster> clusters() {
-    return Lengths.partitionable().stream().map(SurvivableFault::cluster);
+    return Lengths.processes().stream().map(SurvivableFault::cluster);
   }
 
   @BeforeEach
