@@ -1,6 +1,6 @@
 package io.etcd.jetcd.support;
 
-import dev.rondo.etcd.jetcd.call.RangeEnd;
+import com.google.protobuf.ByteString;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.PutRequest;
@@ -9,6 +9,7 @@ import io.etcd.jetcd.options.DeleteOption;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.OptionsUtil;
 import io.etcd.jetcd.options.PutOption;
+import java.util.Optional;
 
 /** Makes etcd's requests of keys and options. */
 public final class Requests {
@@ -19,7 +20,7 @@ public final class Requests {
       ByteSequence key, GetOption option, ByteSequence namespace) {
     return RangeRequest.newBuilder()
         .setKey(Util.prefixNamespace(key, namespace))
-        .setRangeEnd(RangeEnd.of(key, option.getEndKey(), option.isPrefix(), namespace))
+        .setRangeEnd(rangeEnd(key, option.getEndKey(), option.isPrefix(), namespace))
         .setLimit(option.getLimit())
         .setRevision(option.getRevision())
         .setMinModRevision(option.getMinModRevision())
@@ -50,8 +51,18 @@ public final class Requests {
       ByteSequence key, DeleteOption option, ByteSequence namespace) {
     return DeleteRangeRequest.newBuilder()
         .setKey(Util.prefixNamespace(key, namespace))
-        .setRangeEnd(RangeEnd.of(key, option.getEndKey(), option.isPrefix(), namespace))
+        .setRangeEnd(rangeEnd(key, option.getEndKey(), option.isPrefix(), namespace))
         .setPrevKv(option.isPrevKV())
         .build();
+  }
+
+  /** Returns the end as it is sent; empty for a single key. An explicit end wins over a prefix. */
+  private static ByteString rangeEnd(
+      ByteSequence key, Optional<ByteSequence> end, boolean isPrefix, ByteSequence namespace) {
+    if (end.isEmpty() && !isPrefix) {
+      return ByteString.EMPTY;
+    }
+    return Util.prefixNamespaceToRangeEnd(
+        end.orElseGet(() -> OptionsUtil.prefixEndOf(key)), namespace);
   }
 }

@@ -35,17 +35,19 @@ final class AmbiguousErrors {
    * they are nested. If it refuses one, all other members still apply the writes.
    */
   static WriteOutcome outcome(Code code, Object request) {
-    return MessageCopies.ours(request) instanceof TxnRequest txn && mayBeAboutGet(code, txn)
-        ? WriteOutcome.UNKNOWN
-        : code.outcome();
+    return switch (code) {
+      case COMPACTED, FUTURE_REVISION, PERMISSION_DENIED ->
+          MessageCopies.ours(request) instanceof TxnRequest txn && mayBeAboutGet(code, txn)
+              ? WriteOutcome.UNKNOWN
+              : code.outcome();
+      default -> code.outcome();
+    };
   }
 
   private static boolean mayBeAboutGet(Code code, TxnRequest txn) {
-    return switch (code) {
-      case COMPACTED, FUTURE_REVISION -> gets(txn).anyMatch(get -> get.getRevision() != 0);
-      case PERMISSION_DENIED -> gets(txn).anyMatch(get -> !isCompared(get, txn));
-      default -> false;
-    };
+    return gets(txn)
+        .anyMatch(
+            get -> code == Code.PERMISSION_DENIED ? !isCompared(get, txn) : get.getRevision() != 0);
   }
 
   /** A comparison needs the same permission as a get, and all members check that. */

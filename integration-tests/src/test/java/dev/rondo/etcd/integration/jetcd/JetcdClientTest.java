@@ -189,6 +189,21 @@ class JetcdClientTest {
   }
 
   @Test
+  void aRevokeWhoseResponseIsLostSucceeds() {
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    var losing =
+        new LostResponses(method -> method.equals("LeaseRevoke") && isFirst.getAndSet(false));
+    try (Client client = builder().interceptor(losing).build()) {
+      long lease = client.getLeaseClient().grant(600).join().getID();
+
+      client.getLeaseClient().revoke(lease).join();
+
+      assertThatThrownBy(client.getLeaseClient().revoke(lease)::join)
+          .hasMessageContaining("NOT_FOUND");
+    }
+  }
+
+  @Test
   void withOneSystemPropertyWritesOutlastLostResponses() {
     AtomicInteger txns = new AtomicInteger();
     var losing =

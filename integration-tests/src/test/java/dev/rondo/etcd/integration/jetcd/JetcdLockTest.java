@@ -1,6 +1,5 @@
 package dev.rondo.etcd.integration.jetcd;
 
-import dev.rondo.etcd.testing.etcd.Etcdctl;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.coordination.HeldLock;
@@ -15,6 +15,7 @@ import dev.rondo.etcd.integration.LostResponses;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.integration.jetcd.program.Recorder;
 import dev.rondo.etcd.jetcd.RondoJetcd;
+import dev.rondo.etcd.testing.etcd.Etcdctl;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
@@ -167,18 +168,20 @@ class JetcdLockTest {
     assertThat(etcd.coordination().lock(name).tryAcquire()).isEmpty();
   }
 
-@Test void itExcludesEtcdctl() throws Exception {
-Etcdctl etcdctl = shared.backend().etcdctl();
-List<String> command = List.of("--endpoints", shared.cluster().endpoints().get(0), "lock", name, "true");
-ByteSequence key = client.getLockClient().lock(lock, lease()).get().getKey();
+  @Test
+  void itExcludesEtcdctl() throws Exception {
+    Etcdctl etcdctl = shared.backend().etcdctl();
+    List<String> command =
+        List.of("--endpoints", shared.cluster().endpoints().get(0), "lock", name, "true");
+    ByteSequence key = client.getLockClient().lock(lock, lease()).get().getKey();
 
-CompletableFuture<?> other = CompletableFuture.runAsync(() -> etcdctl.run(command));
+    CompletableFuture<?> other = CompletableFuture.runAsync(() -> etcdctl.run(command));
 
-awaitQueueOf(2);
-assertThat(other).isNotDone();
-client.getLockClient().unlock(key).get();
-other.get();
-}
+    awaitQueueOf(2);
+    assertThat(other).isNotDone();
+    client.getLockClient().unlock(key).get();
+    other.get();
+  }
 
   @Test
   void aClientThatIsClosedLeavesTheQueue() {
@@ -239,6 +242,29 @@ other.get();
       assertThat(applyLate(sent.all.get(0))).isTrue();
 
       awaitQueueOf(0);
+    }
+  }
+
+  @Test
+  void aClosedClientLeavesTheKeyOfItsSuccessorAlone() throws Exception {
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    var losing = new LostResponses(method -> method.equals("Txn") && isFirst.getAndSet(false));
+    long lease = lease();
+    try (Etcd open =
+        Etcd.builder()
+            .endpoints(shared.cluster().endpoints())
+            .grpc(GrpcTuning.builder().interceptor(losing).build())
+            .build()) {
+      try (Client first = RondoJetcd.over(open)) {
+        first.getLockClient().unlock(first.getLockClient().lock(lock, lease).get().getKey()).get();
+      }
+
+      client.getLockClient().lock(lock, lease).get();
+
+      await()
+          .during(Duration.ofMillis(500))
+          .atMost(Duration.ofSeconds(30))
+          .until(() -> queueLength() == 1);
     }
   }
 

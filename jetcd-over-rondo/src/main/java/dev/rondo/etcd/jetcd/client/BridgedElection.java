@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.ChainedCall;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.jetcd.call.FailureStyle;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
@@ -67,9 +68,10 @@ final class BridgedElection implements Election {
     Revision created = Wire.revision(leadership.getRevision());
     return calls.start(
         () ->
-            queues
-                .update(key, created, Messages.bytes(proposal))
-                .thenApply(BridgedElection::proclaimed));
+            ChainedCall.map(
+                "proclaim",
+                queues.update(key, created, Messages.bytes(proposal)),
+                BridgedElection::proclaimed));
   }
 
   private static ProclaimResponse proclaimed(TxnResult update) {
@@ -98,9 +100,10 @@ final class BridgedElection implements Election {
   public CompletableFuture<LeaderResponse> leader(ByteSequence election) {
     return calls.start(
         () ->
-            queues
-                .head(queue(election))
-                .thenApply(head -> response(head.orElseThrow(NoLeaderException::new))));
+            ChainedCall.map(
+                "leader",
+                queues.head(queue(election)),
+                head -> response(head.orElseThrow(NoLeaderException::new))));
   }
 
   private LeaderResponse response(QueueHead leader) {

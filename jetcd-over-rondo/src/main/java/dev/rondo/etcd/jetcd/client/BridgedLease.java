@@ -1,7 +1,9 @@
 package dev.rondo.etcd.jetcd.client;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.ChainedCall;
 import dev.rondo.etcd.balancer.internal.Rpc;
@@ -26,10 +28,12 @@ import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Leases. */
 final class BridgedLease implements Lease {
   private static final String GRANT = "lease grant";
+  private static final String REVOKE = "lease revoke";
 
   private final JetcdCalls calls;
   private final AsyncLeaseClient leases;
@@ -74,10 +78,32 @@ final class BridgedLease implements Lease {
 
   @Override
   public CompletableFuture<LeaseRevokeResponse> revoke(long leaseId) {
-    return calls.call(
-        Rpc.repeatable("lease revoke", LeaseGrpc.getLeaseRevokeMethod(), Messages::headerOf),
-        LeaseRevokeRequest.newBuilder().setID(leaseId).build(),
-        LeaseRevokeResponse::new);
+    return calls.start(
+        () -> {
+          CompletableFuture<LeaseRevokeResponse> sent =
+              calls
+                  .direct()
+                  .call(
+                      Rpc.repeatable(REVOKE, LeaseGrpc.getLeaseRevokeMethod(), Messages::headerOf),
+                      LeaseRevokeRequest.newBuilder().setID(leaseId).build(),
+                      LeaseRevokeResponse::new);
+          return ChainedCall.of(
+              REVOKE,
+              sent,
+              (response, failure) ->
+                  wasRevokedByLostAttempt(failure) ? revokedWithoutHeader() : sent);
+        });
+  }
+
+  private static boolean wasRevokedByLostAttempt(@Nullable Throwable failure) {
+    return failure instanceof EtcdException known
+        && known.code() == Code.LEASE_NOT_FOUND
+        && known.outcome() == WriteOutcome.UNKNOWN;
+  }
+
+  private static CompletableFuture<LeaseRevokeResponse> revokedWithoutHeader() {
+    return CompletableFuture.completedFuture(
+        new LeaseRevokeResponse(io.etcd.jetcd.api.LeaseRevokeResponse.getDefaultInstance()));
   }
 
   @Override

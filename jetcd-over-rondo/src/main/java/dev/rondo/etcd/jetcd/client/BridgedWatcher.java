@@ -9,7 +9,6 @@ import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.jetcd.call.FailureStyle;
 import dev.rondo.etcd.jetcd.call.Messages;
-import dev.rondo.etcd.jetcd.call.RangeEnd;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
@@ -19,9 +18,12 @@ import dev.rondo.etcd.kv.watch.WatchOptions;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Watch.Listener;
 import io.etcd.jetcd.Watch.Watcher;
+import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.common.exception.ErrorCode;
 import io.etcd.jetcd.common.exception.EtcdExceptionFactory;
+import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.WatchOption;
+import io.etcd.jetcd.support.Requests;
 import io.etcd.jetcd.watch.WatchResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -61,8 +63,11 @@ final class BridgedWatcher implements Watcher, WatchListener {
 
   /** Returns empty if the range ends before it starts. */
   private Optional<KeyRange> range(ByteSequence key) {
-    Bytes start = Messages.bytes(namespace.concat(key));
-    Bytes end = Wire.bytes(RangeEnd.of(key, option.getEndKey(), option.isPrefix(), namespace));
+    GetOption.Builder sameKeys = GetOption.builder().isPrefix(option.isPrefix());
+    option.getEndKey().ifPresent(sameKeys::withRange);
+    RangeRequest keys = Requests.mapRangeRequest(key, sameKeys.build(), namespace);
+    Bytes start = Wire.bytes(keys.getKey());
+    Bytes end = Wire.bytes(keys.getRangeEnd());
     try {
       // etcd takes the empty key of a watch for the smallest one.
       return Optional.of(new KeyRange(start.isEmpty() ? KeyRange.all().start() : start, end));

@@ -7,7 +7,7 @@ import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.jetcd.call.FailureStyle;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
-import dev.rondo.etcd.jetcd.call.Watches;
+import dev.rondo.etcd.jetcd.call.StartingWatches;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.watch.Watch;
@@ -71,7 +71,7 @@ final class WatchStarter {
       CompletableFuture<?> ended) {
     CompletableFuture<Watch> created = new CompletableFuture<>();
     attempt(() -> kv.watch(range, options, listener), created);
-    var unused = ended.thenRun(() -> Watches.close(created));
+    var unused = ended.thenRun(() -> StartingWatches.close(created));
     return created;
   }
 
@@ -94,7 +94,7 @@ final class WatchStarter {
                     created.completeExceptionally(failure.getCause());
                   }
                   if (created.isCancelled()) {
-                    Watches.close(attempt);
+                    StartingWatches.close(attempt);
                   }
                 });
   }

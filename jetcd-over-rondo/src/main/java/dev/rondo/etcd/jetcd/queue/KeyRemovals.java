@@ -11,6 +11,7 @@ import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.kv.TxnResult;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,8 @@ final class KeyRemovals {
 
   /** For each key that should not exist but may appear: completes when that no longer holds. */
   private final Map<Bytes, CompletableFuture<Void>> unwanted = new HashMap<>();
+
+  private boolean isClosed;
 
   KeyRemovals(QueueContext context) {
     this.context = context;
@@ -57,6 +60,12 @@ final class KeyRemovals {
     var unused = earlier(key).thenRun(task);
   }
 
+  /** Stops deleting keys that appear: another client may use their leases from now on. */
+  void close() {
+    isClosed = true;
+    List.copyOf(unwanted.keySet()).forEach(this::stopWatching);
+  }
+
   /** Returns a future that completes when the removals under way have ended. */
   CompletableFuture<Void> pending() {
     return CompletableFuture.allOf(removals.values().toArray(CompletableFuture<?>[]::new));
@@ -70,10 +79,7 @@ final class KeyRemovals {
   CompletableFuture<ResponseHeader> remove(
       AsyncKvClient kv, Bytes key, @Nullable Revision created) {
     CompletableFuture<Revision> known =
-        created == null
-            ? kv.get(key)
-                .thenApply(found -> found.map(KeyValue::createRevision).orElse(Revision.NONE))
-            : CompletableFuture.completedFuture(created);
+        created == null ? createRevision(kv, key) : CompletableFuture.completedFuture(created);
     CompletableFuture<TxnResult> removal =
         known.thenCompose(
             revision -> kv.with(call -> call.idempotent(true)).txn(deletion(key, revision)));
@@ -81,10 +87,15 @@ final class KeyRemovals {
         CompletableFuture.allOf(earlier(key), removal).handle((none, failure) -> null);
     removals.put(key, all);
     var unused = all.thenRun(() -> removals.remove(key, all));
-    if (unansweredPuts.containsKey(key)) {
+    if (unansweredPuts.containsKey(key) && !isClosed) {
       watchAfter(removal, key);
     }
     return removal.thenApply(TxnResult::header);
+  }
+
+  private static CompletableFuture<Revision> createRevision(AsyncKvClient kv, Bytes key) {
+    return kv.get(key)
+        .thenApply(found -> found.map(KeyValue::createRevision).orElse(Revision.NONE));
   }
 
   private static Txn deletion(Bytes key, Revision created) {
@@ -110,7 +121,15 @@ final class KeyRemovals {
   private void removeIfPut(Bytes key, Revision after, CompletableFuture<Void> stop) {
     CompletableFuture<Void> change = context.nextChange(key, after);
     CompletableFuture<?> unused = stop.thenRun(() -> change.cancel(true));
-    unused = change.thenCompose(none -> remove(context.patientKv(), key, null));
+    unused =
+        change
+            .thenCompose(none -> createRevision(context.patientKv(), key))
+            .thenAccept(
+                created -> {
+                  if (!stop.isDone()) {
+                    var unusedRemoval = remove(context.patientKv(), key, created);
+                  }
+                });
   }
 
   private void stopWatching(Bytes key) {

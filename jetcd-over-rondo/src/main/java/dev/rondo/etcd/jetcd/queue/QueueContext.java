@@ -4,7 +4,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
-import dev.rondo.etcd.jetcd.call.Watches;
+import dev.rondo.etcd.jetcd.call.StartingWatches;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchBatch;
@@ -28,7 +28,10 @@ record QueueContext(AsyncKvClient kv, Executor tasks, boolean isWaitForReady) {
     return kv.with(call -> call.timeout(JetcdCalls.NO_TIMEOUT).waitForReady(true).idempotent(true));
   }
 
-  /** Runs a task after {@code delay}. */
+  /**
+   * Runs a task after {@code delay}. The scheduler of the connection would drop it at a close, and
+   * leave callers waiting.
+   */
   void after(Duration delay, Runnable task) {
     CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, tasks).execute(task);
   }
@@ -62,7 +65,7 @@ record QueueContext(AsyncKvClient kv, Executor tasks, boolean isWaitForReady) {
               changed.completeExceptionally(failure);
               return null;
             });
-    unused = changed.whenComplete((none, failure) -> Watches.close(watch));
+    unused = changed.whenComplete((none, failure) -> StartingWatches.close(watch));
     return changed;
   }
 }

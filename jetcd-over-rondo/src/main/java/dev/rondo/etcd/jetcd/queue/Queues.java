@@ -7,6 +7,7 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.internal.ChainedCall;
 import dev.rondo.etcd.balancer.internal.SerialExecutor;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.kv.AsyncKvClient;
@@ -125,11 +126,10 @@ public final class Queues {
 
   /** Reads the head of a queue; empty if the queue is. */
   public CompletableFuture<Optional<QueueHead>> head(Bytes name) {
-    return context
-        .kv()
-        .get(keys(name), get -> get.sort(SortTarget.CREATE, SortOrder.ASCEND).limit(1))
-        .thenApply(
-            found -> found.kvs().stream().findAny().map(kv -> new QueueHead(found.header(), kv)));
+    return ChainedCall.map(
+        "leader",
+        context.kv().get(keys(name), get -> get.sort(SortTarget.CREATE, SortOrder.ASCEND).limit(1)),
+        found -> found.kvs().stream().findAny().map(kv -> new QueueHead(found.header(), kv)));
   }
 
   /**
@@ -149,6 +149,7 @@ public final class Queues {
 
   private CompletableFuture<Void> giveUp() {
     isClosed = true;
+    removals.close();
     List<QueueWait> open = List.copyOf(waits.values());
     open.forEach(wait -> wait.failCallers(JetcdCalls.closed()));
     return CompletableFuture.allOf(

@@ -4,8 +4,8 @@ import dev.rondo.etcd.kv.watch.Watch;
 import java.util.concurrent.CompletableFuture;
 
 /** Ends watches that may still be starting. */
-public final class Watches {
-  private Watches() {}
+public final class StartingWatches {
+  private StartingWatches() {}
 
   /** Cancels the creation of a watch, or closes the watch if it is too late for that. */
   public static void close(CompletableFuture<Watch> watch) {
