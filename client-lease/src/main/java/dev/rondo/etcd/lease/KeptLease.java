@@ -31,7 +31,10 @@ public interface KeptLease extends LeaseHandle {
    *
    * @param before how long the work takes to stop; at most a third of the time to live
    */
-  Subscription onNearExpiry(Duration before, Runnable listener);
+  default Subscription onNearExpiry(Duration before, Runnable listener) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement onNearExpiry");
+  }
 
   /**
    * Calls {@code listener} when a server has reported that the lease is {@link LeaseState#LOST}, or
@@ -40,7 +43,9 @@ public interface KeptLease extends LeaseHandle {
    * <p>While no server can be reached, the lease may expire and others may take over its keys
    * before this is called. Use {@link #onNearExpiry} to stop in time.
    */
-  Subscription onLoss(Consumer<LeaseLoss> listener);
+  default Subscription onLoss(Consumer<LeaseLoss> listener) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not implement onLoss");
+  }
 
   /**
    * Returns a future that completes when the lease is lost. If this handle is closed before, the

@@ -40,14 +40,19 @@ public interface LeaseHandle extends AutoCloseable {
    * Calls {@code listener} after each change of state from now on. To miss none, register first and
    * read {@link #status} afterwards.
    */
-  Subscription onStateChange(Consumer<LeaseStatus> listener);
+  default Subscription onStateChange(Consumer<LeaseStatus> listener) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement onStateChange");
+  }
 
   /**
    * Calls {@code listener} soon with the latest grant or renewal that a server has confirmed, and
    * then with each later one, but not after this handle was closed. If a renewal changes the state,
    * that change is delivered first.
    */
-  Subscription onRenewal(Consumer<LeaseGrant> listener);
+  default Subscription onRenewal(Consumer<LeaseGrant> listener) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not implement onRenewal");
+  }
 
   /**
    * Stops renewing the lease without revoking it: it expires after its remaining time, and its keys

@@ -32,7 +32,10 @@ public interface SelfHealingLease extends LeaseHandle {
   long restorations();
 
   /** Calls {@code listener} after each change of a bound key's state from now on. */
-  Subscription onKeyStateChange(Consumer<BoundKey> listener);
+  default Subscription onKeyStateChange(Consumer<BoundKey> listener) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement onKeyStateChange");
+  }
 
   /** Returns the bound keys, in the order in which they were first bound. */
   List<BoundKey> keys();

@@ -32,7 +32,9 @@ public interface Watch extends AutoCloseable {
    * {@link WatchOptions#currentFirst()}, has {@link ResponseHeader#NONE} until it was created after
    * the last page.
    */
-  ResponseHeader header();
+  default ResponseHeader header() {
+    throw new UnsupportedOperationException(getClass().getName() + " does not implement header");
+  }
 
   /** Returns the current state of the watch. */
   WatchState state();

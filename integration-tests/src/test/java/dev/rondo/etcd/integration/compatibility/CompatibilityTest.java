@@ -105,8 +105,7 @@ class CompatibilityTest {
             """);
 
     assertThat(
-            Incompatibilities.between(
-                List.of(before), List.of(after), Set.of("Order", "Listener", "Change")))
+            Incompatibilities.between(List.of(before), List.of(after), Set.of("Order", "Change")))
         .containsExactly(
             "api.Api.Change: now permits api.Api$Change$Delete",
             "api.Api.Listener.closed(): method added to interface",
@@ -129,7 +128,8 @@ class CompatibilityTest {
             """
             public record Result(int count) {}
             public enum State { OPEN }
-            public interface Handle { void close(); }
+            public sealed interface Handle { void close(); }
+            abstract static non-sealed class Hidden implements Handle {}
             public interface Listener { void changed(); }
             """);
     Path after =
@@ -141,13 +141,13 @@ class CompatibilityTest {
               public Result(int count) { this(count, ""); }
             }
             public enum State { NEW, OPEN }
-            public interface Handle { void close(); void renew(); }
+            public sealed interface Handle { void close(); void renew(); }
+            abstract static non-sealed class Hidden implements Handle {}
             public interface Listener { void changed(); default void closed() {} }
             public static class Added {}
             """);
 
-    assertThat(Incompatibilities.between(List.of(before), List.of(after), Set.of("Listener")))
-        .isEmpty();
+    assertThat(Incompatibilities.between(List.of(before), List.of(after), Set.of())).isEmpty();
   }
 
   @Test

@@ -44,19 +44,22 @@ final class Incompatibilities {
 
   private final String name;
   private final boolean isClosed;
+  private final boolean wasSealed; // so no program implements it
   private final SortedSet<String> found;
 
-  private Incompatibilities(String name, boolean isClosed, SortedSet<String> found) {
+  private Incompatibilities(
+      String name, JApiClass type, boolean isClosed, SortedSet<String> found) {
     this.name = name;
     this.isClosed = isClosed;
+    this.wasSealed = type.getOldClass().filter(old -> !permitted(old).isEmpty()).isPresent();
     this.found = found;
   }
 
   /**
    * Compares the exported classes in the class directories of two versions.
    *
-   * @param closed the types that never get another enum constant, permitted subtype or abstract
-   *     method; without their packages
+   * @param closed the types that never get another enum constant or permitted subtype; without
+   *     their packages
    */
   static SortedSet<String> between(List<Path> before, List<Path> after, Set<String> closed)
       throws IOException {
@@ -73,7 +76,7 @@ final class Incompatibilities {
                 new JApiCmpArchive(PublicClasses.jar(after), "after", "after"))) {
       String name = type.getFullyQualifiedName().replace('$', '.');
       boolean isClosed = unseen.removeIf(one -> name.endsWith("." + one));
-      new Incompatibilities(name, isClosed, found).addAll(type);
+      new Incompatibilities(name, type, isClosed, found).addAll(type);
     }
     if (!unseen.isEmpty()) {
       throw new IllegalArgumentException("there are no such types: " + unseen);
@@ -93,7 +96,7 @@ final class Incompatibilities {
                 before.stream().map(File::getPath).toList(),
                 after.stream().map(File::getPath).toList())
             .compare(archives(before, compared), archives(after, compared))) {
-      new Incompatibilities(type.getFullyQualifiedName(), true, found).addAll(type);
+      new Incompatibilities(type.getFullyQualifiedName(), type, true, found).addAll(type);
     }
     return found;
   }
@@ -173,7 +176,7 @@ final class Incompatibilities {
   private void add(String member, JApiCompatibility element) {
     for (JApiCompatibilityChange change : element.getCompatibilityChanges()) {
       boolean isCompatible = change.isBinaryCompatible() && change.isSourceCompatible();
-      if (!isCompatible && (isClosed || !NEW_ABSTRACT_METHOD.contains(change.getType()))) {
+      if (!isCompatible && !(wasSealed && NEW_ABSTRACT_METHOD.contains(change.getType()))) {
         add(member, change.getType().name().toLowerCase(Locale.ROOT).replace('_', ' '));
       }
     }
