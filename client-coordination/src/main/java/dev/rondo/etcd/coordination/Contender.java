@@ -46,7 +46,7 @@ final class Contender<H extends HeldLock> {
   /** The longest timeout of a call. */
   static final Duration LONGEST = Duration.ofDays(365);
 
-  private static final Duration SESSION_RETRY_DELAY = Duration.ofMillis(200);
+  static final Duration SESSION_RETRY_DELAY = Duration.ofMillis(200);
 
   private final Recipes recipes;
   private final QueueRole role;

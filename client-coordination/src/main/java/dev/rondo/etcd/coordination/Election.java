@@ -11,6 +11,7 @@ import dev.rondo.etcd.kv.cache.KeyCache;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
@@ -130,7 +131,11 @@ public final class Election {
       try {
         return campaign(value, Contender.LONGEST);
       } catch (EtcdException e) {
-        if (e.code() != Code.LEASE_NOT_FOUND && e.code().category() != Code.Category.RETRY_LATER) {
+        if (e.code().category() == Code.Category.RETRY_LATER) {
+          // Calls that do not wait for an endpoint fail at once. An interrupt ends the next
+          // campaign.
+          LockSupport.parkNanos(Contender.SESSION_RETRY_DELAY.toNanos());
+        } else if (e.code() != Code.LEASE_NOT_FOUND) {
           throw e;
         }
       }

@@ -56,16 +56,20 @@ class ConnectionDefaultsTest {
   }
 
   private Etcd connect(Consumer<CallSettings.Builder> defaults) {
+    return connect(member.cluster().endpoints().get(0), defaults);
+  }
+
+  private Etcd connect(String endpoint, Consumer<CallSettings.Builder> defaults) {
     var losses = new LostResponses(method -> isLost.test(method));
     return Etcd.builder()
-        .endpoints(member.cluster().endpoints())
+        .endpoints(endpoint)
         .calls(call -> defaults.accept(call.timeout(PATIENCE)))
         .grpc(GrpcTuning.builder().interceptor(losses).build())
         .build();
   }
 
-  private static Etcd connect(TcpProxy proxy, Consumer<CallSettings.Builder> defaults) {
-    return Etcd.builder().endpoints("http://" + proxy.authority()).calls(defaults).build();
+  private Etcd connect(TcpProxy proxy, Consumer<CallSettings.Builder> defaults) {
+    return connect("http://" + proxy.authority(), defaults);
   }
 
   private TcpProxy refusingProxy() {
@@ -198,6 +202,32 @@ class ConnectionDefaultsTest {
               EtcdException.class, () -> etcd.coordination().lock(name).acquire(PATIENCE));
 
       assertThat(failure.code()).isEqualTo(Code.UNAVAILABLE);
+    }
+  }
+
+  @Test
+  void withoutWaitForReadyACandidatePausesBetweenItsCampaigns() {
+    AtomicInteger grants = new AtomicInteger();
+    isLost =
+        method -> {
+          if (method.equals("LeaseGrant")) {
+            grants.incrementAndGet();
+          }
+          return false;
+        };
+    try (TcpProxy proxy = refusingProxy();
+        Etcd etcd = connect(proxy, call -> call.waitForReady(false))) {
+      long start = System.nanoTime();
+
+      CompletableFuture<?> led =
+          CompletableFuture.runAsync(
+              () -> etcd.coordination().election(name).lead("one", leadership -> {}));
+      Polling.await("campaigns", PATIENCE, () -> grants.get() > 4);
+      proxy.accept();
+
+      assertThat(led).succeedsWithin(PATIENCE);
+      assertThat(Duration.ofNanos(System.nanoTime() - start).dividedBy(grants.get()))
+          .isGreaterThan(Duration.ofMillis(20));
     }
   }
 }
