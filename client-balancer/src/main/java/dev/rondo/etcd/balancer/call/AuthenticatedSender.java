@@ -4,14 +4,14 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.Timer;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.TokenRenewals;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.login.TokenSource;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +23,8 @@ final class AuthenticatedSender<R> {
   private final GrpcCalls calls;
   private final TokenSource tokens;
   private final AttemptSender<?, R> sender;
+  private final TokenRenewals renewals = new TokenRenewals(); // used by one attempt at a time
   private volatile @Nullable Future<?> pendingToken;
-  private int renewals; // written by one attempt at a time
 
   AuthenticatedSender(GrpcCalls calls, TokenSource tokens, AttemptSender<?, R> sender) {
     this.calls = calls;
@@ -39,15 +39,18 @@ final class AuthenticatedSender<R> {
       return;
     }
     CompletableFuture<Token> next = tokens.next();
-    Future<?> timer = next.isDone() ? null : scheduleTimeout(next);
+    if (!Timer.unlessDone(
+        next,
+        sender.nanosLeft(),
+        calls.scheduler(),
+        () -> next.completeExceptionally(timedOut()))) {
+      next.cancel(false); // the connection was closed concurrently
+    }
     pendingToken = next;
     var unused =
         next.whenComplete(
             (found, failure) -> {
               pendingToken = null;
-              if (timer != null) {
-                timer.cancel(false);
-              }
               if (failure == null) {
                 sendWith(found, avoided, callback);
               } else {
@@ -69,7 +72,6 @@ final class AuthenticatedSender<R> {
         token,
         (response, failure) -> {
           if (failure != null && needsNewToken(token, failure)) {
-            renewals++;
             sender.ended(failure, WriteOutcome.NOT_APPLIED);
             sender.announceRetry(failure);
             send(avoided, callback);
@@ -84,21 +86,7 @@ final class AuthenticatedSender<R> {
       return false;
     }
     tokens.refused(token);
-    return renewals < tokens.maxRenewals() && sender.mayContinue();
-  }
-
-  private @Nullable Future<?> scheduleTimeout(CompletableFuture<Token> next) {
-    try {
-      return calls
-          .scheduler()
-          .schedule(
-              () -> next.completeExceptionally(timedOut()),
-              sender.nanosLeft(),
-              TimeUnit.NANOSECONDS);
-    } catch (RejectedExecutionException e) {
-      next.cancel(false); // the connection was closed concurrently
-      return null;
-    }
+    return sender.mayContinue() && renewals.tryAnother(failure.code(), tokens.maxRenewals());
   }
 
   /** Returns the failure of a call that has waited for a token until its deadline. */
@@ -109,8 +97,9 @@ final class AuthenticatedSender<R> {
     }
     String late = "not logged in within " + calls.settings().timeout();
     AttemptFailure before = sender.failures().last();
-    // the first refusal is only the end of an old token
-    return renewals > 1 && before != null && TokenRefusal.isTokenRefused(before.code())
+    return renewals.wasNewTokenRefused()
+            && before != null
+            && TokenRefusal.isTokenRefused(before.code())
         ? AttemptFailure.withoutToken(before.code(), late + ": " + before.detail())
         : AttemptFailure.withoutToken(Code.DEADLINE_EXCEEDED, late);
   }

@@ -93,7 +93,7 @@ public record GrpcCalls(
 
   @Override
   public Runnable begin(String operation) {
-    if (!context.inFlight().enter(false)) {
+    if (!context.inFlight().enter(isFollowUp)) {
       throw InFlightCalls.closed(operation);
     }
     return context.inFlight()::leave;

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.call;
 
+import dev.rondo.etcd.balancer.internal.Timer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,12 +58,7 @@ public final class RetryBudget {
       waiting.add(turn);
       startTimer();
     }
-    try {
-      var limit =
-          scheduler.schedule(
-              () -> turn.complete(null), Math.max(0, limitNanos), TimeUnit.NANOSECONDS);
-      var unused = turn.whenComplete((none, failure) -> limit.cancel(false));
-    } catch (RejectedExecutionException e) {
+    if (!Timer.unlessDone(turn, limitNanos, scheduler, () -> turn.complete(null))) {
       turn.complete(null); // the connection is closed, which the caller detects itself
     }
     return turn;

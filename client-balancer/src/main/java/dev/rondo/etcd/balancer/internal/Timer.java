@@ -1,7 +1,10 @@
 package dev.rondo.etcd.balancer.internal;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +38,26 @@ public final class Timer {
   /** Returns {@code duration} in nanoseconds, or {@link Long#MAX_VALUE} if it is too long. */
   public static long nanos(Duration duration) {
     return TimeUnit.NANOSECONDS.convert(duration);
+  }
+
+  /**
+   * Runs {@code task} on the scheduler after this time, unless {@code awaited} ends before. Called
+   * on any thread.
+   *
+   * @return false if the scheduler is shut down
+   */
+  public static boolean unlessDone(
+      CompletableFuture<?> awaited, long nanos, ScheduledExecutorService scheduler, Runnable task) {
+    if (awaited.isDone()) {
+      return true;
+    }
+    try {
+      Future<?> timeout = scheduler.schedule(task, nanos, TimeUnit.NANOSECONDS);
+      var unused = awaited.whenComplete((value, failure) -> timeout.cancel(false));
+      return true;
+    } catch (RejectedExecutionException e) {
+      return false;
+    }
   }
 
   /** Cancels {@code timer}, if there is one. */

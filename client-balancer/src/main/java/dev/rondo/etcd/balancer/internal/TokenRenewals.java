@@ -3,8 +3,8 @@ package dev.rondo.etcd.balancer.internal;
 import dev.rondo.etcd.api.Code;
 
 /**
- * Counts the new tokens that the owner of a stream has needed in a row. Not safe for use by many
- * threads.
+ * Counts the new tokens that a call or the owner of a stream has needed in a row. Not safe for use
+ * by many threads.
  */
 public final class TokenRenewals {
   private int count;

@@ -234,19 +234,23 @@ final class ExactlyOnceWrite {
     return failure instanceof EtcdException known && known.code() == code;
   }
 
-  private static <S> void then(
-      CompletableFuture<S> step, Consumer<S> next, Consumer<Throwable> failed) {
+  private <S> void then(CompletableFuture<S> step, Consumer<S> next, Consumer<Throwable> failed) {
     var unused =
         step.whenComplete(
             (value, failure) -> {
-              if (failure == null) {
-                next.accept(value);
-              } else {
-                failed.accept(
-                    failure instanceof CompletionException
-                        ? requireNonNull(failure.getCause())
-                        : failure);
+              try {
+                if (failure == null) {
+                  next.accept(value);
+                } else {
+                  failed.accept(unwrap(failure));
+                }
+              } catch (RuntimeException | Error e) { // nobody looks at this stage
+                caller.fail(e);
               }
             });
+  }
+
+  private static Throwable unwrap(Throwable failure) {
+    return failure instanceof CompletionException ? requireNonNull(failure.getCause()) : failure;
   }
 }

@@ -31,6 +31,7 @@ final class SlotLease {
 
   /**
    * Grants the lease unless that was done. The id is random, so a lease that has it is this one.
+   * Concurrent first writes each send the grant, so that none depends on the timeout of another.
    */
   CompletableFuture<?> grant(Calls calls) {
     if (isGranted) {

@@ -10,7 +10,6 @@ import dev.rondo.etcd.wire.TxnResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -25,7 +24,7 @@ final class WriteFuture<T> extends CompletableFuture<T> implements Blocking.Awai
   private final String operation;
   private final Function<TxnResponse, T> result;
   private final long deadline;
-  private Runnable onEnd = () -> {}; // set before the first step
+  private Runnable onEnd = () -> {}; // used by one step at a time
   private volatile @Nullable Future<?> current;
 
   WriteFuture(Calls calls, String operation, Function<TxnResponse, T> result) {
@@ -75,12 +74,8 @@ final class WriteFuture<T> extends CompletableFuture<T> implements Blocking.Awai
                 notApplied(
                     Code.DEADLINE_EXCEEDED,
                     calls.withReason(reason + " for " + calls.settings().timeout(), null)));
-    try {
-      Future<?> timer = calls.scheduler().schedule(timeOut, nanosLeft(), TimeUnit.NANOSECONDS);
-      var unused = step.whenComplete((value, failure) -> timer.cancel(false));
-    } catch (RejectedExecutionException e) {
-      // The connection is closed, which ends what the step waits for.
-    }
+    // Without a scheduler the connection is closed, which ends what the step waits for.
+    Timer.unlessDone(step, nanosLeft(), calls.scheduler(), timeOut);
     return cancellable(step);
   }
 
@@ -118,7 +113,9 @@ final class WriteFuture<T> extends CompletableFuture<T> implements Blocking.Awai
 
   private void end(Runnable completion) {
     calls.completion().execute(completion);
-    onEnd.run();
+    Runnable once = onEnd;
+    onEnd = () -> {};
+    once.run();
   }
 
   private boolean stopIf(boolean isEndedByCaller) {

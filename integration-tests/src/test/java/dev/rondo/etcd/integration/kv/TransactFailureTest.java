@@ -32,7 +32,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a transaction is applied once or not at all, whatever its code and the network do. */
 @Timeout(60)
@@ -213,9 +215,11 @@ class TransactFailureTest {
     assertThat(other.get("a")).isEmpty();
   }
 
-  @Test
-  void aGracefulCloseWaitsForTheCommit() {
-    CompletableFuture<Integer> result = kv.async().transact(writeAnd(this::block));
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aGracefulCloseWaitsForTheCommit(boolean isExactlyOnce) {
+    CompletableFuture<Integer> result =
+        kv.async().with(call -> call.exactlyOnce(isExactlyOnce)).transact(writeAnd(this::block));
 
     CompletableFuture<Boolean> closed =
         CompletableFuture.supplyAsync(() -> etcd.connection().close(PATIENCE));

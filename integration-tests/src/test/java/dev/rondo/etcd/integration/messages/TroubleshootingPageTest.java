@@ -14,7 +14,14 @@ import org.junit.jupiter.api.Test;
 /** Keeps the page and the client's texts together. {@link MistakesTest} does so for real errors. */
 class TroubleshootingPageTest {
   private static final List<String> MODULES =
-      List.of("client-api", "client-balancer", "client-kv", "client-lease", "client-cluster", "client-coordination", "jetcd-over-rondo");
+      List.of(
+          "client-api",
+          "client-balancer",
+          "client-kv",
+          "client-lease",
+          "client-cluster",
+          "client-coordination",
+          "jetcd-over-rondo");
 
   /** Texts of the JDK, which the other tests of this package provoke. */
   private static final List<String> FOREIGN =

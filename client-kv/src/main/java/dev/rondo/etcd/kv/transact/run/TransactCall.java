@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.ResultLostException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Timer;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.kv.transact.TransactResult;
 import dev.rondo.etcd.kv.transact.Transaction;
@@ -16,9 +17,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -89,13 +87,8 @@ public final class TransactCall<T extends @Nullable Object> {
             calls.executor().execute(() -> future.completeExceptionally(steps.timedOut()));
           }
         };
-    try {
-      Future<?> timer =
-          calls.scheduler().schedule(timeOut, steps.nanosLeft(), TimeUnit.NANOSECONDS);
-      var unused = future.whenComplete((value, failure) -> timer.cancel(false));
-    } catch (RejectedExecutionException e) {
-      // The connection is closed, which fails the first read or the commit.
-    }
+    // Without a scheduler the connection is closed, which fails the first read or the commit.
+    Timer.unlessDone(future, steps.nanosLeft(), calls.scheduler(), timeOut);
   }
 
   private TransactResult<T> runUntilCommitted() {
