@@ -64,7 +64,8 @@ class ExactlyOnceHistoryTest {
   }
 
   private static SurvivableFault fault(int seed) {
-    return SurvivableFault.values()[seed % SurvivableFault.values().length];
+    List<SurvivableFault> all = List.of(SurvivableFault.values());
+    return all.get(seed % all.size());
   }
 
   private void run(int seed) {

@@ -4,12 +4,15 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.benchmarks.Spread;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
 
 /**
- * Measures an exactly-once put beside a plain put. The two take short turns on one cluster, so that
+ * Measures an exactly-once put beside a plain put. They take short turns on one cluster, so that
  * other load on the machine affects both alike.
  */
 public final class ExactlyOnceBenchmark {
@@ -17,11 +20,11 @@ public final class ExactlyOnceBenchmark {
   private static final List<Integer> IN_FLIGHT = List.of(1, 8, 64);
   private static final String HEAD =
       """
-      Puts of %d bytes on %s, %d processors, Java %d. Calls and the bytes of their messages are per put. \
+      Puts of %d bytes on %s, %d processors, Java %d. Traffic is calls / request bytes / response bytes per put. \
       Medians of %d rounds of %d ms, (least..greatest).
 
-      | members | in flight | put | calls | request bytes | response bytes | puts per second | of the plain put's |
-      |--:|--:|---|--:|--:|--:|--:|--:|
+      | members | in flight | plain puts per second | exactly once | two puts in a txn | traffic, plain | traffic, exactly once |
+      |--:|--:|--:|--:|--:|--:|--:|
       """;
 
   private final int rounds;
@@ -59,37 +62,48 @@ public final class ExactlyOnceBenchmark {
                 rounds,
                 turn.toMillis()));
     for (int members : MEMBERS) {
-      try (EtcdCluster cluster = backend.cluster().members(members).start();
-          PutLoad plain = new PutLoad(Etcd.builder().endpoints(cluster.endpoints()));
-          PutLoad once = new PutLoad(Etcd.builder().endpoints(cluster.endpoints()).exactlyOnce())) {
-        var unused = rows(members, Collections.max(IN_FLIGHT), plain, once); // the warm-up
-        IN_FLIGHT.forEach(inFlight -> table.append(rows(members, inFlight, plain, once)));
+      try (EtcdCluster cluster = withFsync(backend).members(members).start();
+          PutLoad plain = PutLoad.of(Etcd.builder().endpoints(cluster.endpoints()));
+          PutLoad once = PutLoad.of(Etcd.builder().endpoints(cluster.endpoints()).exactlyOnce());
+          PutLoad two = PutLoad.withSecondPut(Etcd.builder().endpoints(cluster.endpoints()))) {
+        List<PutLoad> loads = List.of(plain, once, two);
+        var unused = row(members, Collections.max(IN_FLIGHT), loads); // the warm-up
+        IN_FLIGHT.forEach(inFlight -> table.append(row(members, inFlight, loads)));
       }
     }
     return table.toString();
   }
 
-  private String rows(int members, int inFlight, PutLoad plain, PutLoad once) {
-    List<PutLoad> loads = List.of(plain, once);
-    loads.forEach(PutLoad::resetTraffic);
-    double[][] rates = new double[2][rounds];
-    double[] ratios = new double[rounds];
-    for (int round = 0; round < rounds; round++) {
-      int first = round % 2;
-      for (int load : List.of(first, 1 - first)) {
-        rates[load][round] = loads.get(load).run(inFlight, turn);
-      }
-      ratios[round] = rates[1][round] / rates[0][round];
-    }
-    String start = "| %d | %d ".formatted(members, inFlight);
-    return start
-        + cells("plain", plain, rates[0], "")
-        + start
-        + cells("exactly once", once, rates[1], Spread.of(ratios).cell("%.2f", ""));
+  private static EtcdClusterBuilder withFsync(EtcdBackend backend) {
+    return backend.isReal() && backend.version().isAtLeast(3, 5)
+        ? backend.cluster().flag("--unsafe-no-fsync=false")
+        : backend.cluster();
   }
 
-  private static String cells(String name, PutLoad load, double[] rates, String ratio) {
-    return "| %s | %s | %s | %s |%n"
-        .formatted(name, load.trafficCells(), Spread.of(rates).cell("%,.0f", ""), ratio);
+  private String row(int members, int inFlight, List<PutLoad> loads) {
+    loads.forEach(PutLoad::resetTraffic);
+    double[][] rates = new double[loads.size()][rounds];
+    for (int round = 0; round < rounds; round++) {
+      for (int i = 0; i < loads.size(); i++) {
+        int load = (round + i) % loads.size();
+        rates[load][round] = loads.get(load).run(inFlight, turn);
+      }
+    }
+    return String.format(
+        Locale.ROOT,
+        "| %d | %d | %,.0f | %s | %s | %s | %s |%n",
+        members,
+        inFlight,
+        Spread.of(rates[0]).median(),
+        ratio(rates[1], rates[0]),
+        ratio(rates[2], rates[0]),
+        loads.get(0).trafficCell(),
+        loads.get(1).trafficCell());
+  }
+
+  private static String ratio(double[] rates, double[] plain) {
+    return Spread.of(
+            IntStream.range(0, rates.length).mapToDouble(i -> rates[i] / plain[i]).toArray())
+        .cell("%.2f", "");
   }
 }

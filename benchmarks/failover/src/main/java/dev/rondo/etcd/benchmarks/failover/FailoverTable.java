@@ -28,7 +28,7 @@ final class FailoverTable {
     line(
         "Three members of %s, %d processors, Java %s; for each client %d readers and %d writers that"
             + " pause for %d ms after each call. Members are down, frozen or silent for %d s."
-            + " Medians of %d rounds.",
+            + " Medians of %d rounds, and the sums of calls.",
         etcd,
         Runtime.getRuntime().availableProcessors(),
         Runtime.version().feature(),
@@ -67,10 +67,10 @@ final class FailoverTable {
                 failoverRow.fault(),
                 failoverRow.victim(),
                 client,
-                count(summary.failedReads()),
-                count(summary.failedWrites())
+                summary.failedReads(),
+                summary.failedWrites()
                     + (client.startsWith(Contestant.RONDO)
-                        ? " (" + count(summary.unknownWrites()) + ")"
+                        ? " (" + summary.unknownWrites() + ")"
                         : ""),
                 seconds(summary.readGap()),
                 seconds(summary.allReadersGap()),
@@ -97,10 +97,6 @@ final class FailoverTable {
       missed.add(failoverRow.toString());
     }
     return judgement.toString();
-  }
-
-  private static String count(double median) {
-    return String.format(Locale.ROOT, median == Math.rint(median) ? "%.0f" : "%.1f", median);
   }
 
   private static String seconds(double seconds) {

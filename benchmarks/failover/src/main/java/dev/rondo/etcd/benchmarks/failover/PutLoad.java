@@ -4,9 +4,14 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.kv.AsyncKvClient;
+import dev.rondo.etcd.kv.Op;
+import dev.rondo.etcd.kv.Txn;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 
 /** A client that keeps a number of puts in flight. Used by one thread. */
 final class PutLoad implements AutoCloseable {
@@ -17,9 +22,25 @@ final class PutLoad implements AutoCloseable {
 
   private final TrafficCounter traffic = new TrafficCounter();
   private final Etcd etcd;
+  private final BiFunction<AsyncKvClient, Bytes, CompletableFuture<?>> put;
   private long puts;
 
-  PutLoad(ConnectionBuilder<Etcd> builder) {
+  /** Returns a client that puts one key with each call. */
+  static PutLoad of(ConnectionBuilder<Etcd> builder) {
+    return new PutLoad(builder, (kv, key) -> kv.put(key, VALUE));
+  }
+
+  /**
+   * Returns a client that adds a second, empty put: the least that any mark of a write can cost.
+   */
+  static PutLoad withSecondPut(ConnectionBuilder<Etcd> builder) {
+    return new PutLoad(
+        builder, (kv, key) -> kv.txn(Txn.of(Op.put(key, VALUE), Op.put("mark", ""))));
+  }
+
+  private PutLoad(
+      ConnectionBuilder<Etcd> builder, BiFunction<AsyncKvClient, Bytes, CompletableFuture<?>> put) {
+    this.put = put;
     etcd = builder.grpc(GrpcTuning.builder().interceptor(traffic).build()).build();
   }
 
@@ -36,9 +57,7 @@ final class PutLoad implements AutoCloseable {
     do {
       permits.acquireUninterruptibly();
       var unused =
-          etcd.kv()
-              .async()
-              .put(Bytes.utf8("put/" + puts++ % KEYS), VALUE)
+          put.apply(etcd.kv().async(), Bytes.utf8("put/" + puts++ % KEYS))
               .whenComplete(
                   (result, failure) -> {
                     if (failure != null) {
@@ -59,9 +78,9 @@ final class PutLoad implements AutoCloseable {
     puts = 0;
   }
 
-  /** Returns the {@linkplain TrafficCounter#cells cells} for the puts since the last reset. */
-  String trafficCells() {
-    return traffic.cells(puts);
+  /** Returns the {@linkplain TrafficCounter#cell cell} for the puts since the last reset. */
+  String trafficCell() {
+    return traffic.cell(puts);
   }
 
   @Override

@@ -45,11 +45,11 @@ final class TrafficCounter extends ClientStreamTracer.Factory implements ClientI
     received.reset();
   }
 
-  /** Returns three cells of a table: the calls, request bytes and response bytes per put. */
-  String cells(long puts) {
+  /** Returns a cell of a table: the calls, request bytes and response bytes per put. */
+  String cell(long puts) {
     return String.format(
         Locale.ROOT,
-        "%.2f | %.0f | %.0f",
+        "%.2f / %.0f / %.0f",
         calls.doubleValue() / puts,
         sent.doubleValue() / puts,
         received.doubleValue() / puts);

@@ -72,8 +72,8 @@ class FailoverBenchmarkTest {
   @Test
   void measuresAnExactlyOncePutBesideAPlainPut() {
     assertThat(new ExactlyOnceBenchmark(1, Duration.ofMillis(20)).run())
-        .contains("| 1 | 1 | plain |", "| 3 | 64 | exactly once |")
-        .doesNotContain("| 0 |", "NaN");
+        .contains("| 1 | 1 |", "| 3 | 64 |")
+        .doesNotContain("| 0 |", "/ 0 ", "NaN");
   }
 
   @Test
