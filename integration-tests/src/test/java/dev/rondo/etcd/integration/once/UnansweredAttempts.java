@@ -2,6 +2,7 @@ package dev.rondo.etcd.integration.once;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.TextFormat;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.wire.KVGrpc;
@@ -80,7 +81,7 @@ final class UnansweredAttempts implements ClientInterceptor {
   }
 
   private HeldAttempt fateOf(TxnRequest request) {
-    if (!request.toByteString().toStringUtf8().contains(" THEN")) {
+    if (!TextFormat.printer().printToString(request).contains(" THEN")) {
       return null; // it creates or closes a slot
     }
     lastWrite = request;
