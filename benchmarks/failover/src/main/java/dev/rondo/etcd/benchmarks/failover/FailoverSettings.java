@@ -27,7 +27,7 @@ final class FailoverSettings {
         --after-seconds=12      and after it
         --readers=4             threads that read, for each client
         --writers=4             threads that write, for each client
-        --pause-millis=10       the pause of a thread after each call
+        --pause-millis=30       the pause of a thread after each call
         --distance-millis=100   how long data travels between clients and members, and back; 0 by default
       """;
 
@@ -50,7 +50,7 @@ final class FailoverSettings {
   private Duration after = Duration.ofSeconds(12);
   private int readers = 4;
   private int writers = 4;
-  private int pauseMillis = 10;
+  private int pauseMillis = 30;
   private int distanceMillis;
 
   private FailoverSettings() {}
