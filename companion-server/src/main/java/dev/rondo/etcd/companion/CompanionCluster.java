@@ -121,7 +121,7 @@ public final class CompanionCluster implements AutoCloseable {
             resources.loops(),
             Runnable::run);
     var endpoint = settings.scheme() + "://" + options.urlHost() + ":" + server.address().getPort();
-    var advertised = Optional.ofNullable(options.advertised()).orElse(endpoint);
+    var advertised = options.advertised().isEmpty() ? List.of(endpoint) : options.advertised();
     resources.faults().add(id);
     return new CompanionMember(
         this,

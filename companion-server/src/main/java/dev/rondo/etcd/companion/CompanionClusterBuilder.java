@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
@@ -24,6 +25,11 @@ public final class CompanionClusterBuilder {
   private int restartElectionTicks = CompanionSettings.WHOLE_ELECTION_TIMEOUT;
   private boolean strictReconfiguration = true;
   private int snapshotEntries = CompanionSettings.DEFAULT_SNAPSHOT_ENTRIES;
+  private @Nullable Path dataDir;
+  private boolean fsync = true;
+  private long retainedRevisions;
+  private Duration retainedTime = Duration.ZERO;
+  private Consumer<? super IllegalStateException> failureListener = failure -> {};
   private final Map<Integer, CompanionMemberOptions> memberOptions = new TreeMap<>();
 
   CompanionClusterBuilder() {}
@@ -150,6 +156,65 @@ public final class CompanionClusterBuilder {
       throw new IllegalArgumentException("snapshotEntries must be at least 1, was " + entries);
     }
     this.snapshotEntries = entries;
+    return this;
+  }
+
+  /**
+   * Keeps the data in a directory, where the next cluster finds it: keys with their history, leases
+   * and members. By default, the data is in memory alone and ends with the cluster.
+   *
+   * <p>The directory is created if it does not exist. One cluster can use it at a time, and must
+   * have the number of {@link #members} with which it was created. Names and ports may change.
+   */
+  public CompanionClusterBuilder dataDir(Path directory) {
+    this.dataDir = directory.toAbsolutePath();
+    return this;
+  }
+
+  /**
+   * Sets whether a write is forced to the disk of the {@link #dataDir} before it is acknowledged;
+   * the default is true. Without that, the data survives the end of the JVM, but a crash of the
+   * machine may lose or damage it.
+   */
+  public CompanionClusterBuilder fsync(boolean fsync) {
+    this.fsync = fsync;
+    return this;
+  }
+
+  /**
+   * Compacts the history every 5 minutes and keeps this many revisions, as etcd's {@code
+   * --auto-compaction-mode=revision} does. Replaces {@link #autoCompactOlderThan}. By default, only
+   * clients compact.
+   *
+   * @param revisions at least 1
+   */
+  public CompanionClusterBuilder autoCompactKeeping(long revisions) {
+    if (revisions < 1) {
+      throw new IllegalArgumentException("revisions must be at least 1, was " + revisions);
+    }
+    this.retainedRevisions = revisions;
+    return this;
+  }
+
+  /**
+   * Compacts the history that is older than {@code retention}, as etcd's {@code
+   * --auto-compaction-mode=periodic} does: once in that time, and at least once an hour. Replaces
+   * {@link #autoCompactKeeping}. By default, only clients compact.
+   */
+  public CompanionClusterBuilder autoCompactOlderThan(Duration retention) {
+    this.retainedTime = positive("retention", retention);
+    return this;
+  }
+
+  /**
+   * Sets the listener that is called when a member has stopped because it cannot go on, for example
+   * because the disk or the heap is full. The message of the exception names the member and the
+   * reason. By default, it is logged as an error.
+   *
+   * <p>The listener runs on a thread of its own for each failure, and may close the cluster.
+   */
+  public CompanionClusterBuilder onFailure(Consumer<? super IllegalStateException> listener) {
+    this.failureListener = listener;
     return this;
   }
 

@@ -4,6 +4,7 @@ import dev.rondo.etcd.companion.consensus.Configuration;
 import dev.rondo.etcd.companion.rpc.MemberServer;
 import dev.rondo.etcd.companion.rpc.WatchService;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +24,7 @@ public final class CompanionMember {
   private final String name;
   private final String peerUrl;
   private final String endpoint;
-  private final String advertised;
+  private final List<String> advertised;
   private final Configuration initial;
   private final MemberServer server;
   private volatile @Nullable RunningMember runningMember; // null while down; set under the lock
@@ -39,7 +40,7 @@ public final class CompanionMember {
       String name,
       String peerUrl,
       String endpoint,
-      String advertised,
+      List<String> advertised,
       Configuration initial,
       MemberServer server) {
     this.cluster = cluster;
@@ -76,7 +77,7 @@ public final class CompanionMember {
     return peerUrl;
   }
 
-  String advertised() {
+  List<String> advertised() {
     return advertised;
   }
 

@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,7 @@ public final class CompanionMemberOptions {
   private @Nullable String name;
   private String host = LOOPBACK;
   private int port;
-  private @Nullable String advertised;
+  private List<String> advertised = List.of();
   private @Nullable String peerUrl;
   private @Nullable IdentityFiles identityFiles;
 
@@ -50,7 +51,12 @@ public final class CompanionMemberOptions {
 
   /** Sets the client URL that the member list shows, such as that of a proxy. */
   public CompanionMemberOptions advertise(String url) {
-    this.advertised = URI.create(url).toString();
+    return advertiseAll(List.of(url));
+  }
+
+  /** Sets the client URLs that the member list shows; if there are none, it shows the endpoint. */
+  public CompanionMemberOptions advertiseAll(List<String> urls) {
+    this.advertised = urls.stream().map(url -> URI.create(url).toString()).toList();
     return this;
   }
 
@@ -86,7 +92,7 @@ public final class CompanionMemberOptions {
     }
   }
 
-  @Nullable String advertised() {
+  List<String> advertised() {
     return advertised;
   }
 

@@ -80,7 +80,7 @@ final class MemberFactory {
                 member.id(),
                 lives,
                 member.name(),
-                List.of(member.advertised()),
+                member.advertised(),
                 founders,
                 member.initial().voters(),
                 timings.electionTimeout(),

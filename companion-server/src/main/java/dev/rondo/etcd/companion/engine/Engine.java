@@ -426,6 +426,11 @@ public final class Engine implements AutoCloseable {
         .orElseGet(() -> !consensus.configuration().voters().contains(settings.memberId()));
   }
 
+  /** Returns the maximum size of this member's store in bytes. */
+  public long quota() {
+    return settings.quota();
+  }
+
   public Duration electionTimeout() {
     return settings.electionTimeout();
   }
