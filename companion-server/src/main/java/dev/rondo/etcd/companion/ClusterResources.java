@@ -4,13 +4,6 @@ import dev.rondo.etcd.companion.consensus.Network;
 import dev.rondo.etcd.companion.consensus.ratis.RatisConsensus;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.FileVisitResult;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -19,25 +12,15 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * The threads, the network and the data directory that the members of a cluster share. They outlive
- * the members.
- */
+/** The threads and the network that the members of a cluster share. They outlive the members. */
 final class ClusterResources implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(CompanionCluster.class);
   private static final AtomicInteger COUNT = new AtomicInteger();
-  private static final Path MEMORY = Path.of("/dev/shm");
-  private static final long ROOM = 2L << 30;
   private static final int EVENT_LOOPS = 2;
   private static final int READERS = 4;
   private static final int STREAMS = 2;
   private static final long LIMIT_SECONDS = 10;
 
-  private final Path folder;
   private final Network<RatisConsensus> network = new Network<>();
   private final LinkFaults linkFaults = new LinkFaults(network);
   private final EventLoopGroup loops;
@@ -46,12 +29,8 @@ final class ClusterResources implements AutoCloseable {
   private final ExecutorService background;
   private final ScheduledThreadPoolExecutor scheduler;
 
-  /** Deletes the directory if the JVM ends before the cluster is closed: it may be in memory. */
-  private final Thread atExit = new Thread(this::deleteQuietly, "companion-exit");
-
   ClusterResources() {
     var name = "companion-" + COUNT.incrementAndGet();
-    this.folder = makeFolder();
     this.loops = eventLoops(name + "-loop");
     this.readers = workers(READERS, name + "-reader");
     this.streams = workers(STREAMS, name + "-stream");
@@ -60,31 +39,11 @@ final class ClusterResources implements AutoCloseable {
         new ScheduledThreadPoolExecutor(
             1, threads(name + "-timer"), new ThreadPoolExecutor.DiscardPolicy());
     scheduler.setRemoveOnCancelPolicy(true);
-    Runtime.getRuntime().addShutdownHook(atExit);
   }
 
   @SuppressWarnings("deprecation") // Netty 4.1 lacks the replacement that Netty 4.2 has
   private static EventLoopGroup eventLoops(String name) {
     return new NioEventLoopGroup(EVENT_LOOPS, threads(name));
-  }
-
-  /**
-   * Creates the data directory, in memory if there is enough space: a disk that other programs use
-   * heavily would stall the log.
-   */
-  private static Path makeFolder() {
-    var prefix = "rondo-companion-" + ProcessHandle.current().pid() + "-";
-    try {
-      return hasRoom(MEMORY)
-          ? Files.createTempDirectory(MEMORY, prefix)
-          : Files.createTempDirectory(prefix);
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot make a temporary folder", e);
-    }
-  }
-
-  private static boolean hasRoom(Path folder) throws IOException {
-    return Files.isWritable(folder) && Files.getFileStore(folder).getUsableSpace() > ROOM;
   }
 
   /** Tasks submitted after the shutdown are dropped silently: they belong to stopped members. */
@@ -106,10 +65,6 @@ final class ClusterResources implements AutoCloseable {
       thread.setDaemon(true);
       return thread;
     };
-  }
-
-  Path folder() {
-    return folder;
   }
 
   Network<RatisConsensus> network() {
@@ -142,7 +97,7 @@ final class ClusterResources implements AutoCloseable {
     return scheduler;
   }
 
-  /** Stops all threads, waits for them to end, and deletes the data directory. */
+  /** Stops all threads and waits for them to end. */
   @Override
   public void close() {
     network.close();
@@ -158,50 +113,6 @@ final class ClusterResources implements AutoCloseable {
       ended.await(LIMIT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    }
-    deleteFolder();
-    forgetExit();
-  }
-
-  private void forgetExit() {
-    try {
-      Runtime.getRuntime().removeShutdownHook(atExit);
-    } catch (IllegalStateException e) {
-      // the JVM is shutting down, and runs the hook already
-    }
-  }
-
-  /** Retries, because running members may still create files. */
-  private void deleteQuietly() {
-    for (int tries = 0; tries < 10 && Files.exists(folder); tries++) {
-      try {
-        deleteFolder();
-      } catch (UncheckedIOException e) {
-        log.debug("the data directory is still in use", e);
-      }
-    }
-  }
-
-  private void deleteFolder() {
-    try {
-      Files.walkFileTree(folder, new FolderDeletion());
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot delete " + folder, e);
-    }
-  }
-
-  private static final class FolderDeletion extends SimpleFileVisitor<Path> {
-    @Override
-    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-      Files.delete(file);
-      return FileVisitResult.CONTINUE;
-    }
-
-    @Override
-    public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException failure)
-        throws IOException {
-      Files.delete(folder);
-      return FileVisitResult.CONTINUE;
     }
   }
 }

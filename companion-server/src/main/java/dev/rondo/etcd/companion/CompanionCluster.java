@@ -1,10 +1,10 @@
 package dev.rondo.etcd.companion;
 
 import dev.rondo.etcd.companion.consensus.Configuration;
+import dev.rondo.etcd.companion.data.Disk;
 import dev.rondo.etcd.companion.engine.Engine;
 import dev.rondo.etcd.companion.error.EtcdError;
 import dev.rondo.etcd.companion.error.EtcdErrorException;
-import dev.rondo.etcd.companion.membership.MemberIds;
 import dev.rondo.etcd.companion.rpc.MemberServer;
 import dev.rondo.etcd.wire.Member;
 import dev.rondo.etcd.wire.MemberAddRequest;
@@ -14,17 +14,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 
 /**
  * An etcd-compatible cluster in this JVM. Its members can be killed, paused and isolated.
@@ -37,16 +37,13 @@ import java.util.stream.Collectors;
  * }
  * }</pre>
  *
- * <p>The cluster keeps its data until it is closed: a killed member has its data again after a
+ * <p>The cluster keeps its data in memory until it is closed, and beyond that in a {@linkplain
+ * CompanionClusterBuilder#dataDir data directory}. A killed member has its data again after a
  * restart. {@link #close} stops all members and releases all threads, ports and files. This class
  * is for tests, development and demos; use etcd in production. It is thread-safe.
  *
  * <p>Responses are the same as those of etcd 3.5. One known difference: a member that is added as a
  * voter counts towards the quorum only after it has started and caught up.
- *
- * <p>The consensus occasionally needs a thread of the JVM's common pool. A test that blocks all
- * threads of that pool, for example in {@code Thread.sleep}, stops the cluster. Waiting for a
- * {@link CompletableFuture} there is safe, because the pool then adds threads.
  */
 public final class CompanionCluster implements AutoCloseable {
   /** The etcd version that members report. */
@@ -57,13 +54,15 @@ public final class CompanionCluster implements AutoCloseable {
   private final CompanionSettings settings;
   private final ClusterEventLog eventLog = new ClusterEventLog(Clock.systemUTC());
   private final ClusterResources resources = new ClusterResources();
+  private final FailureMonitor failures;
   private final MemberFactory memberFactory;
   private final List<CompanionMember> members = new CopyOnWriteArrayList<>();
   private boolean closed; // guarded by this
 
   private CompanionCluster(CompanionSettings settings) {
     this.settings = settings;
-    this.memberFactory = new MemberFactory(settings, resources);
+    this.failures = new FailureMonitor(settings.dataDir());
+    this.memberFactory = new MemberFactory(settings, resources, failures);
   }
 
   /** Returns a builder for a cluster with one member. */
@@ -71,45 +70,58 @@ public final class CompanionCluster implements AutoCloseable {
     return new CompanionClusterBuilder();
   }
 
-  static CompanionCluster start(CompanionSettings settings, List<CompanionMemberOptions> founders) {
+  static CompanionCluster start(CompanionSettings settings, Function<Path, Disk> disks) {
     var cluster = new CompanionCluster(settings);
     try {
-      cluster.found(founders);
+      cluster.startMembers(cluster.memberFactory.open(disks));
       cluster.awaitReady(DEFAULT_TIMEOUT);
+      cluster.startBackgroundTasks();
       return cluster;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
       cluster.close();
+      if (FailureMonitor.isOutOfMemory(e)) {
+        throw cluster.failures.explain(e);
+      }
       throw e;
     }
   }
 
-  private void found(List<CompanionMemberOptions> options) {
-    var token = resources.folder().getFileName().toString();
-    var founders = new ArrayList<Member>();
-    for (int i = 0; i < options.size(); i++) {
-      var peerUrl = options.get(i).peerUrl(i);
-      founders.add(
-          Member.newBuilder()
-              .setID(MemberIds.initial(List.of(peerUrl), token))
-              .setName(options.get(i).name(i))
-              .addPeerURLs(peerUrl)
-              .build());
-    }
-    var ids = founders.stream().map(Member::getID).collect(Collectors.toSet());
-    if (ids.size() < founders.size()) {
-      throw new IllegalStateException("two members have the same peer URL");
-    }
-    memberFactory.setFounders(MemberIds.cluster(ids), founders);
-    for (int i = 0; i < options.size(); i++) {
-      members.add(newMember(founders.get(i).getID(), Configuration.of(ids), options.get(i)));
-    }
+  /** Starts all members, and then one election: with several candidates, it could fail. */
+  private void startMembers(SortedMap<Integer, Member> initial) {
+    var configuration = InitialMembers.configuration(initial.values());
+    settings.checkOptions(Math.max(settings.members(), initial.lastKey() + 1));
+    initial.forEach(
+        (number, member) ->
+            members.add(newMember(member, configuration, settings.options(number))));
     members.parallelStream().forEach(CompanionMember::start);
+    members.stream()
+        .filter(member -> !member.isLearner())
+        .findFirst()
+        .flatMap(CompanionMember::engine)
+        .ifPresent(Engine::campaign);
+  }
+
+  private void startBackgroundTasks() {
+    failures.start(settings.failureListener(), this::closeAfterFailure);
+    var compaction = settings.autoCompaction();
+    if (compaction != null) {
+      compaction.start(
+          resources.scheduler(), () -> currentLeader().flatMap(CompanionMember::engine));
+    }
+  }
+
+  /** Unlike {@link #close}, this can be repeated if there was no memory to stop a member. */
+  private void closeAfterFailure() {
+    for (var member : members) {
+      member.close();
+    }
+    close();
   }
 
   private CompanionMember newMember(
-      long id, Configuration initial, CompanionMemberOptions options) {
-    int number = members.size();
-    var name = options.name(number);
+      Member listed, Configuration initial, CompanionMemberOptions options) {
+    long id = listed.getID();
+    var name = options.nameOr(listed.getName());
     var tls = settings.tls();
     if (tls == null && options.identity() != null) {
       throw new IllegalStateException(name + " has a certificate, but the cluster has no TLS");
@@ -128,7 +140,7 @@ public final class CompanionCluster implements AutoCloseable {
         memberFactory,
         id,
         name,
-        options.peerUrl(number),
+        listed.getPeerURLs(0),
         endpoint,
         advertised,
         initial,
@@ -246,10 +258,20 @@ public final class CompanionCluster implements AutoCloseable {
   }
 
   private CompanionMember add(boolean isLearner) {
-    var peerUrl = new CompanionMemberOptions().peerUrl(members.size());
+    var peerUrl = new CompanionMemberOptions().peerUrl(nextNumber());
     var request = MemberAddRequest.newBuilder().addPeerURLs(peerUrl).setIsLearner(isLearner);
     await("member to be added", DEFAULT_TIMEOUT, () -> isAdded(request.build()));
     return join(peerUrl, options -> {});
+  }
+
+  /** Returns the number for a new member's default name. Restored members may leave gaps. */
+  private int nextNumber() {
+    var taken = members.stream().map(CompanionMember::peerUrl).toList();
+    int number = members.size();
+    while (taken.contains(new CompanionMemberOptions().peerUrl(number))) {
+      number++;
+    }
+    return number;
   }
 
   /**
@@ -299,7 +321,13 @@ public final class CompanionCluster implements AutoCloseable {
     if (members.stream().anyMatch(member -> member.id() == own.getID())) {
       throw new IllegalStateException("the member of " + peerUrl + " was started already");
     }
-    var member = newMember(own.getID(), MemberFactory.joining(own.getID(), list), options);
+    int number = nextNumber();
+    var listed =
+        Member.newBuilder()
+            .setID(own.getID())
+            .setName(options.name(number))
+            .addPeerURLs(options.peerUrl(number));
+    var member = newMember(listed.build(), MemberFactory.joining(own.getID(), list), options);
     members.add(member);
     member.start();
     return member;
@@ -348,6 +376,7 @@ public final class CompanionCluster implements AutoCloseable {
   private void await(String what, Duration atMost, BooleanSupplier condition) {
     long end = System.nanoTime() + atMost.toNanos();
     while (!condition.getAsBoolean()) {
+      failures.check();
       if (System.nanoTime() - end > 0) {
         var standing = members.stream().map(CompanionMember::describeState).toList();
         throw new IllegalStateException("no " + what + " within " + atMost + ": " + standing);
@@ -366,8 +395,11 @@ public final class CompanionCluster implements AutoCloseable {
   public synchronized void close() {
     if (!closed) {
       closed = true;
-      members.parallelStream().forEach(CompanionMember::close);
-      resources.close();
+      failures.close();
+      try (resources;
+          memberFactory) {
+        members.parallelStream().forEach(CompanionMember::close);
+      }
     }
   }
 

@@ -1,24 +1,30 @@
 package dev.rondo.etcd.companion;
 
+import dev.rondo.etcd.companion.data.Disk;
+import dev.rondo.etcd.companion.data.LocalDisk;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Configures and starts a {@link CompanionCluster}. By default, the cluster has one member, which
  * listens on a free port of the loopback address without TLS.
  */
 public final class CompanionClusterBuilder {
+  private static final Logger log = LoggerFactory.getLogger(CompanionCluster.class);
   private static final int MOST_MEMBERS = 9;
 
   private int members = 1;
   private Timings timings = Timings.CI;
   private @Nullable CompanionTls tls;
-  private long quota = CompanionSettings.DEFAULT_QUOTA;
+  private OptionalLong quota = OptionalLong.empty();
   private Duration watchProgressInterval = CompanionSettings.DEFAULT_PROGRESS_INTERVAL;
   private Duration leaseCheckpointInterval = CompanionSettings.DEFAULT_CHECKPOINT_INTERVAL;
   private boolean preVote = true;
@@ -27,9 +33,9 @@ public final class CompanionClusterBuilder {
   private int snapshotEntries = CompanionSettings.DEFAULT_SNAPSHOT_ENTRIES;
   private @Nullable Path dataDir;
   private boolean fsync = true;
-  private long retainedRevisions;
-  private Duration retainedTime = Duration.ZERO;
-  private Consumer<? super IllegalStateException> failureListener = failure -> {};
+  private @Nullable AutoCompaction autoCompaction;
+  private Consumer<? super IllegalStateException> failureListener =
+      failure -> log.error(failure.getMessage(), failure.getCause());
   private final Map<Integer, CompanionMemberOptions> memberOptions = new TreeMap<>();
 
   CompanionClusterBuilder() {}
@@ -74,14 +80,17 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Sets the maximum size of a member's store in bytes; the default is 2 GiB, as in etcd. A write
-   * that would exceed it is refused and raises the {@code NOSPACE} alarm.
+   * Sets the maximum size of a member's store in bytes. A write that would exceed it is refused and
+   * raises the {@code NOSPACE} alarm.
+   *
+   * <p>Each member has its store on the heap. So the default is the maximum heap divided by {@code
+   * 2 * members + 1}, and at most etcd's 2 GiB.
    */
   public CompanionClusterBuilder quota(long bytes) {
     if (bytes <= 0) {
       throw new IllegalArgumentException("quota must be positive, was " + bytes);
     }
-    this.quota = bytes;
+    this.quota = OptionalLong.of(bytes);
     return this;
   }
 
@@ -140,16 +149,12 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Sets the number of log entries after which a member writes a snapshot; the default is 20,000.
-   * Members that join later or were disconnected for long receive the snapshot instead of the
-   * earlier log entries.
+   * Sets the number of log entries after which a snapshot replaces them in the {@link #dataDir};
+   * the default is 20,000. If entries are large, that happens earlier: after 32 MB of entries, or
+   * after half the size of the last snapshot if that is more. Concurrent writes can share an entry.
    *
-   * <p>If entries are large, the snapshot is written earlier: after 32 MB of entries, or after half
-   * the size of the last snapshot if that is more.
-   *
-   * <p>The newest entries stay in the log after a snapshot: up to a quarter of {@code entries}, and
-   * up to half of the size that causes a snapshot. The log is deleted in files of 2 MB. Concurrent
-   * writes can share an entry.
+   * <p>In memory, members keep a quarter as many entries, but between 2 and 32 MB. A member that is
+   * further behind receives a snapshot from the leader.
    */
   public CompanionClusterBuilder snapshotEntries(int entries) {
     if (entries < 1) {
@@ -165,6 +170,8 @@ public final class CompanionClusterBuilder {
    *
    * <p>The directory is created if it does not exist. One cluster can use it at a time, and must
    * have the number of {@link #members} with which it was created. Names and ports may change.
+   * Members that were added since then start too, numbered after the others in the order of their
+   * names, and those that were removed do not.
    */
   public CompanionClusterBuilder dataDir(Path directory) {
     this.dataDir = directory.toAbsolutePath();
@@ -182,9 +189,9 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Compacts the history every 5 minutes and keeps this many revisions, as etcd's {@code
-   * --auto-compaction-mode=revision} does. Replaces {@link #autoCompactOlderThan}. By default, only
-   * clients compact.
+   * Compacts the history at the start and every 5 minutes and keeps this many revisions, as etcd's
+   * {@code --auto-compaction-mode=revision} does. Replaces {@link #autoCompactOlderThan}. By
+   * default, only clients compact.
    *
    * @param revisions at least 1
    */
@@ -192,7 +199,7 @@ public final class CompanionClusterBuilder {
     if (revisions < 1) {
       throw new IllegalArgumentException("revisions must be at least 1, was " + revisions);
     }
-    this.retainedRevisions = revisions;
+    this.autoCompaction = AutoCompaction.keeping(revisions);
     return this;
   }
 
@@ -202,16 +209,16 @@ public final class CompanionClusterBuilder {
    * {@link #autoCompactKeeping}. By default, only clients compact.
    */
   public CompanionClusterBuilder autoCompactOlderThan(Duration retention) {
-    this.retainedTime = positive("retention", retention);
+    this.autoCompaction = AutoCompaction.olderThan(positive("retention", retention));
     return this;
   }
 
   /**
-   * Sets the listener that is called when a member has stopped because it cannot go on, for example
-   * because the disk or the heap is full. The message of the exception names the member and the
-   * reason. By default, it is logged as an error.
+   * Sets the listener that is called when the running cluster cannot go on, for example because the
+   * disk or the heap is full. The message of the exception says why. By default, it is logged as an
+   * error.
    *
-   * <p>The listener runs on a thread of its own for each failure, and may close the cluster.
+   * <p>The listener is called once, on a thread of its own. When it returns, the cluster closes.
    */
   public CompanionClusterBuilder onFailure(Consumer<? super IllegalStateException> listener) {
     this.failureListener = listener;
@@ -228,35 +235,33 @@ public final class CompanionClusterBuilder {
   /**
    * Starts the cluster. Returns when it has a leader and all members serve clients.
    *
-   * @throws IllegalStateException if that takes longer than 30 seconds, if a port is in use, or if
-   *     the settings contradict each other
+   * @throws IllegalStateException if that takes longer than 30 seconds, if a port is in use, if the
+   *     data directory cannot be used, or if the settings contradict each other
    */
   public CompanionCluster start() {
-    var founders = new ArrayList<CompanionMemberOptions>();
-    for (int i = 0; i < members; i++) {
-      founders.add(memberOptions.getOrDefault(i, new CompanionMemberOptions()));
-    }
-    for (int member : memberOptions.keySet()) {
-      if (member < 0 || member >= members) {
-        throw new IllegalStateException(
-            "there is no member "
-                + member
-                + ": they are counted from 0, and there are "
-                + members
-                + " of them");
-      }
-    }
+    return start(LocalDisk::open);
+  }
+
+  /** Starts the cluster with its data directory on the disk that {@code disks} opens. */
+  CompanionCluster start(Function<Path, Disk> disks) {
+    long heap = Runtime.getRuntime().maxMemory();
     return CompanionCluster.start(
         new CompanionSettings(
+            members,
+            new TreeMap<>(memberOptions),
             timings,
             tls,
-            quota,
+            quota.orElse(CompanionSettings.defaultQuota(heap, members)),
             watchProgressInterval,
             leaseCheckpointInterval,
             preVote,
             restartElectionTicks,
             strictReconfiguration,
-            snapshotEntries),
-        founders);
+            snapshotEntries,
+            dataDir,
+            fsync,
+            autoCompaction,
+            failureListener),
+        disks);
   }
 }

@@ -37,7 +37,7 @@ public final class CompanionExtension
 
   private final CompanionClusterBuilder builder;
   private volatile @Nullable CompanionCluster cluster;
-  private int classes; // test classes that share the cluster, nested ones included
+  private int classes; // test classes that share the cluster, nested ones included; guarded by this
 
   private CompanionExtension(CompanionClusterBuilder builder) {
     this.builder = builder;
@@ -76,21 +76,21 @@ public final class CompanionExtension
   }
 
   @Override
-  public void beforeAll(ExtensionContext context) {
+  public synchronized void beforeAll(ExtensionContext context) {
     if (classes++ == 0) {
       cluster = builder.start();
     }
   }
 
   @Override
-  public void beforeEach(ExtensionContext context) {
+  public synchronized void beforeEach(ExtensionContext context) {
     if (classes == 0) {
       cluster = builder.start();
     }
   }
 
   @Override
-  public void afterEach(ExtensionContext context) {
+  public synchronized void afterEach(ExtensionContext context) {
     if (context.getExecutionException().isPresent()) {
       keepLog(context);
     }
@@ -100,7 +100,7 @@ public final class CompanionExtension
   }
 
   @Override
-  public void afterAll(ExtensionContext context) {
+  public synchronized void afterAll(ExtensionContext context) {
     if (--classes == 0) {
       close();
     }

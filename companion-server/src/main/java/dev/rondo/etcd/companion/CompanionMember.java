@@ -1,13 +1,13 @@
 package dev.rondo.etcd.companion;
 
 import dev.rondo.etcd.companion.consensus.Configuration;
+import dev.rondo.etcd.companion.engine.Engine;
 import dev.rondo.etcd.companion.rpc.MemberServer;
 import dev.rondo.etcd.companion.rpc.WatchService;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A member of a {@link CompanionCluster}. To clients, its faults look like those of a separate
@@ -15,7 +15,6 @@ import org.slf4j.LoggerFactory;
  * connections open but does not respond. This class is thread-safe.
  */
 public final class CompanionMember {
-  private static final Logger log = LoggerFactory.getLogger(CompanionCluster.class);
   private static final Duration GRACE = Duration.ofSeconds(1);
 
   private final CompanionCluster cluster;
@@ -30,7 +29,7 @@ public final class CompanionMember {
   private volatile @Nullable RunningMember runningMember; // null while down; set under the lock
   private volatile boolean paused; // set under the lock
   private volatile boolean isolated; // set under the lock
-  private @Nullable RunningMember previous; // saved by the next start; guarded by this
+  private boolean closed; // guarded by this
   private long starts; // guarded by this
 
   CompanionMember(
@@ -119,9 +118,12 @@ public final class CompanionMember {
     return now != null && isListed(now) && now.engine().leadership().leader() == leader;
   }
 
-  /** Returns whether the member list, as this member knows it, has its client URLs. */
-  private static boolean isListed(RunningMember now) {
-    return now.engine().self().filter(self -> self.getClientURLsCount() > 0).isPresent();
+  /** Returns whether the member list, as this member knows it, has its name and client URLs. */
+  private boolean isListed(RunningMember now) {
+    return now.engine()
+        .self()
+        .filter(self -> self.getName().equals(name) && self.getClientURLsList().equals(advertised))
+        .isPresent();
   }
 
   long term() {
@@ -138,16 +140,14 @@ public final class CompanionMember {
   }
 
   synchronized void start() {
+    if (closed) {
+      throw new IllegalStateException(name + " cannot start: its cluster is closed");
+    }
     starts++;
     note(starts == 1 ? "starts" : "restarts");
-    if (previous != null) {
-      previous.engine().saveState();
-      previous = null;
-    }
     var born = memberFactory.start(this, starts);
     runningMember = born;
     born.engine().onRemoved(this::removed);
-    born.engine().onLogFailed(why -> logFailed(born, why));
     born.engine().store().onLoad(() -> note("took over the leader's snapshot"));
     born.engine().onLeadership(() -> note("knows " + born.engine().leadership()));
     server.start(born.engine(), new WatchService(born.watches()));
@@ -182,8 +182,7 @@ public final class CompanionMember {
 
   private void end(Runnable ending) {
     ending.run();
-    previous = running();
-    previous.engine().close();
+    running().engine().close();
     runningMember = null;
     if (paused) {
       paused = false;
@@ -250,6 +249,11 @@ public final class CompanionMember {
     cluster.faults().heal(id);
   }
 
+  /** Returns the engine; empty while the member is down. */
+  Optional<Engine> engine() {
+    return Optional.ofNullable(runningMember).map(RunningMember::engine);
+  }
+
   RunningMember running() {
     var now = runningMember;
     if (now == null) {
@@ -266,24 +270,15 @@ public final class CompanionMember {
     }
   }
 
-  /** Stops the member, as etcd does when its disk is full. */
-  private synchronized void logFailed(RunningMember of, Throwable why) {
-    if (of.equals(runningMember)) {
-      log.error("{} has stopped because it cannot write its log: {}", this, why.toString());
-      note("cannot write its log: " + why);
-      end(server::kill);
-    }
-  }
-
   private void note(String what) {
     cluster.eventLog().note(name, what);
   }
 
   synchronized void close() {
+    closed = true;
     if (runningMember != null) {
       end(server::kill);
     }
-    previous = null;
     server.close();
   }
 

@@ -76,7 +76,11 @@ public final class CompanionMemberOptions {
   }
 
   String name(int number) {
-    return name == null ? "m" + number : name;
+    return nameOr("m" + number);
+  }
+
+  String nameOr(String fallback) {
+    return name == null ? fallback : name;
   }
 
   /** Returns the host as written in a URL: IPv6 addresses in brackets. */

@@ -2,11 +2,16 @@ package dev.rondo.etcd.companion;
 
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
 import dev.rondo.etcd.companion.engine.EngineSettings;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of a whole cluster. */
 record CompanionSettings(
+    int members,
+    Map<Integer, CompanionMemberOptions> memberOptions,
     Timings timings,
     @Nullable CompanionTls tls,
     long quota,
@@ -15,8 +20,11 @@ record CompanionSettings(
     boolean preVote,
     int restartElectionTicks,
     boolean strictReconfiguration,
-    int snapshotEntries) {
-  static final long DEFAULT_QUOTA = EngineSettings.DEFAULT_QUOTA;
+    int snapshotEntries,
+    @Nullable Path dataDir,
+    boolean fsync,
+    @Nullable AutoCompaction autoCompaction,
+    Consumer<? super IllegalStateException> failureListener) {
   static final Duration DEFAULT_PROGRESS_INTERVAL = Duration.ofMinutes(10);
   static final int WHOLE_ELECTION_TIMEOUT = 0;
   static final Duration DEFAULT_CHECKPOINT_INTERVAL = Duration.ofMinutes(5);
@@ -26,6 +34,32 @@ record CompanionSettings(
    * affect latency.
    */
   static final int DEFAULT_SNAPSHOT_ENTRIES = 20_000;
+
+  /**
+   * Returns a quota that is reached before the heap is full. Each member has a copy of the data,
+   * the G1 collector needs up to twice the size of large values, and one share is for all else.
+   */
+  static long defaultQuota(long heap, int members) {
+    return Math.min(EngineSettings.DEFAULT_QUOTA, heap / (2L * members + 1));
+  }
+
+  CompanionMemberOptions options(int member) {
+    return memberOptions.getOrDefault(member, new CompanionMemberOptions());
+  }
+
+  /** Refuses options for members that the cluster does not have. */
+  void checkOptions(int count) {
+    for (int member : memberOptions.keySet()) {
+      if (member < 0 || member >= count) {
+        throw new IllegalStateException(
+            "there is no member "
+                + member
+                + ": they are counted from 0, and there are "
+                + count
+                + " of them");
+      }
+    }
+  }
 
   /**
    * Returns how many of the newest entries stay in the log, for members that are slightly behind.

@@ -1,10 +1,14 @@
 package dev.rondo.etcd.companion;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.etcd.wire.ClusterGrpc;
 import dev.rondo.etcd.wire.HashKVRequest;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.KVGrpc.KVBlockingStub;
+import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
+import dev.rondo.etcd.wire.Member;
+import dev.rondo.etcd.wire.MemberListRequest;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.RangeRequest;
 import io.grpc.ManagedChannel;
@@ -13,6 +17,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A plain client of one member. */
@@ -21,7 +26,11 @@ record CompanionClient(ManagedChannel channel, Duration patience) implements Aut
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
   static CompanionClient of(CompanionMember member) {
-    var url = URI.create(member.endpoint());
+    return of(member.endpoint());
+  }
+
+  static CompanionClient of(String endpoint) {
+    var url = URI.create(endpoint);
     return new CompanionClient(
         NettyChannelBuilder.forAddress(url.getHost(), url.getPort()).usePlaintext().build(),
         Duration.ofSeconds(10));
@@ -41,6 +50,27 @@ record CompanionClient(ManagedChannel channel, Duration patience) implements Aut
     var headers = new Metadata();
     headers.put(HAS_LEADER, "true");
     return kv().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+  }
+
+  LeaseGrpc.LeaseBlockingStub leases() {
+    return LeaseGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  ClusterGrpc.ClusterBlockingStub cluster() {
+    return ClusterGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  MaintenanceGrpc.MaintenanceBlockingStub maintenance() {
+    return MaintenanceGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  List<Member> members() {
+    return cluster()
+        .memberList(MemberListRequest.newBuilder().setLinearizable(true).build())
+        .getMembersList();
   }
 
   void put(String key, String value) {
@@ -65,10 +95,7 @@ record CompanionClient(ManagedChannel channel, Duration patience) implements Aut
   }
 
   int hash(long revision) {
-    return MaintenanceGrpc.newBlockingStub(channel)
-        .withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS)
-        .hashKV(HashKVRequest.newBuilder().setRevision(revision).build())
-        .getHash();
+    return maintenance().hashKV(HashKVRequest.newBuilder().setRevision(revision).build()).getHash();
   }
 
   @Override

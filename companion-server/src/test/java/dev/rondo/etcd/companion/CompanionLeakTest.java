@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -15,12 +14,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Clusters come and go. */
 @Timeout(600)
 class CompanionLeakTest {
-  private static final String PREFIX = "rondo-companion-" + ProcessHandle.current().pid() + "-";
-
   /**
    * What Ratis (eight timers), the clients' gRPC, Netty, Awaitility and the JDK keep for the JVM.
    */
@@ -30,6 +28,8 @@ class CompanionLeakTest {
               + "|CompletableFutureDelayScheduler|process reaper");
 
   private static final int CLUSTERS = Boolean.getBoolean("rondo.long") ? 200 : 20;
+
+  @TempDir private Path directory;
 
   @Test
   void leavesNoThreadPortOrFile() throws IOException {
@@ -44,13 +44,16 @@ class CompanionLeakTest {
     await()
         .atMost(Duration.ofSeconds(10))
         .untilAsserted(() -> assertThat(threads()).isSubsetOf(threads));
-    assertThat(folders()).isEmpty();
     assertThat(descriptors().size()).isLessThanOrEqualTo(descriptors + 2);
   }
 
-  private static void startAndStop(int number) {
+  private void startAndStop(int number) {
     int members = number % 4 == 3 ? 3 : 1;
-    try (var cluster = CompanionCluster.builder().members(members).start();
+    var builder = CompanionCluster.builder().members(members);
+    if (number % 3 == 0) {
+      builder.dataDir(directory.resolve("of " + members)).snapshotEntries(2);
+    }
+    try (var cluster = builder.start();
         var client = CompanionClient.of(cluster.member(0))) {
       client.put("key", "value");
       if (members > 1) {
@@ -64,16 +67,6 @@ class CompanionLeakTest {
         .map(Thread::getName)
         .filter(name -> !STAYING.matcher(name).matches())
         .collect(Collectors.toSet());
-  }
-
-  private static List<Path> folders() throws IOException {
-    var all = new ArrayList<Path>();
-    for (var parent : List.of(System.getProperty("java.io.tmpdir"), "/dev/shm")) {
-      try (Stream<Path> found = Files.list(Path.of(parent))) {
-        found.filter(path -> path.getFileName().toString().startsWith(PREFIX)).forEach(all::add);
-      }
-    }
-    return all;
   }
 
   private static List<Path> descriptors() throws IOException {

@@ -17,6 +17,11 @@ public record Configuration(Set<Long> voters, Set<Long> learners) {
     }
   }
 
+  /** Returns whether a member is a voter or a learner. */
+  public boolean contains(long member) {
+    return voters.contains(member) || learners.contains(member);
+  }
+
   /** Returns a configuration without learners. */
   public static Configuration of(Set<Long> voters) {
     return new Configuration(voters, Set.of());

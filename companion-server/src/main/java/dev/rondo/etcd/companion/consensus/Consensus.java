@@ -40,6 +40,12 @@ public interface Consensus extends AutoCloseable {
    */
   CompletableFuture<Long> readIndex();
 
+  /**
+   * Starts an election now, unless a leader is known. For one voter of a cluster whose members have
+   * all just started, and would otherwise wait for an election timeout.
+   */
+  void campaign();
+
   /** Returns what this member currently knows about the leader. Cheap, takes no lock. */
   KnownLeader leadership();
 
@@ -99,16 +105,12 @@ public interface Consensus extends AutoCloseable {
 
   /**
    * Stops immediately, without notifying the other members, as in a crash. The log, the vote and
-   * the snapshots stay in the member's directory. Waits until all threads have ended. A second call
-   * has no effect.
+   * the state remain for the next start. Waits until all threads have ended. A second call has no
+   * effect.
    */
   @Override
   void close();
 
-  /**
-   * Writes a snapshot of the applied state and drops the log before it. Waits until that is done.
-   * If called after {@link #close}, the next start loads this state immediately, with or without a
-   * leader.
-   */
+  /** Saves the applied state in the {@link Journal}, and waits until that is done. */
   void saveState();
 }

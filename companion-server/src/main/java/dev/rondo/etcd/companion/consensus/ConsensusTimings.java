@@ -9,18 +9,11 @@ import java.time.Duration;
  *     starts an election after a random time between this and {@code electionMax}
  * @param heartbeat the interval at which an idle leader sends heartbeats; a fifth of {@code
  *     electionMin} or less, so that a few may be late
- * @param firstElectionMin replaces {@code electionMin} in the first election of a new cluster,
- *     which has no leader to wait for
  * @param restartElection how long a restarted member waits for a message from its leader before it
  *     starts an election
  */
 public record ConsensusTimings(
-    Duration electionMin,
-    Duration electionMax,
-    Duration heartbeat,
-    Duration firstElectionMin,
-    Duration firstElectionMax,
-    Duration restartElection) {
+    Duration electionMin, Duration electionMax, Duration heartbeat, Duration restartElection) {
 
   /** For busy machines: a pause of half a second does not cause an election. */
   public static final ConsensusTimings CI = of(Duration.ofSeconds(1), Duration.ofMillis(100));
@@ -29,9 +22,8 @@ public record ConsensusTimings(
   public static final ConsensusTimings FAST = of(Duration.ofMillis(200), Duration.ofMillis(40));
 
   public ConsensusTimings {
-    if (electionMin.compareTo(electionMax) > 0
-        || firstElectionMin.compareTo(firstElectionMax) > 0) {
-      throw new IllegalArgumentException("a minimum is above its maximum");
+    if (electionMin.compareTo(electionMax) > 0) {
+      throw new IllegalArgumentException("electionMin is above electionMax");
     }
     if (heartbeat.multipliedBy(2).compareTo(electionMin) > 0) {
       throw new IllegalArgumentException(
@@ -46,19 +38,12 @@ public record ConsensusTimings(
    * entries leaves the election to a later one.
    */
   public static ConsensusTimings of(Duration electionMin, Duration heartbeat) {
-    return new ConsensusTimings(
-        electionMin,
-        electionMax(electionMin),
-        heartbeat,
-        Duration.ofMillis(20),
-        Duration.ofMillis(120),
-        electionMin);
+    return new ConsensusTimings(electionMin, electionMax(electionMin), heartbeat, electionMin);
   }
 
   /** Returns these timings with another {@link #restartElection}. */
   public ConsensusTimings withRestartElection(Duration restartElection) {
-    return new ConsensusTimings(
-        electionMin, electionMax, heartbeat, firstElectionMin, firstElectionMax, restartElection);
+    return new ConsensusTimings(electionMin, electionMax, heartbeat, restartElection);
   }
 
   /** Returns the maximum election timeout for a minimum. */

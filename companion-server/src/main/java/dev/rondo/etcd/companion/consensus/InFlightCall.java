@@ -73,7 +73,7 @@ final class InFlightCall<C, R> {
     CompletableFuture<R> answer;
     try {
       answer = request.apply(callee);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
       answer = CompletableFuture.failedFuture(e);
     }
     var unused = answer.whenComplete(this::reply);

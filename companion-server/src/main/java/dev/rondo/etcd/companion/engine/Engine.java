@@ -57,6 +57,7 @@ import dev.rondo.etcd.wire.StatusResponse;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -118,7 +119,7 @@ public final class Engine implements AutoCloseable {
     removalDetector = new RemovalDetector(settings, executors);
     leadershipNotifier = new LeadershipNotifier(executors);
     var pendingProposals = new PendingProposals(settings);
-    var changes = new MembershipApplier(table, responseHeaders, removalDetector);
+    var changes = new MembershipApplier(table, responseHeaders, removalDetector::removed);
     var applier = new Applier(store, leases, table, responseHeaders, changes);
     var saved = new SavedState(table, leases, store);
     replica =
@@ -457,14 +458,14 @@ public final class Engine implements AutoCloseable {
     removalDetector.onRemoved(listener);
   }
 
-  /** Calls the listener once, on the scheduler, when this member's log can no longer be written. */
-  public void onLogFailed(Consumer<Throwable> listener) {
-    var unused = replica.logFailure().thenAcceptAsync(listener, executors.scheduler());
+  /** Calls the listener once when this member can no longer take part. It must not block. */
+  public void onFailure(Consumer<Throwable> listener) {
+    var unused = replica.failure().thenAccept(listener);
   }
 
-  /** Writes a snapshot of the state for the next start. Call it after {@link #close}. */
-  public void saveState() {
-    consensus.saveState();
+  /** Starts an election; see {@link Consensus#campaign}. */
+  public void campaign() {
+    consensus.campaign();
   }
 
   /**

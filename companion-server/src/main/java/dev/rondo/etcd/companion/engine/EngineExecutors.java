@@ -43,7 +43,7 @@ public record EngineExecutors(
   private static void attempt(Runnable task) {
     try {
       task.run();
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
       log.warn("a periodic task failed and will be retried", e);
     }
   }

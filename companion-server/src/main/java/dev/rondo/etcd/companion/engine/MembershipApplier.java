@@ -14,18 +14,18 @@ import dev.rondo.etcd.wire.MemberRemoveResponse;
 import dev.rondo.etcd.wire.MemberUpdateRequest;
 import dev.rondo.etcd.wire.MemberUpdateResponse;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /** Applies changes to the member table and to alarms. Used only by the applying thread. */
 final class MembershipApplier {
   private final Members table;
   private final ResponseHeaders responseHeaders;
-  private final RemovalDetector removalDetector;
+  private final LongConsumer removed;
 
-  MembershipApplier(
-      Members table, ResponseHeaders responseHeaders, RemovalDetector removalDetector) {
+  MembershipApplier(Members table, ResponseHeaders responseHeaders, LongConsumer removed) {
     this.table = table;
     this.responseHeaders = responseHeaders;
-    this.removalDetector = removalDetector;
+    this.removed = removed;
   }
 
   MemberAddResponse add(Member member) {
@@ -38,7 +38,7 @@ final class MembershipApplier {
 
   MemberRemoveResponse remove(MemberRemoveRequest request) {
     var left = table.remove(request.getID());
-    removalDetector.removed(request.getID());
+    removed.accept(request.getID());
     return MemberRemoveResponse.newBuilder()
         .addAllMembers(left)
         .setHeader(responseHeaders.withoutRevision())

@@ -107,7 +107,7 @@ final class MembershipRequestHandler {
             response ->
                 id == settings.memberId()
                     ? CompletableFuture.completedFuture(response) // it gets no more updates
-                    : once(now -> !isIn(now, id), response));
+                    : once(now -> !now.contains(id), response));
   }
 
   CompletableFuture<MemberUpdateResponse> update(MemberUpdateRequest request) {
@@ -123,10 +123,6 @@ final class MembershipRequestHandler {
                     .setHeader(responseHeaders.withoutRevision())
                     .build())
         .thenCompose(response -> once(now -> now.voters().contains(request.getID()), response));
-  }
-
-  private static boolean isIn(Configuration now, long member) {
-    return now.voters().contains(member) || now.learners().contains(member);
   }
 
   /**

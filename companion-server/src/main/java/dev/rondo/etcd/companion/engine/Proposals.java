@@ -96,7 +96,11 @@ final class Proposals implements AutoCloseable {
 
   private void pump() {
     for (var batch = nextBatch(); !batch.isEmpty(); batch = nextBatch()) {
-      handOver(batch);
+      try {
+        handOver(batch);
+      } catch (OutOfMemoryError e) {
+        landed(batch, e); // its commands time out, but it must not hold up later batches
+      }
     }
   }
 

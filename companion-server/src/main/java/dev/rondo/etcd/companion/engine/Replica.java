@@ -18,7 +18,7 @@ final class Replica implements StateMachine {
   private final ResponseHeaders responseHeaders;
   private final LeadershipNotifier leadershipNotifier;
   private final SavedState saved;
-  private final CompletableFuture<Throwable> logFailure = new CompletableFuture<>();
+  private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
 
   /** Handles requests from other members. They can arrive before the handler is set. */
   private volatile BiFunction<Long, ByteString, CompletableFuture<ByteString>> requestHandler =
@@ -62,7 +62,7 @@ final class Replica implements StateMachine {
     }
   }
 
-  private static CommandBatch parse(ByteString entry) {
+  static CommandBatch parse(ByteString entry) {
     try {
       return CommandBatch.parseFrom(entry);
     } catch (InvalidProtocolBufferException e) {
@@ -89,13 +89,13 @@ final class Replica implements StateMachine {
   }
 
   @Override
-  public void logFailed(Throwable why) {
-    logFailure.complete(why);
+  public void failed(Throwable why) {
+    failure.complete(why);
   }
 
-  /** Completes when this member's log can no longer be written. */
-  CompletableFuture<Throwable> logFailure() {
-    return logFailure;
+  /** Completes when this member can no longer take part. */
+  CompletableFuture<Throwable> failure() {
+    return failure;
   }
 
   @Override

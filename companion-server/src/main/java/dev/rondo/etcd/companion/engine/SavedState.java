@@ -1,7 +1,7 @@
 package dev.rondo.etcd.companion.engine;
 
 import com.google.protobuf.ByteString;
-import dev.rondo.etcd.companion.consensus.StateMachine;
+import dev.rondo.etcd.companion.consensus.ReplicatedState.StateWriter;
 import dev.rondo.etcd.companion.engine.apply.Writes;
 import dev.rondo.etcd.companion.lease.Lessor;
 import dev.rondo.etcd.companion.membership.Members;
@@ -33,7 +33,7 @@ final class SavedState {
     this.store = store;
   }
 
-  StateMachine.StateWriter prepare() {
+  StateWriter prepare() {
     return new Prepared(members.save(), leases.save(), store.save());
   }
 
@@ -61,7 +61,7 @@ final class SavedState {
   }
 
   private record Prepared(Store.Saver members, Store.Saver leases, Store.Saver store)
-      implements StateMachine.StateWriter {
+      implements StateWriter {
     @Override
     public void write(OutputStream out) throws IOException {
       var head = new DataOutputStream(out);

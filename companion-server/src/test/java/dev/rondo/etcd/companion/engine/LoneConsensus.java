@@ -213,6 +213,11 @@ final class LoneConsensus implements Consensus {
   }
 
   @Override
+  public void campaign() {
+    // Tests set the leader.
+  }
+
+  @Override
   public void saveState() {
     // Nobody starts again, and there is no log on disk.
   }

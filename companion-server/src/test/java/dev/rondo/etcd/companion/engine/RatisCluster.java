@@ -5,16 +5,17 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import dev.rondo.etcd.companion.consensus.Configuration;
 import dev.rondo.etcd.companion.consensus.Consensus;
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
+import dev.rondo.etcd.companion.consensus.Journal;
 import dev.rondo.etcd.companion.consensus.MemberSettings;
 import dev.rondo.etcd.companion.consensus.Network;
 import dev.rondo.etcd.companion.consensus.StateMachine;
+import dev.rondo.etcd.companion.consensus.ratis.MemberMemory;
 import dev.rondo.etcd.companion.consensus.ratis.RatisConsensus;
 import dev.rondo.etcd.companion.lease.Lessor;
 import dev.rondo.etcd.companion.storage.Store;
 import dev.rondo.etcd.wire.Member;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -33,7 +34,6 @@ import org.awaitility.Awaitility;
 
 /** Engines over the real consensus, in one JVM. */
 final class RatisCluster implements AutoCloseable {
-  private final Path folder;
   private final List<Member> founders;
   private final Network<RatisConsensus> network = new Network<>();
   private final ScheduledExecutorService scheduler = Executors.newScheduledThreadPool(1);
@@ -41,16 +41,17 @@ final class RatisCluster implements AutoCloseable {
   private final ExecutorService sweeper = Executors.newSingleThreadExecutor();
   private final Map<Long, Engine> engines = new ConcurrentHashMap<>();
   private final Map<Long, Integer> lives = new ConcurrentHashMap<>();
-  private final int snapshotEntries;
+  private final Map<Long, MemberMemory> memories = new ConcurrentHashMap<>();
+  private final int keptEntries;
 
-  RatisCluster(Path folder, int snapshotEntries, long... ids) {
-    this.folder = folder;
-    this.snapshotEntries = snapshotEntries;
+  RatisCluster(int keptEntries, long... ids) {
+    this.keptEntries = keptEntries;
     founders = Arrays.stream(ids).mapToObj(LoneMember::member).toList();
     var voters = founders.stream().map(Member::getID).collect(Collectors.toSet());
     for (long id : ids) {
       start(id, Configuration.of(voters));
     }
+    engine(ids[0]).campaign();
   }
 
   Engine start(long id, Configuration initial) {
@@ -76,7 +77,7 @@ final class RatisCluster implements AutoCloseable {
     return engine;
   }
 
-  /** Again, with what its folder holds. */
+  /** Again, with what it remembers. */
   Engine restart(long id) {
     return start(id, Configuration.of(Set.copyOf(founders.stream().map(Member::getID).toList())));
   }
@@ -84,16 +85,11 @@ final class RatisCluster implements AutoCloseable {
   private Consensus consensus(long id, Configuration initial, StateMachine machine) {
     try {
       return RatisConsensus.start(
-          new MemberSettings(
-              id,
-              initial,
-              folder.resolve(Long.toString(id)),
-              ConsensusTimings.CI,
-              true,
-              snapshotEntries,
-              snapshotEntries / 10),
+          new MemberSettings(id, initial, ConsensusTimings.CI, true, keptEntries),
           network,
-          machine);
+          machine,
+          memories.computeIfAbsent(id, any -> new MemberMemory()),
+          Journal.NONE);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -14,7 +14,6 @@ import dev.rondo.etcd.wire.MemberListRequest;
 import dev.rondo.etcd.wire.MemberPromoteRequest;
 import dev.rondo.etcd.wire.MemberRemoveRequest;
 import dev.rondo.etcd.wire.MoveLeaderRequest;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,14 +23,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The same engine over the real consensus. */
 class RatisEnginesTest {
-  @TempDir Path folder;
 
-  private static RatisCluster of(Path folder) {
-    return new RatisCluster(folder, 10_000, 1, 2, 3);
+  private static RatisCluster three() {
+    return new RatisCluster(1_000, 1, 2, 3);
   }
 
   private static String value(Engine engine, String key) {
@@ -45,7 +42,7 @@ class RatisEnginesTest {
 
   @Test
   void writesThroughAFollowerAreReadFromEveryMember() {
-    try (var cluster = of(folder)) {
+    try (var cluster = three()) {
       var follower = cluster.follower();
       for (int i = 0; i < 20; i++) {
         var put = await(follower.put(putOf("a", "v" + i).build()));
@@ -62,7 +59,7 @@ class RatisEnginesTest {
 
   @Test
   void noAcknowledgedWriteIsLostWithTheLeaderNorAppliedTwice() {
-    try (var cluster = of(folder)) {
+    try (var cluster = three()) {
       var leader = cluster.leader();
       var follower = cluster.follower();
       var puts = new ArrayList<CompletableFuture<?>>();
@@ -90,7 +87,7 @@ class RatisEnginesTest {
 
   @Test
   void leasesLiveOnUnderANewLeaderAndThenExpire() {
-    try (var cluster = of(folder)) {
+    try (var cluster = three()) {
       var leader = cluster.leader();
       var follower = cluster.follower();
       var grant = LeaseGrantRequest.newBuilder().setTTL(3).build();
@@ -117,12 +114,12 @@ class RatisEnginesTest {
 
   @Test
   void aLearnerJoinsBySnapshotIsPromotedAndLeads() {
-    try (var cluster = new RatisCluster(folder, 200, 1, 2, 3)) {
+    try (var cluster = new RatisCluster(20, 1, 2, 3)) {
       var leader = cluster.leader();
       long lease =
           await(leader.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build())).getID();
       for (int i = 0; i < 500; i++) {
-        await(leader.put(putOf("k" + i, "v").setLease(lease).build()));
+        await(leader.put(putOf("k" + i, "v".repeat(5_000)).setLease(lease).build()));
       }
       var add = MemberAddRequest.newBuilder().setIsLearner(true).addPeerURLs("http://4").build();
       awaitCondition(() -> leader.memberAdd(add).handle((done, failure) -> failure == null).join());
@@ -165,7 +162,7 @@ class RatisEnginesTest {
 
   @Test
   void aRemovedMemberHearsOfItAndTheOthersGoOn() {
-    try (var cluster = of(folder)) {
+    try (var cluster = three()) {
       var leader = cluster.leader();
       var removed = cluster.follower();
       var told = new CompletableFuture<Void>();
@@ -184,7 +181,7 @@ class RatisEnginesTest {
 
   @Test
   void aLeaderThatRemovesItselfLeavesTheOthersWithAnother() {
-    try (var cluster = of(folder)) {
+    try (var cluster = three()) {
       var leader = cluster.leader();
       var told = new CompletableFuture<Void>();
       leader.onRemoved(() -> told.complete(null));
@@ -202,7 +199,7 @@ class RatisEnginesTest {
 
   @Test
   void aMemberThatWasAwayCatchesUpAndHasTheSameHash() {
-    try (var cluster = new RatisCluster(folder, 100, 1, 2, 3)) {
+    try (var cluster = new RatisCluster(10, 1, 2, 3)) {
       var leader = cluster.leader();
       var away = cluster.follower().id();
       cluster.kill(away);
@@ -220,7 +217,7 @@ class RatisEnginesTest {
 
   @Test
   void theMinorityNeitherWritesNorReadsLinearizably() {
-    try (var cluster = of(folder)) {
+    try (var cluster = three()) {
       var leader = cluster.leader();
       await(leader.put(putOf("a", "1").build()));
       cluster.isolate(leader.id());

@@ -4,9 +4,11 @@ import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.consensus.Configuration;
 import dev.rondo.etcd.companion.consensus.Consensus;
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
+import dev.rondo.etcd.companion.consensus.Journal;
 import dev.rondo.etcd.companion.consensus.MemberSettings;
 import dev.rondo.etcd.companion.consensus.Network;
 import dev.rondo.etcd.companion.consensus.StateMachine;
+import dev.rondo.etcd.companion.consensus.ratis.MemberMemory;
 import dev.rondo.etcd.companion.consensus.ratis.RatisConsensus;
 import dev.rondo.etcd.companion.engine.Engine;
 import dev.rondo.etcd.companion.engine.EngineExecutors;
@@ -23,7 +25,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +45,7 @@ final class LiveMember implements AutoCloseable {
   private final Network<RatisConsensus> network = new Network<>();
   private final EventLoopGroup loops = ServerLoops.of(1);
 
-  LiveMember(Path folder) throws Exception {
+  LiveMember() throws Exception {
     var settings =
         new EngineSettings(
             0xc0,
@@ -65,7 +66,8 @@ final class LiveMember implements AutoCloseable {
                 Lessor.minTtlSeconds(ELECTION_TIMEOUT),
                 Lessor.CHECKPOINT_INTERVAL,
                 Lessor.RETRY_INTERVAL),
-            machine -> consensus(machine, folder));
+            this::consensus);
+    engine.campaign();
     server =
         new MemberServer(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -83,12 +85,11 @@ final class LiveMember implements AutoCloseable {
         .get(30, TimeUnit.SECONDS);
   }
 
-  private Consensus consensus(StateMachine machine, Path folder) {
+  private Consensus consensus(StateMachine machine) {
     var settings =
-        new MemberSettings(
-            ID, Configuration.of(Set.of(ID)), folder, ConsensusTimings.FAST, true, 10_000, 1_000);
+        new MemberSettings(ID, Configuration.of(Set.of(ID)), ConsensusTimings.FAST, true, 1_000);
     try {
-      return RatisConsensus.start(settings, network, machine);
+      return RatisConsensus.start(settings, network, machine, new MemberMemory(), Journal.NONE);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -22,7 +22,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import java.net.URI;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -32,7 +31,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -42,12 +40,11 @@ class RefusalsTest {
   private static final String OK = "";
   private static final Map<EtcdCluster, ManagedChannel> etcds = new LinkedHashMap<>();
   private static final List<ManagedChannel> newerEtcds = new ArrayList<>();
-  @TempDir private static Path folder;
   private static LiveMember ours;
 
   @BeforeAll
   static void start() throws Exception {
-    ours = new LiveMember(folder);
+    ours = new LiveMember();
     for (EtcdBackend backend : EtcdBackend.comparable()) {
       var cluster = backend.cluster().start();
       var endpoint = URI.create(cluster.endpoints().get(0));

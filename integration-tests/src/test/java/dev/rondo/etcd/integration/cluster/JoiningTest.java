@@ -52,7 +52,7 @@ class JoiningTest {
   /** The number of transactions in flight. All of them may share one entry of the log. */
   private static final int IN_FLIGHT = 16;
 
-  /** Large enough that the log has several files, because only complete files are dropped. */
+  /** Large enough that the log grows beyond the size that is always kept. */
   private static final ByteString VALUE =
       ByteString.copyFromUtf8("a value of some length ".repeat(4));
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
 /** Tests the JUnit extension as {@code docs/guide/testing.md} describes it. */
@@ -136,34 +137,10 @@ class CompanionExtensionTest {
     }
   }
 
-  @Test
-  @Order(6)
-  void leavesNoFilesWhereNobodyClosesTheCluster() throws Exception {
-    JavaProgram.ProgramResult programResult =
-        JavaProgram.run(
-            List.of(
-                "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Careless.class.getName()));
-
-    assertThat(programResult.output().strip()).matches("\\d+");
-    for (String place : List.of("/dev/shm", System.getProperty("java.io.tmpdir"))) {
-      try (Stream<Path> files = Files.list(Path.of(place))) {
-        assertThat(files)
-            .noneMatch(
-                file ->
-                    file.getFileName()
-                        .toString()
-                        .startsWith("rondo-companion-" + programResult.output().strip() + "-"));
-      }
-    }
-  }
-
   /** Limits files to 1 MiB, which has the same effect on a member as a full disk. */
   @Test
-  @Order(7)
-  void aMemberWhoseDiskIsFullEnds() throws Exception {
+  @Order(6)
+  void aMemberWhoseDiskIsFullEnds(@TempDir Path directory) throws Exception {
     JavaProgram.ProgramResult programResult =
         JavaProgram.run(
             JavaProgram.LIMIT,
@@ -172,7 +149,8 @@ class CompanionExtensionTest {
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
                 "-cp",
                 System.getProperty("java.class.path"),
-                FullDisk.class.getName()));
+                FullDisk.class.getName(),
+                directory.toString()));
 
     assertThat(programResult.output().strip())
         .endsWith("it has ended"); // Ratis may print more before
@@ -185,7 +163,8 @@ class CompanionExtensionTest {
     @SuppressWarnings("SystemOut")
     public static void main(String[] arguments) {
       String value = "x".repeat(100_000);
-      try (CompanionCluster cluster = CompanionCluster.builder().start();
+      try (CompanionCluster cluster =
+              CompanionCluster.builder().dataDir(Path.of(arguments[0])).start();
           Etcd client = Etcd.builder().endpoints(cluster.endpoints()).build()) {
         KvClient kv = client.kv().with(call -> call.timeout(Duration.ofSeconds(1)));
         while (cluster.member(0).isRunning()) {
@@ -197,18 +176,6 @@ class CompanionExtensionTest {
         }
         System.out.println("it has ended");
       }
-    }
-  }
-
-  /** Exits while its cluster runs, and prints its process id. */
-  static final class Careless {
-    private Careless() {}
-
-    @SuppressWarnings("SystemOut")
-    public static void main(String[] arguments) {
-      CompanionCluster.builder().start();
-      System.out.println(ProcessHandle.current().pid());
-      System.exit(0);
     }
   }
 }

@@ -2,112 +2,108 @@ package dev.rondo.etcd.companion.consensus.ratis;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.rondo.etcd.companion.consensus.Journal;
+import dev.rondo.etcd.companion.consensus.Journal.CommittedEntry;
 import dev.rondo.etcd.companion.consensus.StateMachine;
-import java.io.BufferedInputStream;
+import dev.rondo.etcd.companion.consensus.StateSnapshot;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
-import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.statemachine.StateMachineStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
-import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the committed log to our state machine. Ratis counts entries from 0, whereas we count from
- * 1, as etcd does.
+ * Passes the committed log to the journal and then to our state machine. Ratis counts entries from
+ * 0, whereas we count from 1, as etcd does.
  */
 final class AppliedLog extends BaseStateMachine {
-  private final StateMachine machine;
-  private final Runnable leadershipChanged;
-  private final SnapshotPolicy policy; // guarded by this, as is the use of machine
-  private final LongConsumer logBefore;
-  private final SnapshotFiles files = new SnapshotFiles();
-  private final SnapshotTaker snapshots;
+  private final RatisConsensus node;
+  private final StateMachine machine; // its state is guarded by this
+  private final LogEntries entries;
+  private final Journal journal;
+  private final int keptEntries;
+  private final AtomicReference<@Nullable RatisSnapshot> received = new AtomicReference<>();
+  private List<LogEntryProto> configurations = List.of(); // the last one; guarded by this
+  private boolean isStopped; // guarded by this
 
-  /**
-   * @param leadershipChanged is called when leadership may have changed, on any thread and with
-   *     locks of Ratis held
-   * @param logBefore drops the log up to an index that a snapshot covers
-   */
   AppliedLog(
-      String name,
+      RatisConsensus node,
       StateMachine machine,
-      Runnable leadershipChanged,
-      SnapshotPolicy policy,
-      LongConsumer logBefore) {
+      LogEntries entries,
+      Journal journal,
+      int keptEntries) {
+    this.node = node;
     this.machine = machine;
-    this.leadershipChanged = leadershipChanged;
-    this.policy = policy;
-    this.logBefore = logBefore;
-    snapshots = new SnapshotTaker(name + "-snapshot", files, this::dropLog, this::snapshotEnded);
+    this.entries = entries;
+    this.journal = journal;
+    this.keptEntries = keptEntries;
   }
 
   static long ours(long index) {
     return index + 1;
   }
 
+  static long theirs(long index) {
+    return index - 1;
+  }
+
   long appliedIndex() {
     return ours(getLastAppliedTermIndex().getIndex());
   }
 
-  @Override
-  public synchronized void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
-      throws IOException {
-    super.initialize(server, group, storage);
-    files.init(storage);
-    getLifeCycle().transition(LifeCycle.State.STARTING);
-    policy.startWith(logSize(storage));
-    load();
-    getLifeCycle().transition(LifeCycle.State.RUNNING);
-  }
-
-  private static long logSize(RaftStorage storage) throws IOException {
-    return LogSegmentPath.getLogSegmentPaths(storage).stream()
-        .mapToLong(segment -> segment.getPath().toFile().length())
-        .sum();
-  }
-
-  /** A snapshot from the leader is about to replace our state. Called with Ratis' lock held. */
-  @Override
-  public void pause() {
-    getLifeCycle().transition(LifeCycle.State.PAUSING);
-    snapshots.discard();
-    getLifeCycle().transition(LifeCycle.State.PAUSED);
-  }
-
-  @Override
-  public synchronized void reinitialize() throws IOException {
-    getLifeCycle().transition(LifeCycle.State.STARTING);
-    snapshots.discard(); // one may have been started since the pause
-    policy.reset();
-    files.look();
-    load();
-    getLifeCycle().transition(LifeCycle.State.RUNNING);
-  }
-
-  private void load() throws IOException {
-    var snapshot = files.getLatestSnapshot();
-    if (snapshot == null) {
-      return;
+  /** Replaces the state by a snapshot, if there is one. */
+  synchronized void load(@Nullable RatisSnapshot snapshot) throws IOException {
+    if (snapshot != null) {
+      snapshot.state().loadInto(machine);
+      configurations = snapshot.configurations();
+      setLastAppliedTermIndex(snapshot.last());
     }
-    var last = snapshot.getTermIndex();
-    try (var in = new BufferedInputStream(Files.newInputStream(snapshot.getFile().getPath()))) {
-      machine.load(ours(last.getIndex()), last.getTerm(), in);
+  }
+
+  /** Replaces the log by the leader's snapshot. The applying thread loads it later. */
+  void receive(RatisSnapshot snapshot) {
+    var outdated = received.getAndSet(snapshot); // first: see apply
+    entries.continueAfter(snapshot.last());
+    if (outdated != null) {
+      outdated.state().close();
     }
-    setLastAppliedTermIndex(last);
+  }
+
+  /** Returns the last applied configuration, if any, and all entries that are not applied yet. */
+  synchronized List<LogEntryProto> configurationAndUnapplied() {
+    var result = new ArrayList<>(configurations);
+    result.addAll(entries.between(theirs(appliedIndex()) + 1, Long.MAX_VALUE));
+    return result;
+  }
+
+  /** Captures the applied state, which is cheap. Returns null if the member has stopped. */
+  synchronized @Nullable RatisSnapshot capture() {
+    return isStopped ? null : new RatisSnapshot(state(), configurations);
+  }
+
+  private StateSnapshot state() {
+    return new StateSnapshot(
+        appliedIndex(), getLastAppliedTermIndex().getTerm(), machine.prepare());
+  }
+
+  /** Applies nothing more, and returns the state for the next start; null after a failure. */
+  synchronized @Nullable RatisSnapshot stop() throws IOException {
+    load(received.getAndSet(null)); // or the leader could not compact while this member is down
+    var last = capture();
+    isStopped = true;
+    return last;
   }
 
   @Override
@@ -125,107 +121,83 @@ final class AppliedLog extends BaseStateMachine {
 
   @Override
   public CompletableFuture<Message> applyTransaction(TransactionContext context) {
-    var entry = Objects.requireNonNull(context.getLogEntry());
-    var data = entry.getStateMachineLogEntry().getLogData();
-    apply(entry.getTerm(), entry.getIndex(), UnsafeByteOperations.unsafeWrap(data.toByteArray()));
+    committed(Objects.requireNonNull(context.getLogEntry()).getIndex());
     return CompletableFuture.completedFuture(Message.EMPTY);
   }
 
-  /** Called for Ratis' own entries. */
+  /** Called for the placeholders of {@link InMemoryLog#get}. */
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
-    apply(term, index, ByteString.EMPTY);
+    committed(index);
   }
 
-  private synchronized void apply(long term, long index, ByteString entry) {
-    machine.apply(ours(index), term, entry);
-    updateLastAppliedTermIndex(term, index);
-    policy.applied(entry.size());
-    startSnapshotIfDue();
-  }
-
-  private synchronized void startSnapshotIfDue() {
-    if (policy.isDue(files.latestSize())) {
-      startSnapshot();
+  /** Stops at the first failure, which may leave an entry half applied: nobody captures that. */
+  private synchronized void committed(long index) {
+    if (isStopped) {
+      return;
+    }
+    try {
+      journal.keep(ours(index), this::committedFrom);
+      apply(index);
+    } catch (IOException | RuntimeException | Error e) {
+      isStopped = true;
+      machine.failed(e);
     }
   }
 
-  /** Starts a snapshot, unless one is being written or the latest one covers everything applied. */
-  private synchronized void startSnapshot() {
-    var last = getLastAppliedTermIndex();
-    var latest = files.getLatestSnapshot();
-    if (snapshots.writer() == null && last.getIndex() > (latest == null ? 0 : latest.getIndex())) {
-      policy.snapshotStarted();
-      snapshots.start(last, machine.prepare());
+  private List<CommittedEntry> committedFrom(long first) {
+    return entries.between(theirs(first), theirs(node.committedIndex()) + 1).stream()
+        .map(entry -> new CommittedEntry(ours(entry.getIndex()), entry.getTerm(), data(entry)))
+        .toList();
+  }
+
+  private void apply(long index) throws IOException {
+    var entry = entries.get(index); // if it is gone, the snapshot that covers it was received
+    load(received.getAndSet(null));
+    if (ours(index) <= appliedIndex()) {
+      return;
+    }
+    machine.apply(ours(index), Objects.requireNonNull(entry).getTerm(), data(entry));
+    updateLastAppliedTermIndex(entry.getTerm(), index);
+    if (entry.hasConfigurationEntry()) {
+      configurations = List.of(entry);
+      node.configurationApplied(entry);
+    }
+    entries.trim(index, keptEntries);
+    if (journal.isSnapshotDue(ours(index))) {
+      var unused = journal.save(state());
     }
   }
 
-  /**
-   * Drops the log that a snapshot covers, except for the entries that slightly slow members still
-   * need.
-   */
-  private void dropLog(long covered) {
-    long needed;
-    synchronized (this) {
-      needed = getLastAppliedTermIndex().getIndex() - policy.kept(files.latestSize());
-    }
-    logBefore.accept(Math.min(covered, needed));
+  private static ByteString data(LogEntryProto entry) {
+    return UnsafeByteOperations.unsafeWrap(
+        entry.getStateMachineLogEntry().getLogData().toByteArray());
   }
 
-  /**
-   * Starts another snapshot if it has become due in the meantime. There may be no later entry that
-   * would trigger it.
-   */
-  private synchronized void snapshotEnded() {
-    snapshots.release();
-    startSnapshotIfDue();
-  }
-
-  /** Waits until a snapshot covers everything that was applied before the call. */
-  void saveState() throws InterruptedException {
-    awaitSnapshots();
-    startSnapshot();
-    awaitSnapshots();
-  }
-
-  /** Waits until no snapshot is being written. */
-  void awaitSnapshots() throws InterruptedException {
-    for (var writer = writer(); writer != null; writer = writer()) {
-      writer.join();
-    }
-  }
-
-  private synchronized @Nullable Thread writer() {
-    return snapshots.writer();
-  }
-
+  /** Tells Ratis where the log begins. A snapshot is captured only when a member needs one. */
   @Override
-  public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
-    machine.logFailed(cause);
-  }
-
-  @Override
-  public StateMachineStorage getStateMachineStorage() {
-    return files;
+  public @Nullable SnapshotInfo getLatestSnapshot() {
+    var base = entries.base();
+    return base == null ? null : new FileListSnapshotInfo(List.of(), base);
   }
 
   @Override
   public void notifyLeaderChanged(RaftGroupMemberId self, RaftPeerId leader) {
-    leadershipChanged.run();
+    node.checkLeadership();
   }
 
   @Override
   public void notifyLeaderReady() {
-    leadershipChanged.run();
+    node.checkLeadership();
   }
 
   @Override
   public void notifyNotLeader(Collection<TransactionContext> pending) {
-    leadershipChanged.run();
+    node.checkLeadership();
   }
 
-  /** Returns the snapshot taker, which is stopped when the member is closed. */
-  SnapshotTaker snapshots() {
-    return snapshots;
+  @Override
+  public void close() {
+    node.serverEnded();
   }
 }

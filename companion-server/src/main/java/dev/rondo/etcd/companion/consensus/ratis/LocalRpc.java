@@ -18,7 +18,6 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
-import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.jspecify.annotations.Nullable;
 
@@ -36,32 +35,49 @@ final class LocalRpc implements RaftServerRpc {
     this.node = node;
   }
 
-  /** A request to the receiving server. */
+  /** A request to the receiving member. */
   private interface ServerRequest<R> {
-    CompletableFuture<R> ask(RaftServer server) throws IOException;
+    CompletableFuture<R> ask(RatisConsensus peer) throws IOException;
   }
 
   @Override
   public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request)
       throws IOException {
-    return send(request.getServerRequest(), server -> server.appendEntriesAsync(request));
+    return send(request.getServerRequest(), peer -> peer.receiver().append(request));
   }
 
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-    return send(request.getServerRequest(), server -> done(server.requestVote(request)));
+    return send(request.getServerRequest(), peer -> done(peer.server().requestVote(request)));
   }
 
   @Override
-  public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
-      throws IOException {
-    return send(request.getServerRequest(), server -> done(server.installSnapshot(request)));
+  public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) {
+    throw new UnsupportedOperationException("snapshots are not files");
+  }
+
+  /**
+   * Sends the applied state to the receiver of a heartbeat, and returns the last index that it
+   * covers. The state is captured on arrival, so a lost request leaves nothing to close.
+   */
+  long sendSnapshot(AppendEntriesRequestProto heartbeat) throws IOException {
+    return send(
+        heartbeat.getServerRequest(),
+        peer -> {
+          var snapshot = node.capture();
+          if (snapshot == null) {
+            throw new IOException("the leader has stopped");
+          }
+          peer.receiver().install(heartbeat.getLeaderTerm(), snapshot);
+          return done(snapshot.last().getIndex());
+        });
   }
 
   @Override
   public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
       throws IOException {
-    return send(request.getServerRequest(), server -> done(server.startLeaderElection(request)));
+    return send(
+        request.getServerRequest(), peer -> done(peer.server().startLeaderElection(request)));
   }
 
   private static <R> CompletableFuture<R> done(R reply) {
@@ -75,7 +91,7 @@ final class LocalRpc implements RaftServerRpc {
             PeerIds.member(header.getReplyId()),
             peer -> {
               try {
-                return serverRequest.ask(peer.server());
+                return serverRequest.ask(peer);
               } catch (IOException e) {
                 return CompletableFuture.failedFuture(e);
               }

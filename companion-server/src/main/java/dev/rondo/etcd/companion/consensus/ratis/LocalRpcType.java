@@ -46,7 +46,7 @@ final class LocalRpcType implements RpcType {
     public LogAppender newLogAppender(
         RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
       node.followers().put(follower);
-      return new LogSender(division, leader, follower, node.heartbeat());
+      return new LogSender(division, leader, follower, node.entries(), node.heartbeat());
     }
   }
 }

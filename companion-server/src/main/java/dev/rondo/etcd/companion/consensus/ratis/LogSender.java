@@ -4,20 +4,21 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.UUID;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.Timestamp;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,13 +34,23 @@ final class LogSender extends LogAppenderBase {
   private static final Logger LOG = LoggerFactory.getLogger(LogSender.class);
   private static final long PAUSE_AFTER_FAILURE_MILLIS = 20;
 
+  /** While a follower processes a long message, it would seem to be unresponsive. */
+  private static final int MAX_ENTRIES = 256;
+
+  private final LogEntries entries;
   private final long heartbeatMillis;
   private final Semaphore signals = new Semaphore(0);
   private long sentCommit = RaftLog.INVALID_LOG_INDEX; // used only by the sender's thread
 
   LogSender(
-      RaftServer.Division division, LeaderState leader, FollowerInfo follower, Duration heartbeat) {
+      RaftServer.Division division,
+      LeaderState leader,
+      FollowerInfo follower,
+      LogEntries entries,
+      Duration heartbeat) {
     super(division, leader, follower);
+    follower.setAttemptedToInstallSnapshot(); // a new member needs none if the log is complete
+    this.entries = entries;
     heartbeatMillis = heartbeat.toMillis();
   }
 
@@ -60,15 +71,8 @@ final class LogSender extends LogAppenderBase {
     }
   }
 
-  /**
-   * Returns how long the next heartbeat can wait. Entries are a heartbeat as well: otherwise Ratis
-   * would send only heartbeats over a link that is slower than their interval.
-   */
   @Override
   public long getHeartbeatWaitTimeMs() {
-    if (hasAppendEntries()) {
-      return heartbeatMillis;
-    }
     long sinceLast = getFollower().getLastRpcSendTime().elapsedTimeMs();
     return Math.min(super.getHeartbeatWaitTimeMs(), heartbeatMillis - sinceLast);
   }
@@ -101,11 +105,11 @@ final class LogSender extends LogAppenderBase {
 
   private void sendWhatIsMissing() throws InterruptedException, IOException {
     try {
-      var snapshot = shouldInstallSnapshot();
-      if (snapshot != null) {
-        install(snapshot);
+      var tail = entries.tail(getFollower().getNextIndex(), MAX_ENTRIES);
+      if (tail == null) {
+        install();
       } else {
-        append();
+        send(request(tail.entries(), tail.previous()));
       }
     } catch (InterruptedIOException e) {
       throw e;
@@ -117,12 +121,13 @@ final class LogSender extends LogAppenderBase {
     }
   }
 
-  private void append() throws InterruptedException, IOException {
-    var request = newAppendEntriesRequest(CallId.getAndIncrement(), !hasAppendEntries());
-    if (request == null) {
-      sleep(PAUSE_AFTER_FAILURE_MILLIS); // the log was purged: a snapshot follows
-      return;
-    }
+  private AppendEntriesRequestProto request(
+      List<LogEntryProto> sent, @Nullable TermIndex previous) {
+    return getLeaderState()
+        .newAppendEntriesRequestProto(getFollower(), sent, previous, CallId.getAndIncrement());
+  }
+
+  private void send(AppendEntriesRequestProto request) throws IOException {
     resetHeartbeatTrigger();
     var sent = Timestamp.currentTime();
     getFollower().updateLastRpcSendTime(request.getEntriesCount() == 0);
@@ -178,37 +183,12 @@ final class LogSender extends LogAppenderBase {
     }
   }
 
-  private void install(SnapshotInfo snapshot) throws IOException {
-    LOG.debug("{}: sending {}", this, snapshot);
-    InstallSnapshotReplyProto reply = null;
-    try {
-      for (var request : newInstallSnapshotRequests(UUID.randomUUID().toString(), snapshot)) {
-        getFollower().updateLastRpcSendTime(false);
-        reply = getServerRpc().installSnapshot(request);
-        getFollower().updateLastRpcResponseTime();
-        if (!reply.getServerReply().getSuccess()) {
-          break;
-        }
-      }
-    } catch (IllegalStateException e) {
-      throw new IOException("a newer snapshot has replaced the one that was being sent", e);
-    }
-    if (reply != null) {
-      installed(snapshot, reply);
-    }
-  }
-
-  private void installed(SnapshotInfo snapshot, InstallSnapshotReplyProto reply) {
-    switch (reply.getResult()) {
-      case NOT_LEADER -> onFollowerTerm(reply.getTerm());
-      case SUCCESS, ALREADY_INSTALLED, SNAPSHOT_UNAVAILABLE, SNAPSHOT_EXPIRED ->
-          getFollower().setAttemptedToInstallSnapshot();
-      default -> LOG.warn("{}: unknown response {}", this, reply.getResult());
-    }
-    if (reply.getServerReply().getSuccess()) {
-      getFollower().setSnapshotIndex(snapshot.getIndex());
-      // A transfer of leadership may wait for this, and there may be no later entry to trigger it.
-      getLeaderState().onFollowerSuccessAppendEntries(getFollower());
+  /** Sends a snapshot, after a heartbeat that tells the follower the term. */
+  private void install() throws IOException {
+    var heartbeat = request(List.of(), entries.base());
+    send(heartbeat);
+    if (getFollower().getNextIndex() < entries.firstIndex()) {
+      matched(((LocalRpc) getServerRpc()).sendSnapshot(heartbeat));
     }
   }
 }

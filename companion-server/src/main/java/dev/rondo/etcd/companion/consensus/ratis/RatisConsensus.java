@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.consensus.Configuration;
 import dev.rondo.etcd.companion.consensus.Consensus;
 import dev.rondo.etcd.companion.consensus.ConsensusException;
+import dev.rondo.etcd.companion.consensus.Journal;
 import dev.rondo.etcd.companion.consensus.KnownLeader;
 import dev.rondo.etcd.companion.consensus.MemberSettings;
 import dev.rondo.etcd.companion.consensus.Network;
@@ -14,7 +15,7 @@ import dev.rondo.etcd.companion.consensus.NotProposedException.NotProposedReason
 import dev.rondo.etcd.companion.consensus.ProposalOutcomeUnknownException;
 import dev.rondo.etcd.companion.consensus.StateMachine;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -22,6 +23,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -33,6 +38,8 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Implements the consensus with Apache Ratis. The members share a JVM and a {@link Network}. It
@@ -40,7 +47,12 @@ import org.apache.ratis.server.storage.RaftStorage;
  * for read indexes, and the requests of {@link #sendRequest}.
  */
 public final class RatisConsensus implements Consensus {
+  /** A member that was removed from its cluster is closed well within this time. */
+  private static final Duration REMOVAL_TIME = Duration.ofSeconds(10);
+
   private final MemberSettings settings;
+  private final MemberMemory memory;
+  private final Journal journal;
   private final Network<RatisConsensus> network;
   private final StateMachine machine;
   private final ClientId clientId = ClientId.randomId();
@@ -51,18 +63,27 @@ public final class RatisConsensus implements Consensus {
   private final RaftGroupId groupId;
   private final RaftServer server;
   private final RaftServer.Division division;
+  private final RatisInternals internals;
+  private final InMemoryLog log;
+  private final LogReceiver receiver;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private RatisConsensus(
       MemberSettings settings,
       Network<RatisConsensus> network,
       StateMachine machine,
+      MemberMemory memory,
+      Journal journal,
       ServerThreads threads)
       throws IOException {
     this.settings = settings;
     this.network = network;
     this.machine = machine;
+    this.memory = memory;
+    this.journal = journal;
     this.threads = threads;
+    applied = new AppliedLog(this, machine, memory.entries(), journal, settings.keptEntries());
+    applied.load(memory.takeSnapshot());
     var peer = PeerIds.of(settings.member());
     var name = "member-" + peer;
     var consensusTimings = settings.timings();
@@ -75,10 +96,7 @@ public final class RatisConsensus implements Consensus {
             this::resign,
             consensusTimings.heartbeat(),
             consensusTimings.electionMax());
-    var policy = new SnapshotPolicy(settings.snapshotEntries(), settings.keptEntries());
-    applied = new AppliedLog(name, machine, leadershipMonitor::checkSoon, policy, this::dropLog);
     groupId = RaftGroupId.valueOf(network.id());
-    boolean firstStart = !Files.exists(settings.directory().resolve(groupId.getUuid().toString()));
     server =
         RaftServer.newBuilder()
             .setServerId(peer)
@@ -86,23 +104,33 @@ public final class RatisConsensus implements Consensus {
             .setOption(RaftStorage.StartupOption.RECOVER)
             .setStateMachine(applied)
             .setThreadGroup(threads.group())
-            .setProperties(RatisProperties.of(settings, firstStart))
+            .setProperties(RatisProperties.of(settings, !memory.hasRun()))
             .setParameters(LocalRpcType.parameters(this))
             .build();
     division = server.getDivision(groupId);
+    internals = new RatisInternals(division);
+    receiver = new LogReceiver(division, internals, applied);
+    log = new InMemoryLog(division, memory, internals::leaderAppended);
+    log.open(log.getSnapshotIndex(), entry -> {});
+    internals.use(log);
+    internals.configure(applied.configurationAndUnapplied());
   }
 
   /**
-   * Starts a member, for the first time or again with the contents of its directory. Returns when
-   * its state is loaded and the other members can reach it.
+   * Starts a member, for the first time or again with what it remembers. Returns when its state is
+   * loaded and the other members can reach it.
    */
   public static RatisConsensus start(
-      MemberSettings settings, Network<RatisConsensus> network, StateMachine machine)
+      MemberSettings settings,
+      Network<RatisConsensus> network,
+      StateMachine machine,
+      MemberMemory memory,
+      Journal journal)
       throws IOException {
-    Files.createDirectories(settings.directory());
-    var threads = new ServerThreads(PeerIds.of(settings.member()).toString());
+    var threads = new ServerThreads(PeerIds.of(settings.member()).toString(), machine::failed);
     var made = new AtomicReference<RatisConsensus>();
-    threads.run(() -> made.set(new RatisConsensus(settings, network, machine, threads)));
+    threads.run(
+        () -> made.set(new RatisConsensus(settings, network, machine, memory, journal, threads)));
     var member = Objects.requireNonNull(made.get());
     try {
       threads.run(member.server::start);
@@ -156,9 +184,9 @@ public final class RatisConsensus implements Consensus {
             .build();
     // The division handles requests on the caller's thread. The server would pass each request to
     // another thread and wait for that.
-    var log = (RaftClientAsynchronousProtocol) division;
+    var direct = (RaftClientAsynchronousProtocol) division;
     return RatisReplies.replied(
-        requestLeader(() -> log.submitClientRequestAsync(request)), ratisProposal::failure);
+        requestLeader(() -> direct.submitClientRequestAsync(request)), ratisProposal::failure);
   }
 
   private interface ClientRequest {
@@ -223,6 +251,27 @@ public final class RatisConsensus implements Consensus {
   }
 
   @Override
+  public void campaign() {
+    if (leadership().isKnown()) {
+      return;
+    }
+    var last = log.getLastEntryTermIndex();
+    var request =
+        StartLeaderElectionRequestProto.newBuilder()
+            .setServerRequest(
+                RaftRpcRequestProto.newBuilder()
+                    .setRequestorId(server.getId().toByteString())
+                    .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(groupId)))
+            .setLeaderLastEntry(
+                last == null ? TermIndexProto.getDefaultInstance() : last.toProto());
+    try {
+      server.startLeaderElection(request.build()); // refused if an election has begun meanwhile
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot start an election", e);
+    }
+  }
+
+  @Override
   public KnownLeader leadership() {
     var info = division.getInfo();
     long term = info.getCurrentTerm();
@@ -239,7 +288,7 @@ public final class RatisConsensus implements Consensus {
 
   @Override
   public long committedIndex() {
-    return AppliedLog.ours(division.getRaftLog().getLastCommittedIndex());
+    return AppliedLog.ours(log.getLastCommittedIndex());
   }
 
   @Override
@@ -253,12 +302,9 @@ public final class RatisConsensus implements Consensus {
       return OptionalLong.empty();
     }
     if (member == settings.member()) {
-      return OptionalLong.of(division.getRaftLog().getNextIndex());
+      return OptionalLong.of(log.getNextIndex());
     }
-    var configuration = configuration();
-    return configuration.voters().contains(member) || configuration.learners().contains(member)
-        ? followers.matchIndex(member)
-        : OptionalLong.empty();
+    return configuration().contains(member) ? followers.matchIndex(member) : OptionalLong.empty();
   }
 
   @Override
@@ -270,7 +316,7 @@ public final class RatisConsensus implements Consensus {
   public boolean isReconfiguring() {
     var latest = division.getRaftConf();
     return !latest.getPreviousPeers().isEmpty()
-        || latest.getLogEntryIndex() > division.getRaftLog().getLastCommittedIndex();
+        || latest.getLogEntryIndex() > log.getLastCommittedIndex();
   }
 
   @Override
@@ -349,24 +395,39 @@ public final class RatisConsensus implements Consensus {
     return settings.timings().heartbeat();
   }
 
-  private void dropLog(long upTo) {
-    var unused = division.getRaftLog().purge(upTo);
+  LogEntries entries() {
+    return memory.entries();
   }
 
-  private boolean isLogClosed() {
-    try {
-      return !division.getRaftLog().isOpened();
-    } catch (IllegalStateException e) {
-      return false; // the log was never opened: the member failed to start
+  LogReceiver receiver() {
+    return receiver;
+  }
+
+  @Nullable RatisSnapshot capture() {
+    return applied.capture();
+  }
+
+  void checkLeadership() {
+    leadershipMonitor.checkSoon();
+  }
+
+  void configurationApplied(LogEntryProto entry) {
+    internals.configurationApplied(entry);
+  }
+
+  /** Ratis ends by itself when the member was removed, and after an error that it only logs. */
+  void serverEnded() {
+    if (configuration().contains(settings.member())) {
+      var failure = new IllegalStateException("the consensus of a member has ended");
+      var unused = leadershipMonitor.later(REMOVAL_TIME, () -> machine.failed(failure));
     }
   }
 
   @Override
   public void saveState() {
-    try {
-      applied.saveState();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    var snapshot = applied.capture();
+    if (snapshot != null) {
+      journal.save(snapshot.state()).join();
     }
   }
 
@@ -377,12 +438,19 @@ public final class RatisConsensus implements Consensus {
     }
     network.detach(settings.member());
     leadershipMonitor.close();
-    applied.snapshots().discard();
+    receiver.close();
     try {
-      threads.close(server, this::isLogClosed);
-      applied.awaitSnapshots();
+      closeServer();
+      log.close();
+      memory.remember(log.loadMetadata(), applied.stop());
     } catch (IOException e) {
       throw new IllegalStateException("a member could not be stopped", e);
+    }
+  }
+
+  private void closeServer() throws IOException {
+    try {
+      threads.close(server);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

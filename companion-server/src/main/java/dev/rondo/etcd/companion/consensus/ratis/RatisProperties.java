@@ -3,6 +3,7 @@ package dev.rondo.etcd.companion.consensus.ratis;
 import dev.rondo.etcd.companion.consensus.Consensus;
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
 import dev.rondo.etcd.companion.consensus.MemberSettings;
+import java.io.File;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -25,12 +26,15 @@ final class RatisProperties {
 
   private static final SizeInBytes ENTRY = SizeInBytes.valueOf(Consensus.MAX_ENTRY_BYTES + 1024);
 
+  /** Ratis looks into a directory when it starts. This one does not exist and is never created. */
+  static final File NO_DIRECTORY = new File("rondo-companion-has-no-directory");
+
   private RatisProperties() {}
 
   static RaftProperties of(MemberSettings settings, boolean firstStart) {
     var properties = new RaftProperties();
     properties.set(RaftConfigKeys.Rpc.TYPE_KEY, LocalRpcType.class.getName());
-    RaftServerConfigKeys.setStorageDir(properties, List.of(settings.directory().toFile()));
+    RaftServerConfigKeys.setStorageDir(properties, List.of(NO_DIRECTORY));
     RaftServerConfigKeys.setStagingTimeout(properties, time(STAGING));
     // A pause of the JVM affects all members alike, so it is no reason to close one.
     RaftServerConfigKeys.setCloseThreshold(properties, time(Duration.ofDays(1)));
@@ -47,17 +51,9 @@ final class RatisProperties {
     var consensusTimings = settings.timings();
     Rpc.setTimeoutMin(properties, time(consensusTimings.electionMin()));
     Rpc.setTimeoutMax(properties, time(consensusTimings.electionMax()));
-    // Only a new cluster has no leader that an early election could disrupt.
-    boolean hasty = firstStart && !settings.joins();
-    var restartElection = consensusTimings.restartElection();
-    Rpc.setFirstElectionTimeoutMin(
-        properties, time(hasty ? consensusTimings.firstElectionMin() : restartElection));
-    Rpc.setFirstElectionTimeoutMax(
-        properties,
-        time(
-            hasty
-                ? consensusTimings.firstElectionMax()
-                : ConsensusTimings.electionMax(restartElection)));
+    var first = firstStart ? consensusTimings.electionMin() : consensusTimings.restartElection();
+    Rpc.setFirstElectionTimeoutMin(properties, time(first));
+    Rpc.setFirstElectionTimeoutMax(properties, time(ConsensusTimings.electionMax(first)));
     LeaderElection.setPreVote(properties, settings.preVote());
     // How long a leader that has stepped down cannot be elected again. A leader also steps down
     // after a pause of the JVM of this length.
@@ -65,25 +61,12 @@ final class RatisProperties {
         properties, time(consensusTimings.electionMax().multipliedBy(2)));
   }
 
-  /**
-   * Configures the log. It is written to files but not forced to disk, because it has to survive
-   * the end of the member but not a crash of the machine.
-   */
   private static void setLog(RaftProperties properties) {
-    Log.setUnsafeFlushEnabled(properties, true);
-    Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("2MB"));
-    Log.setPreallocatedSize(properties, SizeInBytes.valueOf("256KB"));
-    Log.setSegmentCacheNumMax(properties, 2);
     Log.Appender.setBufferByteLimit(properties, ENTRY);
-    // While a follower processes a long message, it would seem to be unresponsive.
-    Log.Appender.setBufferElementLimit(properties, 256);
-    Log.setWriteBufferSize(properties, SizeInBytes.valueOf(ENTRY.getSize() + 1024));
-    Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf("1MB"));
     // Followers learn of a commit with the next message, and LogSender sends one immediately.
     Log.setLogMetadataEnabled(properties, false);
-    // Ratis does not start snapshots here, because it counts entries but not bytes. AppliedLog
-    // starts them, and drops the log before them.
-    Log.setPurgeGap(properties, 1);
+    // LogReceiver keeps appends in order, without the JVM's common pool.
+    Log.setAppendEntriesComposeEnabled(properties, false);
   }
 
   private static TimeDuration time(Duration duration) {

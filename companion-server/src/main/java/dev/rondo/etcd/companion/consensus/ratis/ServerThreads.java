@@ -5,30 +5,29 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Starts and ends the threads of one server. All must end soon when the server is closed, but Ratis
- * waits for some of them until they happen to wake up, and does not wait for others at all.
+ * does not wait for all of them.
  *
  * <p>All threads are in one thread group, because a thread inherits the group of its creator. The
  * names of threads that serve one member begin with the name of the member.
  */
 final class ServerThreads {
-  private static final String LOG_WRITER = "-SegmentedRaftLogWorker";
   private static final long CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final long POLL_MILLIS = 2;
 
-  private final ThreadGroup group;
+  private final ReportingGroup group;
   private final String prefix;
 
   /**
    * @param peer the member's name in Ratis
+   * @param failed is told if a thread dies because the JVM has run out of memory
    */
-  ServerThreads(String peer) {
-    group = new ThreadGroup("member-" + peer);
+  ServerThreads(String peer, Consumer<Throwable> failed) {
+    group = new ReportingGroup("member-" + peer, failed);
     prefix = peer + "@";
   }
 
@@ -51,35 +50,13 @@ final class ServerThreads {
     thread.check();
   }
 
-  /**
-   * Closes a server and waits until its threads have ended.
-   *
-   * @param isLogClosed whether nothing more can be written to the log
-   */
-  void close(RaftServer server, BooleanSupplier isLogClosed)
-      throws IOException, InterruptedException {
+  /** Closes a server and waits until its threads have ended. */
+  void close(RaftServer server) throws IOException, InterruptedException {
+    group.failed = error -> {}; // JDK 17 never releases a group, nor what it refers to
     var close = begin(server::close);
-    while (close.isAlive()) {
-      if (isLogClosed.getAsBoolean()) {
-        wakeLogWriter();
-      }
-      close.join(POLL_MILLIS);
-    }
+    close.join();
     close.check();
     endRest();
-  }
-
-  /**
-   * Interrupts the log writer while it waits for work, because it sleeps for a second at a time. It
-   * must not be interrupted while it writes, because that closes its file.
-   */
-  private void wakeLogWriter() {
-    for (var thread : alive()) {
-      if (thread.getName().endsWith(LOG_WRITER)
-          && thread.getState() == Thread.State.TIMED_WAITING) {
-        thread.interrupt();
-      }
-    }
   }
 
   /**
@@ -114,6 +91,24 @@ final class ServerThreads {
     var thread = new StepThread(group, serverAction);
     thread.start();
     return thread;
+  }
+
+  private static final class ReportingGroup extends ThreadGroup {
+    private volatile Consumer<Throwable> failed;
+
+    ReportingGroup(String name, Consumer<Throwable> failed) {
+      super(name);
+      this.failed = failed;
+    }
+
+    @Override
+    public void uncaughtException(Thread thread, Throwable failure) {
+      if (failure instanceof OutOfMemoryError) {
+        failed.accept(failure);
+      } else {
+        super.uncaughtException(thread, failure);
+      }
+    }
   }
 
   private static final class StepThread extends Thread {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * A state machine whose state is all lines of all entries in their order. Checks that no entry is
  * left out.
  */
-final class Ledger implements StateMachine {
+public final class Ledger implements StateMachine {
   private final List<String> entries = new ArrayList<>(); // guarded by this, like the next three
   private long lastIndex;
   private long lastTerm;
@@ -27,8 +27,7 @@ final class Ledger implements StateMachine {
 
   final List<KnownLeader> leaderships = new CopyOnWriteArrayList<>();
   final AtomicInteger loads = new AtomicInteger();
-  final AtomicInteger saves = new AtomicInteger();
-  volatile @Nullable Runnable whileSaving;
+  public volatile @Nullable Runnable whileSaving;
 
   @Override
   public synchronized void apply(long index, long term, ByteString entry) {
@@ -58,7 +57,6 @@ final class Ledger implements StateMachine {
           data.writeUTF(entry);
         }
         data.flush();
-        saves.incrementAndGet();
       }
 
       @Override
@@ -88,8 +86,8 @@ final class Ledger implements StateMachine {
   }
 
   @Override
-  public void logFailed(Throwable why) {
-    throw new AssertionError("the log cannot be written", why);
+  public void failed(Throwable why) {
+    throw new AssertionError("the member has failed", why);
   }
 
   @Override
@@ -98,7 +96,7 @@ final class Ledger implements StateMachine {
         ByteString.copyFromUtf8(message.toStringUtf8() + " from " + from));
   }
 
-  synchronized List<String> entries() {
+  public synchronized List<String> entries() {
     return List.copyOf(entries);
   }
 
@@ -106,7 +104,7 @@ final class Ledger implements StateMachine {
     return entries.size();
   }
 
-  synchronized @Nullable String gap() {
+  public synchronized @Nullable String gap() {
     return gap;
   }
 }

@@ -8,13 +8,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.companion.consensus.Configuration;
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A member has taken entries, but its answer was lost, and nobody writes any more. */
 final class LostAnswerTest {
-  @TempDir private Path directory;
 
   @Test
   void leadershipIsHandedToAFollowerWhoseAnswerWasLost() throws Exception {
@@ -52,7 +49,7 @@ final class LostAnswerTest {
   }
 
   private TestCluster cluster() {
-    var cluster = new TestCluster(directory, ConsensusTimings.CI).startVoters(3);
+    var cluster = new TestCluster(ConsensusTimings.CI).startVoters(3);
     cluster.leaderOf(cluster.members());
     return cluster;
   }

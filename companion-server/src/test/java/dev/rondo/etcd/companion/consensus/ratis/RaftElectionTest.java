@@ -11,16 +11,13 @@ import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
 import dev.rondo.etcd.companion.consensus.KnownLeader;
 import dev.rondo.etcd.companion.consensus.NotProposedException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class RaftElectionTest {
-  @TempDir private Path directory;
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 5})
@@ -51,8 +48,7 @@ final class RaftElectionTest {
 
   @Test
   void withoutPreVoteAnIsolatedFollowerRaisesTheTerm() {
-    try (var cluster =
-        new TestCluster(directory, ConsensusTimings.CI, false, 1_000_000, 0).startVoters(3)) {
+    try (var cluster = new TestCluster(ConsensusTimings.CI, false, 0).startVoters(3)) {
       long term = cluster.leaderOf(cluster.members()).leadership().term();
       long isolated = cluster.follower();
 
@@ -166,7 +162,7 @@ final class RaftElectionTest {
   }
 
   private TestCluster cluster() {
-    return new TestCluster(directory, ConsensusTimings.CI);
+    return new TestCluster(ConsensusTimings.CI);
   }
 
   private static void awaitThatNobodyIsKnownTo(TestCluster cluster, long member) {

@@ -13,18 +13,14 @@ import dev.rondo.etcd.companion.consensus.ConsensusTimings;
 import dev.rondo.etcd.companion.consensus.NotProposedException;
 import dev.rondo.etcd.companion.consensus.NotProposedException.NotProposedReason;
 import dev.rondo.etcd.companion.consensus.ProposalOutcomeUnknownException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 final class RatisProposalTest {
   private static final ByteString ENTRY = ByteString.copyFromUtf8("entry");
-
-  @TempDir private Path directory;
 
   @Test
   void allMembersApplyTheSameEntriesOnceInOneOrderWhoeverProposes() throws Exception {
@@ -57,14 +53,8 @@ final class RatisProposalTest {
   void followersHearOfACommitAtOnceAndNotWithTheNextHeartbeat() throws Exception {
     var slow = Duration.ofSeconds(10);
     var consensusTimings =
-        new ConsensusTimings(
-            slow.multipliedBy(3),
-            slow.multipliedBy(4),
-            slow,
-            slow.dividedBy(500),
-            slow.dividedBy(100),
-            slow);
-    try (var cluster = new TestCluster(directory, consensusTimings).startVoters(3)) {
+        new ConsensusTimings(slow.multipliedBy(3), slow.multipliedBy(4), slow, slow);
+    try (var cluster = new TestCluster(consensusTimings).startVoters(3)) {
       get(cluster.leader().propose(ENTRY));
 
       await().atMost(slow.dividedBy(2)).untilAsserted(() -> cluster.awaitLedgersOfSize(1));
@@ -173,7 +163,7 @@ final class RatisProposalTest {
   }
 
   private TestCluster cluster(int count) {
-    var cluster = new TestCluster(directory, ConsensusTimings.CI).startVoters(count);
+    var cluster = new TestCluster(ConsensusTimings.CI).startVoters(count);
     cluster.leaderOf(cluster.members());
     return cluster;
   }

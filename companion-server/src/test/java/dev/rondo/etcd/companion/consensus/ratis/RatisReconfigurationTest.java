@@ -11,18 +11,14 @@ import dev.rondo.etcd.companion.consensus.Configuration;
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
 import dev.rondo.etcd.companion.consensus.NotProposedException;
 import dev.rondo.etcd.companion.consensus.NotProposedException.NotProposedReason;
-import java.nio.file.Path;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 final class RatisReconfigurationTest {
   private static final Configuration THREE = Configuration.of(Set.of(1L, 2L, 3L));
   private static final Configuration THREE_AND_LEARNER =
       new Configuration(Set.of(1L, 2L, 3L), Set.of(4L));
   private static final Configuration FOUR = Configuration.of(Set.of(1L, 2L, 3L, 4L));
-
-  @TempDir private Path directory;
 
   @Test
   void aLearnerJoinsCatchesUpAndIsPromoted() throws Exception {
@@ -167,7 +163,7 @@ final class RatisReconfigurationTest {
   }
 
   private TestCluster cluster(int count) {
-    var cluster = new TestCluster(directory, ConsensusTimings.CI).startVoters(count);
+    var cluster = new TestCluster(ConsensusTimings.CI).startVoters(count);
     cluster.leaderOf(cluster.members());
     return cluster;
   }

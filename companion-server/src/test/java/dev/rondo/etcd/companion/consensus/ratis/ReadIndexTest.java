@@ -12,13 +12,10 @@ import dev.rondo.etcd.companion.consensus.Configuration;
 import dev.rondo.etcd.companion.consensus.Consensus;
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
 import dev.rondo.etcd.companion.consensus.NotConfirmedException;
-import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 final class ReadIndexTest {
-  @TempDir private Path directory;
 
   @Test
   void coversWhatWasCommittedBeforeOnLeaderFollowersAndLearner() throws Exception {
@@ -90,7 +87,7 @@ final class ReadIndexTest {
 
   @Test
   void oneMemberAloneConfirmsAtOnce() throws Exception {
-    try (var cluster = new TestCluster(directory, ConsensusTimings.CI).startVoters(1)) {
+    try (var cluster = new TestCluster(ConsensusTimings.CI).startVoters(1)) {
       cluster.propose(1, "entry");
 
       assertThat(cluster.member(1).readIndex())
@@ -108,7 +105,7 @@ final class ReadIndexTest {
   }
 
   private TestCluster cluster() {
-    var cluster = new TestCluster(directory, ConsensusTimings.CI).startVoters(3);
+    var cluster = new TestCluster(ConsensusTimings.CI).startVoters(3);
     cluster.leaderOf(cluster.members());
     return cluster;
   }

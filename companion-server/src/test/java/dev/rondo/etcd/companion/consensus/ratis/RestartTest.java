@@ -6,21 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 final class RestartTest {
-  @TempDir private Path directory;
 
   @Test
   void eachMemberMayBeKilledAndStartedAgain() throws Exception {
-    try (var cluster = new TestCluster(directory, ConsensusTimings.CI).startVoters(3)) {
+    try (var cluster = new TestCluster(ConsensusTimings.CI).startVoters(3)) {
       int lines = 0;
       for (long victim = 1; victim <= 3; victim++) {
         cluster.leaderOf(cluster.members());
@@ -37,7 +31,7 @@ final class RestartTest {
 
   @Test
   void allMembersMayBeKilledAndStartedAgain() throws Exception {
-    try (var cluster = new TestCluster(directory, ConsensusTimings.CI).startVoters(3)) {
+    try (var cluster = new TestCluster(ConsensusTimings.CI).startVoters(3)) {
       long term = cluster.leader().leadership().term();
       cluster.proposeMany(1, "entry ", 1_000);
 
@@ -52,7 +46,7 @@ final class RestartTest {
 
   @Test
   void aLoneMemberKeepsEverything() throws Exception {
-    try (var cluster = new TestCluster(directory, ConsensusTimings.CI).startVoters(1)) {
+    try (var cluster = new TestCluster(ConsensusTimings.CI).startVoters(1)) {
       cluster.propose(1, "entry");
 
       cluster.kill(1);
@@ -63,29 +57,21 @@ final class RestartTest {
   }
 
   @Test
-  void twentyClustersLeaveNoThreadAndNoFileButTheirOwn() throws Exception {
-    startAndStop(0); // what the first one needs for all, it may leave
+  void twentyClustersLeaveNoThread() throws Exception {
+    startAndStop(); // what the first one needs for all, it may leave
     var before = threads();
 
     for (int round = 1; round <= 20; round++) {
-      startAndStop(round);
+      startAndStop();
     }
 
     await().atMost(PATIENCE).untilAsserted(() -> assertThat(threads()).isSubsetOf(before));
   }
 
-  private void startAndStop(int round) throws Exception {
-    var files = directory.resolve("cluster " + round);
-    try (var cluster = new TestCluster(files, ConsensusTimings.CI).startVoters(3)) {
+  private static void startAndStop() throws Exception {
+    try (var cluster = new TestCluster(ConsensusTimings.CI).startVoters(3)) {
       cluster.propose(1, "entry");
       cluster.kill(2);
-    }
-    assertThat(fileNames(files)).containsExactlyInAnyOrder("1", "2", "3");
-  }
-
-  private static List<String> fileNames(Path directory) throws IOException {
-    try (var files = Files.list(directory)) {
-      return files.map(file -> file.getFileName().toString()).toList();
     }
   }
 
@@ -98,7 +84,7 @@ final class RestartTest {
 
   @Test
   void aSecondCloseIsHarmless() {
-    try (var cluster = new TestCluster(directory, ConsensusTimings.CI).startVoters(1)) {
+    try (var cluster = new TestCluster(ConsensusTimings.CI).startVoters(1)) {
       cluster.member(1).close();
       cluster.member(1).close();
 

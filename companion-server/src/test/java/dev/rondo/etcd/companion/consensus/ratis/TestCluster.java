@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.consensus.Configuration;
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
+import dev.rondo.etcd.companion.consensus.Journal;
 import dev.rondo.etcd.companion.consensus.KnownLeader;
 import dev.rondo.etcd.companion.consensus.MemberSettings;
 import dev.rondo.etcd.companion.consensus.Network;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,29 +35,21 @@ final class TestCluster implements AutoCloseable {
   static final int LINES = 100;
 
   final Network<RatisConsensus> network = new Network<>();
-  private final Path directory;
   private final ConsensusTimings consensusTimings;
   private final boolean preVote;
-  private final int snapshotEntries;
   private final int keptEntries;
   private final Map<Long, RatisConsensus> running = new ConcurrentSkipListMap<>();
+  private final Map<Long, MemberMemory> memories = new ConcurrentSkipListMap<>();
   private final Map<Long, Ledger> ledgers = new ConcurrentSkipListMap<>();
   private final Map<Long, Configuration> initials = new ConcurrentSkipListMap<>();
 
-  TestCluster(Path directory, ConsensusTimings consensusTimings) {
-    this(directory, consensusTimings, true, 1_000_000, 0);
+  TestCluster(ConsensusTimings consensusTimings) {
+    this(consensusTimings, true, 1_000_000);
   }
 
-  TestCluster(
-      Path directory,
-      ConsensusTimings consensusTimings,
-      boolean preVote,
-      int snapshotEntries,
-      int keptEntries) {
-    this.directory = directory;
+  TestCluster(ConsensusTimings consensusTimings, boolean preVote, int keptEntries) {
     this.consensusTimings = consensusTimings;
     this.preVote = preVote;
-    this.snapshotEntries = snapshotEntries;
     this.keptEntries = keptEntries;
   }
 
@@ -69,6 +61,7 @@ final class TestCluster implements AutoCloseable {
         .map(member -> CompletableFuture.runAsync(() -> start(member, voters)))
         .toList()
         .forEach(CompletableFuture::join);
+    member(1).campaign();
     leaderOf(voters.voters());
     return this;
   }
@@ -90,13 +83,17 @@ final class TestCluster implements AutoCloseable {
         new MemberSettings(
             member,
             Objects.requireNonNull(initials.get(member)),
-            directory.resolve(Long.toString(member)),
             consensusTimings,
             preVote,
-            snapshotEntries,
             keptEntries);
     try {
-      var started = RatisConsensus.start(settings, network, ledger);
+      var started =
+          RatisConsensus.start(
+              settings,
+              network,
+              ledger,
+              memories.computeIfAbsent(member, id -> new MemberMemory()),
+              Journal.NONE);
       synchronized (this) {
         ledgers.put(member, ledger);
         running.put(member, started);

@@ -6,60 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.wire.CompactionRequest;
-import java.io.File;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Large values: a log of few entries takes much space. */
-class DiskUseTest {
+class LargeEntriesTest {
   private static final long MB = 1 << 20;
-
-  @TempDir Path folder;
-
-  @Test
-  void theLogOfValuesThatWereOverwrittenIsDropped() {
-    try (var cluster = new RatisCluster(folder, 10_000, 1)) {
-      overwrite(cluster.leader(), 80);
-
-      // At most 32 MB since the last snapshot, 16 MB before it, and the snapshot.
-      awaitLessThan(60);
-    }
-  }
-
-  @Test
-  void theLogOfAFormerLifeCountsToo() {
-    try (var cluster = new RatisCluster(folder, 10_000, 1)) {
-      var before = cluster.leader();
-      overwrite(before, 25);
-      cluster.kill(1);
-      before.saveState();
-      cluster.restart(1);
-
-      overwrite(cluster.leader(), 25);
-
-      awaitLessThan(40);
-    }
-  }
-
-  @Test
-  void defragmentationGivesTheSpaceOfWhatWasCompactedBack() {
-    try (var cluster = new RatisCluster(folder, 10_000, 1)) {
-      overwrite(cluster.leader(), 30);
-
-      await(cluster.leader().defragment());
-
-      awaitLessThan(25);
-    }
-  }
 
   @Test
   void onlyAFollowerThatWasCutOffIsSentASnapshot() {
-    try (var cluster = new RatisCluster(folder, 10_000, 1, 2, 3)) {
+    try (var cluster = new RatisCluster(1_000, 1, 2, 3)) {
       var leader = cluster.leader();
       var away = cluster.follower();
       var loads = new AtomicInteger();
@@ -90,16 +48,5 @@ class DiskUseTest {
         await(engine.compact(CompactionRequest.newBuilder().setRevision(revision).build()));
       }
     }
-  }
-
-  private void awaitLessThan(int megabytes) {
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(20))
-        .untilAsserted(() -> assertThat(size(folder.toFile())).isLessThan(megabytes * MB));
-  }
-
-  private static long size(File file) {
-    var files = file.listFiles();
-    return files == null ? file.length() : Arrays.stream(files).mapToLong(DiskUseTest::size).sum();
   }
 }

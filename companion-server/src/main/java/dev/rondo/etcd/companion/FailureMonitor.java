@@ -1,0 +1,138 @@
+package dev.rondo.etcd.companion;
+
+import java.io.IOException;
+import java.lang.ref.Reference;
+import java.lang.ref.SoftReference;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Waits for a failure after which a cluster cannot go on, and then ends the cluster. Members share
+ * the heap and the disk, so the failure of one is that of all.
+ *
+ * <p>Libraries swallow an {@link OutOfMemoryError} in many places, so this class also watches the
+ * heap itself: the JVM clears all soft references before it throws one.
+ */
+final class FailureMonitor implements AutoCloseable {
+  private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long HEAP = Runtime.getRuntime().maxMemory();
+
+  /** The heap counts as full if it has no room for a few of the largest requests. */
+  private static final int ROOM_BYTES = (int) Math.min(8 << 20, HEAP / 16);
+
+  /** Large enough to have a region of the G1 collector to itself, which frees only whole ones. */
+  private static final int RESERVE_BYTES = (int) Math.min(16 << 20, Math.max(1 << 20, HEAP / 2048));
+
+  private static final int ATTEMPTS = 40;
+
+  private final @Nullable Path dataDir;
+  private final AtomicReference<byte @Nullable []> reserve =
+      new AtomicReference<>(new byte[RESERVE_BYTES]);
+  private SoftReference<Object> sentinel = new SoftReference<>(new Object()); // for the thread
+  private volatile @Nullable Throwable cause;
+  private volatile @Nullable Thread thread;
+  private volatile boolean isClosed;
+
+  FailureMonitor(@Nullable Path dataDir) {
+    this.dataDir = dataDir;
+  }
+
+  /** Starts the thread that calls the listener after a failure, and then {@code endCluster}. */
+  void start(Consumer<? super IllegalStateException> listener, Runnable endCluster) {
+    var started = new Thread(() -> run(listener, endCluster), "companion-failures");
+    started.setDaemon(true);
+    thread = started;
+    started.start();
+  }
+
+  /** Reports a failure; only the first counts. Needs no memory. */
+  synchronized void report(Throwable failure) {
+    if (cause == null) {
+      cause = failure;
+      LockSupport.unpark(thread);
+    }
+  }
+
+  /** Throws the failure if there was one. */
+  void check() {
+    var failure = cause;
+    if (failure != null) {
+      throw explain(failure);
+    }
+  }
+
+  private void run(Consumer<? super IllegalStateException> listener, Runnable endCluster) {
+    // Created now, while there is memory.
+    Runnable notifying = () -> listener.accept(explain(Objects.requireNonNull(cause)));
+    while (cause == null && !isClosed) {
+      LockSupport.parkNanos(PERIOD_NANOS);
+      checkHeap();
+    }
+    reserve.set(null);
+    if (!isClosed) {
+      try {
+        insist(notifying);
+      } finally {
+        insist(endCluster);
+      }
+    }
+  }
+
+  private void checkHeap() {
+    try {
+      if (sentinel.get() == null) {
+        Reference.reachabilityFence(new byte[ROOM_BYTES]);
+        sentinel = new SoftReference<>(new Object());
+      }
+    } catch (OutOfMemoryError e) {
+      report(e);
+    }
+  }
+
+  /** Retries a task for which other threads have left no memory. */
+  private static void insist(Runnable task) {
+    for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
+      try {
+        task.run();
+        return;
+      } catch (OutOfMemoryError e) {
+        LockSupport.parkNanos(PERIOD_NANOS);
+      }
+    }
+    task.run();
+  }
+
+  /** Returns whether a lack of memory is the reason of a failure, directly or not. */
+  static boolean isOutOfMemory(@Nullable Throwable failure) {
+    return failure != null
+        && (failure instanceof OutOfMemoryError || isOutOfMemory(failure.getCause()));
+  }
+
+  /** Returns an exception whose message explains a failure to the user. */
+  IllegalStateException explain(Throwable failure) {
+    String reason;
+    if (isOutOfMemory(failure)) {
+      reason =
+          "the JVM is out of memory with a heap of "
+              + (HEAP >> 20)
+              + " MiB: give it more with -Xmx, or lower the quota";
+    } else if (failure instanceof IOException && dataDir != null) {
+      reason = "it cannot write to the data directory " + dataDir + ": " + failure.getMessage();
+    } else {
+      reason = "of an internal error: " + failure;
+    }
+    return new IllegalStateException("the cluster has stopped because " + reason, failure);
+  }
+
+  /** Does not wait for the thread, whose listener may be waiting for the caller. */
+  @Override
+  public void close() {
+    isClosed = true;
+    LockSupport.unpark(thread);
+  }
+}

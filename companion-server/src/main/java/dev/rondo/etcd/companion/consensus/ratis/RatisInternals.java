@@ -1,0 +1,101 @@
+package dev.rondo.etcd.companion.consensus.ratis;
+
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorage;
+
+/**
+ * Gives a server of Ratis another log and keeps it away from files. Ratis has no API for that, so
+ * this class, and no other, uses its private members. It finds them all when a member starts.
+ */
+final class RatisInternals {
+  private final RaftServer.Division division;
+  private final Object state;
+  private final Object role;
+  private final Method submitUpdateCommitEvent;
+  private final Method updateConfiguration;
+  private final Method getLeaderState;
+  private final Method checkReady;
+
+  RatisInternals(RaftServer.Division division) {
+    this.division = division;
+    try {
+      state = read(division, "state");
+      role = read(division, "role");
+      var leaderState = Class.forName("org.apache.ratis.server.impl.LeaderStateImpl");
+      submitUpdateCommitEvent = method(division.getClass(), "submitUpdateCommitEvent");
+      updateConfiguration = method(state.getClass(), "updateConfiguration", List.class);
+      getLeaderState = method(role.getClass(), "getLeaderState");
+      checkReady = method(leaderState, "checkReady", LogEntryProto.class);
+    } catch (ReflectiveOperationException e) {
+      throw otherVersion(e);
+    }
+  }
+
+  /** Sets the log, and a storage that is never opened. Call it before the server starts. */
+  void use(RaftLog log) throws IOException {
+    var storage = RaftStorage.newBuilder().setDirectory(RatisProperties.NO_DIRECTORY).build();
+    try {
+      memoize(read(state, "log"), log);
+      memoize(read(state, "raftStorage"), storage);
+    } catch (ReflectiveOperationException e) {
+      throw otherVersion(e);
+    }
+  }
+
+  /** Makes the leader check whether it can commit more. */
+  void leaderAppended() {
+    invoke(submitUpdateCommitEvent, division);
+  }
+
+  /** Replaces the configurations from the first of these entries on by those among them. */
+  void configure(List<LogEntryProto> entries) {
+    invoke(updateConfiguration, state, entries);
+  }
+
+  /** Makes the leader ready if this configuration is the first entry of its term. */
+  void configurationApplied(LogEntryProto entry) {
+    ((Optional<?>) invoke(getLeaderState, role))
+        .ifPresent(leader -> invoke(checkReady, leader, entry));
+  }
+
+  private static void memoize(Object supplier, Object value) throws ReflectiveOperationException {
+    field(supplier.getClass().getSuperclass(), "value").set(supplier, value);
+  }
+
+  private static Object read(Object owner, String name) throws ReflectiveOperationException {
+    return field(owner.getClass(), name).get(owner);
+  }
+
+  private static Field field(Class<?> type, String name) throws NoSuchFieldException {
+    var field = type.getDeclaredField(name);
+    field.setAccessible(true);
+    return field;
+  }
+
+  private static Method method(Class<?> type, String name, Class<?>... parameters)
+      throws NoSuchMethodException {
+    var method = type.getDeclaredMethod(name, parameters);
+    method.setAccessible(true);
+    return method;
+  }
+
+  private static Object invoke(Method method, Object target, Object... arguments) {
+    try {
+      return method.invoke(target, arguments);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("Ratis failed in " + method.getName(), e);
+    }
+  }
+
+  private static IllegalStateException otherVersion(ReflectiveOperationException cause) {
+    return new IllegalStateException(
+        "the companion needs the version of Apache Ratis that its POM names", cause);
+  }
+}

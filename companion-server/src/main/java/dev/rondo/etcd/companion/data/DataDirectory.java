@@ -1,0 +1,92 @@
+package dev.rondo.etcd.companion.data;
+
+import dev.rondo.etcd.companion.consensus.Journal;
+import dev.rondo.etcd.companion.consensus.ReplicatedState;
+import dev.rondo.etcd.companion.consensus.StateSnapshot;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+
+/**
+ * An open data directory. Closing its journal releases it.
+ *
+ * @param founders the ids of the members with which the cluster was created, in their order
+ */
+public record DataDirectory(List<Long> founders, Journal journal) {
+
+  /**
+   * Restores the state that a disk has. If it has none, stores that of a new cluster first.
+   *
+   * @param newFounders the members of a new cluster; a stored one must have had as many
+   * @param state the state of a new cluster, which the stored one replaces
+   * @throws IllegalStateException with the reason if the disk cannot be used; it is closed then
+   */
+  public static DataDirectory open(
+      Disk disk, List<Long> newFounders, ReplicatedState state, JournalSettings settings) {
+    try {
+      if (!disk.names().contains(IdentityFile.NAME)) {
+        create(disk, newFounders, state);
+      }
+      var founders = IdentityFile.read(disk);
+      if (founders.size() != newFounders.size()) {
+        throw new IOException(
+            "it was created for "
+                + founders.size()
+                + (founders.size() == 1 ? " member" : " members")
+                + ", not for "
+                + newFounders.size());
+      }
+      var end = JournalReader.restore(disk, state);
+      disk.forceNames(); // the snapshot's name, in case its writer was killed before it did so
+      JournalSegment.deleteCovered(end.snapshotIndex(), disk);
+      AtomicFile.cleanUp(disk);
+      return new DataDirectory(founders, new DiskJournal(disk, settings, end));
+    } catch (IOException | RuntimeException e) {
+      closeAfter(e, disk);
+      throw refusal(disk.toString(), e);
+    } catch (Error e) {
+      closeAfter(e, disk);
+      throw e;
+    }
+  }
+
+  /** Writes the identity last, so that the next start repeats a creation that was interrupted. */
+  private static void create(Disk disk, List<Long> founders, ReplicatedState state)
+      throws IOException {
+    if (hasData(disk)) {
+      throw new NoSuchFileException(IdentityFile.NAME);
+    }
+    JournalSegment.FIRST.open(disk, 0).close();
+    try (var empty = new StateSnapshot(0, 0, state.prepare())) {
+      SnapshotFile.write(disk, empty);
+    }
+    IdentityFile.write(disk, founders);
+  }
+
+  private static boolean hasData(Disk disk) throws IOException {
+    var segments = JournalSegment.all(disk);
+    return segments.equals(List.of(JournalSegment.FIRST))
+        ? disk.size(JournalSegment.FIRST.name()) > 0
+        : !segments.isEmpty() || disk.names().contains(SnapshotFile.NAME);
+  }
+
+  private static void closeAfter(Throwable failure, Disk disk) {
+    try {
+      disk.close();
+    } catch (IOException e) {
+      failure.addSuppressed(e);
+    }
+  }
+
+  static IllegalStateException refusal(String directory, Exception cause) {
+    var reason = cause.getMessage(); // of the two below, only the name of a file
+    if (cause instanceof NoSuchFileException) {
+      reason += " is missing";
+    } else if (cause instanceof AccessDeniedException) {
+      reason += " (Permission denied)";
+    }
+    return new IllegalStateException(
+        "cannot use the data directory " + directory + ": " + reason, cause);
+  }
+}

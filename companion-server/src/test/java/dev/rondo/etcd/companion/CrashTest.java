@@ -1,0 +1,77 @@
+package dev.rondo.etcd.companion;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.rondo.etcd.companion.data.ForgetfulDisk;
+import dev.rondo.etcd.testing.CapturedLog;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The JVM is killed, or the power is cut, under load. */
+@Timeout(600)
+@ExtendWith(CapturedLog.class)
+class CrashTest {
+  private static final int CRASHES = Boolean.getBoolean("rondo.long") ? 20 : 2;
+
+  /** So few that many crashes hit a snapshot. */
+  private static final int SNAPSHOT_ENTRIES = 30;
+
+  private final AcknowledgedWrites writes = new AcknowledgedWrites();
+  @TempDir private Path home;
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aKilledProcessLosesNoKeyLeaseOrLock(int members) throws IOException {
+    for (int crashes = 0; crashes <= CRASHES; crashes++) {
+      try (var process =
+          new ClusterProcess(
+              home, "members=" + members, "dataDir=data", "snapshotEntries=" + SNAPSHOT_ENTRIES)) {
+        writes.assertKeptBy(process.endpoints());
+        if (crashes < CRASHES) {
+          writes.writeUntil(process.endpoints(), process::close);
+        }
+      }
+    }
+  }
+
+  @Test
+  void aKilledProcessWithoutADataDirectoryLeavesNoFile() throws IOException {
+    try (var process =
+        new ClusterProcess(home, "members=3", "snapshotEntries=" + SNAPSHOT_ENTRIES)) {
+      writes.writeUntil(process.endpoints(), process::close);
+    }
+
+    assertThat(home).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aPowerCutLosesNoKeyLeaseOrLock(int members) {
+    cutPower(CompanionCluster.builder().members(members).snapshotEntries(SNAPSHOT_ENTRIES));
+  }
+
+  @Test
+  void aPowerCutLosesWritesWithoutFsync() {
+    assertThatThrownBy(() -> cutPower(CompanionCluster.builder().fsync(false)))
+        .hasMessageContaining("lost keys and leases");
+  }
+
+  private void cutPower(CompanionClusterBuilder builder) {
+    var next = new ForgetfulDisk();
+    for (int crashes = 0; crashes <= CRASHES; crashes++) {
+      var disk = next;
+      try (var cluster = builder.dataDir(home).start(path -> disk)) {
+        writes.assertKeptBy(cluster.endpoints());
+        writes.writeUntil(cluster.endpoints(), disk::switchOff);
+      }
+      next = disk.afterPowerCut();
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package dev.rondo.etcd.companion;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.rondo.etcd.wire.LeaseGrantRequest;
+import dev.rondo.etcd.wire.MemberRemoveRequest;
+import dev.rondo.etcd.wire.ResponseHeader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class DataDirTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  @TempDir private Path home;
+
+  private Path directory() {
+    return home.resolve("new").resolve("data");
+  }
+
+  private CompanionClusterBuilder builder() {
+    return CompanionCluster.builder().dataDir(directory());
+  }
+
+  @Test
+  void theSameClusterReturnsUnderAnotherNameAndPort() {
+    ResponseHeader before;
+    try (var cluster = builder().fsync(false).start();
+        var client = CompanionClient.of(cluster.member(0))) {
+      before = client.kv().put(CompanionClient.put("key")).getHeader();
+    }
+    var urls = List.of("http://one.invalid:1", "http://two.invalid:2");
+
+    try (var cluster =
+            builder().member(0, member -> member.name("other").advertiseAll(urls)).start();
+        var client = CompanionClient.of(cluster.member(0))) {
+      var after = client.kv().range(CompanionClient.range("key")).getHeader();
+
+      assertThat(after.getRaftTerm()).isGreaterThan(before.getRaftTerm());
+      assertThat(after).isEqualTo(before.toBuilder().setRaftTerm(after.getRaftTerm()).build());
+      assertThat(client.members().get(0).getName()).isEqualTo("other");
+      assertThat(client.members().get(0).getClientURLsList()).isEqualTo(urls);
+    }
+  }
+
+  @Test
+  void aRestoredLeaseExpiresWithItsKey() {
+    try (var cluster = builder().start();
+        var client = CompanionClient.of(cluster.member(0))) {
+      client.leases().leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(3).build());
+      client.kv().put(CompanionClient.put("key").toBuilder().setLease(7).build());
+    }
+
+    try (var cluster = builder().timings(Timings.FAST).start();
+        var client = CompanionClient.of(cluster.member(0))) {
+      var now = CompanionClient.range("key");
+      await().atMost(PATIENCE).until(() -> client.kv().range(now).getCount() == 0);
+      assertThat(client.kv().range(now.toBuilder().setRevision(2).build()).getCount()).isOne();
+    }
+  }
+
+  @Test
+  void addedMembersReturnAndRemovedOnesDoNot() {
+    var builder = builder().members(3).strictReconfiguration(false);
+    try (var cluster = builder.start();
+        var client = CompanionClient.of(cluster.member(0))) {
+      client.put("key", "value");
+      cluster.addMember();
+      cluster.addLearner();
+      client
+          .cluster()
+          .memberRemove(MemberRemoveRequest.newBuilder().setID(cluster.member(1).id()).build());
+    }
+
+    try (var cluster = builder.member(3, member -> member.name("added")).start()) {
+      assertThat(cluster.members())
+          .extracting(CompanionMember::name)
+          .containsExactly("m0", "m2", "added", "m4");
+      assertThat(cluster.members())
+          .filteredOn(CompanionMember::isLearner)
+          .containsExactly(cluster.member(3));
+
+      cluster.leader().kill(); // so that the added voter is needed
+      cluster.awaitReady(PATIENCE);
+      try (var client = CompanionClient.of(cluster.addMember())) {
+        assertThat(client.getLocally("key")).isEqualTo("value");
+      }
+    }
+  }
+
+  @Test
+  void refusesAnotherNumberOfMembers() {
+    builder().start().close();
+
+    assertRefused(builder().members(3), "it was created for 1 member, not for 3");
+    builder().start().close();
+  }
+
+  @Test
+  void refusesASecondClusterAndThenStillASecondProcess() {
+    try (var unused = builder().start()) {
+      assertRefused(builder(), "another cluster of this process uses it");
+
+      assertThatThrownBy(() -> new ClusterProcess(home, "dataDir=" + directory()).close())
+          .hasMessageContaining(
+              directory() + ": process " + ProcessHandle.current().pid() + " uses it");
+    }
+  }
+
+  @Test
+  void refusesADirectoryOfEtcd() throws IOException {
+    Files.createDirectories(directory().resolve("member").resolve("snap"));
+
+    assertRefused(builder(), "it belongs to etcd, whose files the companion cannot read");
+  }
+
+  @Test
+  void refusesAFile() throws IOException {
+    var file = Files.createFile(home.resolve("new"));
+
+    assertRefused(builder(), file + " is a file");
+  }
+
+  private void assertRefused(CompanionClusterBuilder builder, String reason) {
+    assertThatThrownBy(builder::start)
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessage("cannot use the data directory " + directory() + ": " + reason);
+  }
+}

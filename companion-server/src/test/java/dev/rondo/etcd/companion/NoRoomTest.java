@@ -1,0 +1,128 @@
+package dev.rondo.etcd.companion;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.rondo.etcd.companion.data.ForgetfulDisk;
+import dev.rondo.etcd.testing.CapturedLog;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The disk or the heap is full. */
+@Timeout(180)
+@ExtendWith(CapturedLog.class)
+class NoRoomTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  @TempDir private Path home;
+
+  @ParameterizedTest
+  @ValueSource(strings = {".journal", ".tmp"})
+  void aFullDiskEndsAllMembersAndLosesNothing(String suffix) {
+    var disk = new ForgetfulDisk();
+    var writes = new AcknowledgedWrites();
+    var failures = new CopyOnWriteArrayList<IllegalStateException>();
+    var builder =
+        CompanionCluster.builder()
+            .members(3)
+            .dataDir(home)
+            .snapshotEntries(30)
+            .onFailure(failures::add);
+
+    try (var cluster = builder.start(path -> disk)) {
+      writes.writeUntil(
+          cluster.endpoints(),
+          () -> {
+            disk.fillUp(name -> name.endsWith(suffix));
+            await()
+                .atMost(PATIENCE)
+                .until(() -> cluster.members().stream().noneMatch(CompanionMember::isRunning));
+          });
+      assertThatThrownBy(cluster.member(0)::restart)
+          .hasMessage("m0 cannot start: its cluster is closed");
+    }
+
+    assertThat(failures).extracting(Throwable::getMessage).containsExactly(diskIsFull());
+    disk.fillUp(name -> false);
+    try (var cluster = builder.start(path -> disk)) {
+      writes.assertKeptBy(cluster.endpoints());
+    }
+  }
+
+  @Test
+  void aFullDiskFailsTheStart() {
+    var disk = new ForgetfulDisk();
+    disk.fillUp(name -> name.endsWith(".journal"));
+
+    assertThatThrownBy(() -> CompanionCluster.builder().dataDir(home).start(path -> disk))
+        .hasMessage(diskIsFull());
+  }
+
+  private String diskIsFull() {
+    return "the cluster has stopped because it cannot write to the data directory "
+        + home
+        + ": No space left on device";
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void theDefaultQuotaIsReachedBeforeTheHeapIsFull(int members) throws IOException {
+    try (var process = new ClusterProcess(home, "members=" + members);
+        var client = CompanionClient.of(process.endpoints().get(0))) {
+      assertThat(fill(client).getDescription())
+          .isEqualTo("etcdserver: mvcc: database space exceeded");
+
+      assertThat(client.get("key")).isNotEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aFullHeapEndsAllMembers(int members) throws IOException {
+    try (var process = new ClusterProcess(home, "members=" + members, "quota=" + (1L << 30));
+        var client = CompanionClient.of(process.endpoints().get(0))) {
+      await().atMost(PATIENCE).until(() -> fill(client).getCode() == Status.Code.UNAVAILABLE);
+
+      assertThat(process.readLine())
+          .startsWith("the cluster has stopped because the JVM is out of memory with a heap of 1");
+      await()
+          .atMost(PATIENCE)
+          .until(() -> process.endpoints().stream().allMatch(NoRoomTest::isRefused));
+    }
+  }
+
+  private static boolean isRefused(String endpoint) {
+    var url = URI.create(endpoint);
+    try {
+      new Socket(url.getHost(), url.getPort()).close();
+      return false;
+    } catch (IOException e) {
+      return true;
+    }
+  }
+
+  /** Writes until that fails. */
+  private static Status fill(CompanionClient client) {
+    var value = "x".repeat(300_000);
+    try {
+      while (true) {
+        client.put("key", value);
+      }
+    } catch (StatusRuntimeException e) {
+      return e.getStatus();
+    }
+  }
+}

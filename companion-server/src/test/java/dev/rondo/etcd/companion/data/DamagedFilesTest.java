@@ -1,0 +1,121 @@
+package dev.rondo.etcd.companion.data;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.rondo.etcd.testing.CapturedLog;
+import java.io.IOException;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A snapshot of two entries, and three records of one entry each. */
+final class DamagedFilesTest {
+  private static final String JOURNAL = "companion-0000000000000003.journal";
+  private static final String REFUSAL = "cannot use the data directory forgetful: ";
+  private static final int RECORD = 33;
+
+  @RegisterExtension final CapturedLog log = new CapturedLog();
+  private final ForgetfulDisk closed = new ForgetfulDisk();
+  private final ForgetfulDisk crashed;
+
+  DamagedFilesTest() throws IOException {
+    try (var member = new JournaledLedger(closed)) {
+      member.commit(2);
+      member.save().join();
+      for (int i = 0; i < 3; i++) {
+        member.commit(1);
+      }
+      crashed = closed.afterPowerCut();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 4096})
+  void anEndThatIsCutOffAnywhereOrZeroedIsRepaired(int zeros) throws IOException {
+    for (int length = 0; length <= 3 * RECORD; length++) {
+      var disk = crashed.afterPowerCut();
+      disk.put(JOURNAL, Arrays.copyOf(Arrays.copyOf(disk.bytes(JOURNAL), length), length + zeros));
+
+      assertThat(JournaledLedger.restoredEntries(disk)).isEqualTo(2 + length / RECORD);
+    }
+    assertThat(log.text()).contains(JOURNAL + " in forgetful ends with an incomplete write of ");
+  }
+
+  @Test
+  void anyFlippedByteBeforeTheLastRecordIsRefused() throws IOException {
+    for (int at = 0; at < 2 * RECORD; at++) {
+      assertFlipRefused(crashed, JOURNAL, at, " is damaged at byte " + at / RECORD * RECORD);
+    }
+  }
+
+  @Test
+  void afterACleanEndAnyFlippedByteOfTheLastEntryIsRefusedToo() throws IOException {
+    for (int at = 2 * RECORD; at < 3 * RECORD; at++) {
+      assertFlipRefused(
+          closed, JOURNAL, at, " is damaged at byte 66, in the middle of the journal");
+    }
+  }
+
+  @Test
+  void anyFlippedByteOfTheSnapshotIsRefused() throws IOException {
+    for (int at = 0; at < closed.size(SnapshotFile.NAME); at++) {
+      assertFlipRefused(closed, SnapshotFile.NAME, at, " is damaged");
+    }
+  }
+
+  @Test
+  void theEndOfAnOlderSegmentIsTheMiddle() throws IOException {
+    crashed.put(new JournalSegment(6).name(), new byte[0]);
+
+    assertFlipRefused(crashed, JOURNAL, 3 * RECORD - 1, " is damaged at byte 66");
+  }
+
+  private static void assertFlipRefused(ForgetfulDisk intact, String name, int at, String reason)
+      throws IOException {
+    var disk = intact.afterPowerCut();
+    var bytes = disk.bytes(name);
+    bytes[at] = (byte) ~bytes[at];
+    disk.put(name, bytes);
+
+    assertThatThrownBy(() -> new JournaledLedger(disk))
+        .hasMessageStartingWith(REFUSAL + name + reason);
+    assertThat(disk.bytes(name)).isEqualTo(bytes);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "companion.properties, companion.properties is missing",
+    "companion.snapshot, companion.snapshot is missing",
+    JOURNAL + ", entry 3 of the journal is missing"
+  })
+  void aMissingFileIsRefused(String name, String reason) throws IOException {
+    closed.delete(name);
+
+    assertThatThrownBy(() -> new JournaledLedger(closed)).hasMessage(REFUSAL + reason);
+  }
+
+  @Test
+  void aGapBetweenSegmentsIsRefused() {
+    closed.put(new JournalSegment(9).name(), new byte[0]);
+
+    assertThatThrownBy(() -> new JournaledLedger(closed))
+        .hasMessage(REFUSAL + "entry 6 of the journal is missing");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "format, 'it has format 2, and this version of the companion reads format 1'",
+    "founders, companion.properties is damaged"
+  })
+  void anotherIdentityIsRefused(String property, String reason) throws IOException {
+    var text = new String(closed.bytes(IdentityFile.NAME), UTF_8);
+    closed.put(IdentityFile.NAME, text.replace(property + "=1", property + "=2").getBytes(UTF_8));
+
+    assertThatThrownBy(() -> new JournaledLedger(closed)).hasMessage(REFUSAL + reason);
+  }
+}
