@@ -57,6 +57,7 @@ import dev.rondo.etcd.wire.StatusResponse;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -336,6 +337,11 @@ public final class Engine implements AutoCloseable {
             ? ""
             : "memberID:%s ".formatted(Long.toUnsignedString(alarm.getMemberID()));
     return "%salarm:%s ".formatted(member, alarm.getAlarm());
+  }
+
+  /** Returns the alarms that this member knows of. */
+  public List<AlarmMember> alarms() {
+    return table.alarms(AlarmType.NONE);
   }
 
   public CompletableFuture<AlarmResponse> alarm(AlarmRequest request) {

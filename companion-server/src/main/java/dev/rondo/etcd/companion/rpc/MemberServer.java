@@ -1,6 +1,8 @@
 package dev.rondo.etcd.companion.rpc;
 
 import dev.rondo.etcd.companion.engine.Engine;
+import dev.rondo.etcd.companion.http.HttpApi;
+import dev.rondo.etcd.companion.http.StatusPage;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
@@ -16,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -26,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The gRPC server of one member. It exists as long as the member, keeps its port across restarts,
- * and can simulate faults.
+ * The gRPC and HTTP server of one member. It exists as long as the member, keeps its port across
+ * restarts, and can simulate faults.
  *
  * <p>While the server is {@linkplain #pause paused}, responses to requests that it has received are
  * buffered, limited by the flow-control window of each stream.
@@ -102,10 +105,13 @@ public final class MemberServer implements AutoCloseable {
     services.add(new LeaseService(engine));
     services.add(new ClusterService(engine));
     services.add(new MaintenanceService(engine));
-    start(MemberAvailability.of(engine), services);
+    start(MemberAvailability.of(engine), services, StatusPage.allOf(engine));
   }
 
-  synchronized void start(MemberAvailability memberAvailability, List<BindableService> services) {
+  synchronized void start(
+      MemberAvailability memberAvailability,
+      List<BindableService> services,
+      Map<String, StatusPage> pages) {
     if (runningServer != null) {
       throw new IllegalStateException(
           "the server of " + PortReservation.text(address) + " runs already");
@@ -113,7 +119,8 @@ public final class MemberServer implements AutoCloseable {
     var gate = new FaultGate(loops);
     var leaderStreams = new LeaderStreams(memberAvailability.hasLeader());
     var interceptor = new MemberInterceptor(memberAvailability, leaderStreams);
-    var server = builder(gate).addServices(guarded(services, interceptor)).build();
+    var guarded = guarded(services, interceptor);
+    var server = builder(gate, new HttpApi(guarded, pages)).addServices(guarded).build();
     listen(server);
     long election = memberAvailability.electionTimeout().toNanos();
     var looks =
@@ -124,30 +131,27 @@ public final class MemberServer implements AutoCloseable {
     runningServer = new RunningServer(server, gate, looks);
   }
 
-  private NettyServerBuilder builder(FaultGate gate) {
+  private NettyServerBuilder builder(FaultGate gate, HttpApi http) {
     DisconnectedCallLogFilter.leaveOut();
-    var builder =
-        NettyServerBuilder.forAddress(address)
-            .channelFactory(() -> gate.listener(this::checkPreface))
-            .bossEventLoopGroup(loops)
-            .workerEventLoopGroup(loops)
-            .executor(executor)
-            .withOption(ChannelOption.SO_BACKLOG, BACKLOG)
-            .handshakeTimeout(HANDSHAKE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-            .maxInboundMessageSize(MAX_BYTES_TAKEN_IN)
-            // etcd's defaults: clients that ping more often, or without a call, are disconnected.
-            .permitKeepAliveTime(5, TimeUnit.SECONDS)
-            .permitKeepAliveWithoutCalls(false);
-    return tls == null ? builder : builder.sslContext(tls);
+    return NettyServerBuilder.forAddress(address)
+        .channelFactory(() -> gate.listener(pipeline -> prepare(pipeline, http)))
+        .bossEventLoopGroup(loops)
+        .workerEventLoopGroup(loops)
+        .executor(executor)
+        .withOption(ChannelOption.SO_BACKLOG, BACKLOG)
+        .handshakeTimeout(HANDSHAKE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+        .maxInboundMessageSize(MAX_BYTES_TAKEN_IN)
+        // etcd's defaults: clients that ping more often, or without a call, are disconnected.
+        .permitKeepAliveTime(5, TimeUnit.SECONDS)
+        .permitKeepAliveWithoutCalls(false);
   }
 
-  /**
-   * Checks the preface of plaintext connections only: with TLS, the handshake negotiates HTTP/2.
-   */
-  private void checkPreface(ChannelPipeline pipeline) {
-    if (tls == null) {
-      pipeline.addLast(new PrefaceCheck());
+  /** Handles TLS in front of gRPC, whose own handshake would refuse clients of HTTP/1. */
+  private void prepare(ChannelPipeline pipeline, HttpApi http) {
+    if (tls != null) {
+      pipeline.addLast(tls.newHandler(pipeline.channel().alloc()));
     }
+    pipeline.addLast(new ProtocolSwitch(http));
   }
 
   private static List<ServerServiceDefinition> guarded(

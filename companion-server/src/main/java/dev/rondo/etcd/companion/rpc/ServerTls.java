@@ -3,6 +3,11 @@ package dev.rondo.etcd.companion.rpc;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.grpc.netty.GrpcSslContexts;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
+import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -23,6 +28,14 @@ import javax.net.ssl.SSLException;
  * @param clientCa the CA certificates for client certificates; empty if clients need none
  */
 public record ServerTls(String certificate, String key, Optional<String> clientCa) {
+  private static final ApplicationProtocolConfig ALPN =
+      new ApplicationProtocolConfig(
+          Protocol.ALPN,
+          SelectorFailureBehavior.NO_ADVERTISE,
+          SelectedListenerFailureBehavior.ACCEPT,
+          ApplicationProtocolNames.HTTP_2,
+          ApplicationProtocolNames.HTTP_1_1);
+
   /** Reads the files once; later changes are ignored. */
   public static ServerTls read(Path certificate, Path key, Optional<Path> clientCa) {
     return new ServerTls(read(certificate), read(key), clientCa.map(ServerTls::read));
@@ -45,11 +58,17 @@ public record ServerTls(String certificate, String key, Optional<String> clientC
     try {
       var builder = SslContextBuilder.forServer(stream(certificate), stream(key));
       clientCa.ifPresent(ca -> builder.trustManager(stream(ca)).clientAuth(ClientAuth.REQUIRE));
-      return GrpcSslContexts.configure(builder).build();
+      return GrpcSslContexts.configure(builder).applicationProtocolConfig(ALPN).build();
     } catch (IllegalArgumentException | SSLException e) {
       throw new IllegalArgumentException(
-          "cannot serve TLS with this certificate, key or client CA: " + e.getMessage(), e);
+          "cannot serve TLS with this certificate, key or client CA: " + reason(e), e);
     }
+  }
+
+  private String reason(Exception failure) {
+    return key.contains("BEGIN PRIVATE KEY")
+        ? String.valueOf(failure.getMessage())
+        : "the key must be unencrypted PKCS#8 in PEM; `openssl pkey -in old.key` converts it";
   }
 
   private static InputStream stream(String text) {

@@ -18,18 +18,22 @@ final class UnaryResponder {
     var answer = begin(request);
     client.setOnCancelHandler(() -> answer.cancel(false));
     var unused =
-        answer.whenComplete(
-            (value, failure) -> {
-              if (client.isCancelled()) {
-                return;
-              }
-              if (failure == null) {
-                client.onNext(value);
-                client.onCompleted();
-              } else {
-                client.onError(FailureStatus.status(failure).asRuntimeException());
-              }
-            });
+        answer
+            .thenAccept(
+                response -> respond(client, response)) // fails if the heap is too small for it
+            .whenComplete(
+                (sent, failure) -> {
+                  if (failure != null && !client.isCancelled()) {
+                    client.onError(FailureStatus.status(failure).asRuntimeException());
+                  }
+                });
+  }
+
+  private static <T> void respond(ServerCallStreamObserver<T> client, T response) {
+    if (!client.isCancelled()) {
+      client.onNext(response);
+      client.onCompleted();
+    }
   }
 
   /**

@@ -73,15 +73,6 @@ class HostileClientsTest {
   }
 
   @Test
-  void hangsUpOnAnOlderHttp() throws Exception {
-    var socket = ours.socket();
-    socket.getOutputStream().write("GET /health HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(US_ASCII));
-
-    awaitEnd(socket);
-    assertServes();
-  }
-
-  @Test
   void saysNothingToWhoSpeaksTls() throws Exception {
     var socket = ours.socket();
     socket.getOutputStream().write(new byte[] {0x16, 3, 1}); // how a TLS handshake begins

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.companion.rpc;
 
 import dev.rondo.etcd.testing.ServerLoops;
+import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoopGroup;
@@ -11,6 +12,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -45,10 +47,13 @@ final class TestServer implements AutoCloseable {
   }
 
   /** Starts the server for another life. */
-  void begin() {
+  void begin(BindableService... more) {
+    var all = new ArrayList<>(services.all());
+    all.addAll(List.of(more));
     server.start(
         new MemberAvailability(() -> hasLeader.getAsBoolean(), () -> isLearner, ELECTION_TIMEOUT),
-        services.all());
+        all,
+        Map.of());
   }
 
   int port() {

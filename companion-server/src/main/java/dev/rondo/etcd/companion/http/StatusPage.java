@@ -1,0 +1,23 @@
+package dev.rondo.etcd.companion.http;
+
+import dev.rondo.etcd.companion.engine.Engine;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** A page that reports the state of a member. */
+public interface StatusPage {
+  /** Returns etcd's pages by their paths. */
+  static Map<String, StatusPage> allOf(Engine engine) {
+    return Map.of(
+        "/health",
+        new HealthPage(engine),
+        "/metrics",
+        new MetricsPage(engine),
+        "/version",
+        new VersionPage());
+  }
+
+  /** Returns the page for the parameters of a query. Does not block. */
+  CompletableFuture<HttpReply> render(Map<String, List<String>> parameters);
+}

@@ -1,0 +1,12 @@
+/**
+ * What a member serves on its client port beside gRPC: etcd's JSON gateway, {@code /health}, {@code
+ * /version} and {@code /metrics}.
+ *
+ * <p>Start at {@link dev.rondo.etcd.companion.http.HttpApi}. {@code Http1Connection} and {@code
+ * Http2Streams} read requests and write responses; nothing else depends on the version of HTTP. A
+ * {@code GatewayCall} passes a request to the same services and interceptors that gRPC calls.
+ */
+@NullMarked
+package dev.rondo.etcd.companion.http;
+
+import org.jspecify.annotations.NullMarked;
