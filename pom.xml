@@ -33,6 +33,7 @@
     <module>client-shaded</module>
     <module>jetcd-over-rondo</module>
     <module>companion-server</module>
+    <module>companion-program</module>
     <module>examples</module>
     <module>benchmarks</module>
     <module>integration-tests</module>
@@ -56,6 +57,8 @@
 
     <!-- Of the companion server only. -->
     <ratis.version>3.3.0</ratis.version>
+    <gson.version>2.14.0</gson.version>
+    <picocli.version>4.7.7</picocli.version>
 
     <!-- Code generation: no younger than the oldest libraries that we support; see docs/decisions/library-range.md. -->
     <protoc.version>3.25.5</protoc.version>
@@ -317,6 +320,16 @@
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-server</artifactId>
         <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.code.gson</groupId>
+        <artifactId>gson</artifactId>
+        <version>${gson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>info.picocli</groupId>
+        <artifactId>picocli</artifactId>
+        <version>${picocli.version}</version>
       </dependency>
       <dependency>
         <groupId>io.grpc</groupId>

@@ -42,6 +42,12 @@
     </dependency>
     <dependency>
       <groupId>dev.rondo</groupId>
+      <artifactId>rondo-companion-program</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.rondo</groupId>
       <artifactId>rondo-example-quick-start</artifactId>
       <scope>test</scope>
     </dependency>

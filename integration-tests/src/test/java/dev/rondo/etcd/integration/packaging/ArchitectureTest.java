@@ -25,6 +25,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.cluster.ClusterClient;
 import dev.rondo.etcd.companion.CompanionCluster;
+import dev.rondo.etcd.companion.program.CompanionMain;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.LeaseClient;
@@ -195,10 +196,12 @@ class ArchitectureTest {
     "membership, error storage",
     "watch, error storage",
     "consensus,",
+"data, consensus",
     "consensus.ratis, consensus",
     "engine.apply, error storage lease membership",
     "engine, engine.apply error storage lease membership consensus",
-    "rpc, error storage membership watch engine engine.apply"
+    "http, storage engine",
+    "rpc, http error storage membership watch engine engine.apply"
   })
   void aPackageOfTheCompanionKnowsOnlyTheOnesBelowIt(String name, String below) {
     List<String> known = new ArrayList<>(List.of(COMPANION + "." + name));
@@ -219,6 +222,19 @@ class ArchitectureTest {
 
   private static boolean isOfTheCompanion(JavaClass type, List<String> known) {
     return type.getPackageName().startsWith(COMPANION) && !known.contains(type.getPackageName());
+  }
+
+  @Test
+  void theProgramUsesOnlyWhatUsersOfTheCompanionCanUse() {
+    List<String> known = List.of(COMPANION, COMPANION + ".program");
+
+    noClasses()
+        .should()
+        .dependOnClassesThat(
+            DescribedPredicate.describe(
+                "are inside the companion",
+                type -> isOfTheCompanion(type.getBaseComponentType(), known)))
+        .check(new ClassFileImporter().importPackagesOf(CompanionMain.class));
   }
 
   @Test

@@ -28,6 +28,7 @@ import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -188,6 +189,15 @@ class GuideTest {
       etcd.kv().put("orders/17", "paid");
       cluster.leader().kill();
       assertThat(etcd.kv().get("orders/17")).isPresent();
+    }
+  }
+
+  @Test
+  void companionProgram() throws IOException {
+    try (CompanionCluster cluster = CompanionCluster.builder().start();
+        InputStream health =
+            URI.create(cluster.endpoints().get(0) + "/health").toURL().openStream()) {
+      assertThat(health).hasContent("{\"health\":\"true\",\"reason\":\"\"}");
     }
   }
 

@@ -1,0 +1,121 @@
+package dev.rondo.etcd.companion.program;
+
+import dev.rondo.etcd.companion.CompanionCluster;
+import dev.rondo.etcd.companion.CompanionClusterBuilder;
+import dev.rondo.etcd.companion.Timings;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** All flags that have an effect. Picocli sets the fields. */
+@Command(
+    name = "rondo-companion-server",
+    customSynopsis = "rondo-companion-server [flags]",
+    description = {Banner.TITLE, ""},
+    footer = {
+      "",
+      "Flags take one dash or two. Each has a variable, such as ETCD_DATA_DIR for --data-dir.",
+      "etcd's other flags are ignored with a warning, or refused if that would mislead."
+    },
+    sortOptions = false,
+    usageHelpWidth = 100)
+final class ServerFlags {
+  @Mixin private MemberFlags members = new MemberFlags();
+  @Mixin private StorageFlags storage = new StorageFlags();
+  @Mixin private TlsFlags tls = new TlsFlags();
+
+  @Option(
+      names = "--heartbeat-interval",
+      paramLabel = "MILLIS",
+      description = "Time between the leader's heartbeats. Default: ${DEFAULT-VALUE}.")
+  private long heartbeatMillis = Timings.CI.heartbeat().toMillis();
+
+  @Option(
+      names = "--election-timeout",
+      paramLabel = "MILLIS",
+      description = "Time without a leader before an election. Default: ${DEFAULT-VALUE}.")
+  private long electionMillis = Timings.CI.electionTimeout().toMillis();
+
+  @Option(
+      names = "--pre-vote",
+      arity = "0..1",
+      fallbackValue = "true",
+      paramLabel = "BOOL",
+      description = "Start only elections that can be won. Default: true.")
+  private boolean preVote = true;
+
+  @Option(
+      names = "--strict-reconfig-check",
+      arity = "0..1",
+      fallbackValue = "true",
+      paramLabel = "BOOL",
+      description = "Refuse member changes that could cost the quorum. Default: true.")
+  private boolean strictReconfiguration = true;
+
+  @Option(
+      names = {"--watch-progress-notify-interval", "--experimental-watch-progress-notify-interval"},
+      paramLabel = "TIME",
+      description = "Time between progress notifications of a watch. Default: 10m.")
+  private @Nullable Duration watchProgressInterval;
+
+  @Option(
+      names = "--log-level",
+      paramLabel = "LEVEL",
+      description = "debug, info, warn, error, panic or fatal. Default: info.")
+  private LogLevel logLevel = LogLevel.INFO;
+
+  @Option(names = "--version", versionHelp = true, description = "Show the versions.")
+  private boolean wantsVersion;
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      description = "Show this help.")
+  private boolean wantsHelp;
+
+  /** Answers {@code --help} or {@code --version}, and returns whether one was given. */
+  boolean printHelpIfRequested() {
+    if (wantsHelp) {
+      CommandLine.usage(new ServerFlags(), System.out);
+    } else if (wantsVersion) {
+      System.out.println(Banner.versions());
+    }
+    return wantsHelp || wantsVersion;
+  }
+
+  /**
+   * Returns a builder for the cluster that the flags describe.
+   *
+   * @throws IllegalArgumentException if a value is invalid, or if flags contradict each other
+   */
+  CompanionClusterBuilder cluster() {
+    var cluster =
+        CompanionCluster.builder()
+            .timings(
+                new Timings(Duration.ofMillis(electionMillis), Duration.ofMillis(heartbeatMillis)))
+            .preVote(preVote)
+            .strictReconfiguration(strictReconfiguration);
+    if (watchProgressInterval != null) {
+      cluster.watchProgressInterval(watchProgressInterval);
+    }
+    tls.configure(cluster);
+    members.configure(cluster, tls.isEnabled());
+    storage.configure(cluster);
+    return cluster;
+  }
+
+  StorageFlags storage() {
+    return storage;
+  }
+
+  TlsFlags tls() {
+    return tls;
+  }
+
+  LogLevel logLevel() {
+    return logLevel;
+  }
+}

@@ -1,0 +1,60 @@
+package dev.rondo.etcd.companion.program;
+
+import dev.rondo.etcd.companion.CompanionClusterBuilder;
+import dev.rondo.etcd.companion.CompanionTls;
+import java.nio.file.Path;
+import picocli.CommandLine.Option;
+
+/** The flags for TLS between clients and members. */
+final class TlsFlags {
+  @Option(
+      names = "--cert-file",
+      paramLabel = "FILE",
+      description = "Serve https with this certificate (PEM).")
+  private String certificate = "";
+
+  @Option(
+      names = "--key-file",
+      paramLabel = "FILE",
+      description = "Its private key (PEM, unencrypted PKCS#8).")
+  private String key = "";
+
+  @Option(
+      names = "--trusted-ca-file",
+      paramLabel = "FILE",
+      description = "Require client certificates that these authorities have signed.")
+  private String clientCa = "";
+
+  @Option(names = "--client-cert-auth", description = "Refuse to start without --trusted-ca-file.")
+  private boolean requiresClientCa;
+
+  boolean isEnabled() {
+    return !certificate.isEmpty();
+  }
+
+  void configure(CompanionClusterBuilder cluster) {
+    refuseIf(isEnabled() && key.isEmpty(), "--cert-file needs --key-file");
+    refuseIf(!isEnabled() && !key.isEmpty(), "--key-file needs --cert-file");
+    refuseIf(!isEnabled() && !clientCa.isEmpty(), "--trusted-ca-file needs --cert-file");
+    refuseIf(requiresClientCa && clientCa.isEmpty(), "--client-cert-auth needs --trusted-ca-file");
+    if (isEnabled()) {
+      var tls = CompanionTls.builder().identity(Path.of(certificate), Path.of(key));
+      if (!clientCa.isEmpty()) {
+        tls.clientCa(Path.of(clientCa));
+      }
+      cluster.tls(tls.build());
+    }
+  }
+
+  private static void refuseIf(boolean isWrong, String reason) {
+    if (isWrong) {
+      throw new IllegalArgumentException(reason);
+    }
+  }
+
+  /** Returns the flags that etcdctl needs, with placeholders for the client's files. */
+  String forEtcdctl() {
+    return (isEnabled() ? " --cacert=CA_FILE" : "")
+        + (clientCa.isEmpty() ? "" : " --cert=CERT_FILE --key=KEY_FILE");
+  }
+}

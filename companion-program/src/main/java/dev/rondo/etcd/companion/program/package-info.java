@@ -1,0 +1,11 @@
+/**
+ * The companion server as a program. It uses only the public API of the library.
+ *
+ * <p>Start at {@link dev.rondo.etcd.companion.program.CompanionMain}. An {@code Invocation} parses
+ * the arguments into {@code ServerFlags}, which configure the cluster. {@code ProcessExit} has all
+ * the ways in which the process ends.
+ */
+@NullMarked
+package dev.rondo.etcd.companion.program;
+
+import org.jspecify.annotations.NullMarked;
