@@ -339,6 +339,11 @@ public final class Engine implements AutoCloseable {
     return "%salarm:%s ".formatted(member, alarm.getAlarm());
   }
 
+  /** Returns the alarms that this member knows of. */
+  public List<AlarmMember> alarms() {
+    return table.alarms(AlarmType.NONE);
+  }
+
   public CompletableFuture<AlarmResponse> alarm(AlarmRequest request) {
     return proposals.propose(Command.newBuilder().setAlarm(request));
   }
