@@ -25,7 +25,7 @@ public final class CompanionMain {
     } catch (IllegalStateException | UncheckedIOException e) {
       exit.failToStart(e);
     }
-    HeapProbe.runUntilFull();
+    Thread.currentThread().join(); // forever: the threads of the cluster are daemons
   }
 
   /** Starts the cluster and prints the banner. */

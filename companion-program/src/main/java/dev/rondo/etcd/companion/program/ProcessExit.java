@@ -21,7 +21,7 @@ final class ProcessExit {
   private final Runtime runtime = Runtime.getRuntime();
   private final PrintStream errors = System.err;
   private final byte[] heapIsFull =
-      line("the heap is full: give the JVM more with -Xmx, or lower --quota-backend-bytes");
+      line("the JVM is out of memory: give it more with -Xmx, or lower the quota");
 
   private final Thread mainThread = Thread.currentThread();
   private volatile @Nullable CompanionCluster cluster; // null while it starts
@@ -51,7 +51,7 @@ final class ProcessExit {
   void failWhileServing(Throwable failure) {
     halt(
         FAILED,
-        failure.getCause() instanceof OutOfMemoryError ? heapIsFull : line(failure.getMessage()));
+        line(failure.getMessage()));
   }
 
   /** Errors end the process. Members report the exceptions that they cannot survive themselves. */

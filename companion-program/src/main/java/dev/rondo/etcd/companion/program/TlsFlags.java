@@ -38,7 +38,8 @@ final class TlsFlags {
     refuseIf(!isEnabled() && !clientCa.isEmpty(), "--trusted-ca-file needs --cert-file");
     refuseIf(requiresClientCa && clientCa.isEmpty(), "--client-cert-auth needs --trusted-ca-file");
     if (isEnabled()) {
-      var tls = CompanionTls.builder().identity(Path.of(certificate), Path.of(key));
+      ServerKeyCheck.check(Path.of(certificate), Path.of(key));
+var tls = CompanionTls.builder().identity(Path.of(certificate), Path.of(key));
       if (!clientCa.isEmpty()) {
         tls.clientCa(Path.of(clientCa));
       }

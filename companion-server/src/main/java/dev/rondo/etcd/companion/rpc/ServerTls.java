@@ -61,15 +61,9 @@ public record ServerTls(String certificate, String key, Optional<String> clientC
       return GrpcSslContexts.configure(builder).applicationProtocolConfig(ALPN).build();
     } catch (IllegalArgumentException | SSLException e) {
       throw new IllegalArgumentException(
-          "cannot serve TLS with this certificate, key or client CA: " + reason(e), e);
-    }
-  }
-
-  private String reason(Exception failure) {
-    return key.contains("BEGIN PRIVATE KEY")
-        ? String.valueOf(failure.getMessage())
-        : "the key must be unencrypted PKCS#8 in PEM; `openssl pkey -in old.key` converts it";
-  }
+          "cannot serve TLS with this certificate, key or client CA: " + e.getMessage(), e);
+}
+}
 
   private static InputStream stream(String text) {
     return new ByteArrayInputStream(text.getBytes(US_ASCII));

@@ -68,6 +68,7 @@ class ProgramLifecycleTest {
     assertThat(Files.getLastModifiedTime(folder.resolve("rondo"))).isEqualTo(written);
     assertThat(Files.readAllLines(loaded))
         .anyMatch(line -> line.contains("CompanionMain source: shared objects file"));
+Files.delete(etcd); // JUnit warns of links that lead out of its folder
   }
 
   @Test
@@ -117,7 +118,7 @@ class ProgramLifecycleTest {
       fill(server);
 
       assertThat(server.exitCode()).isEqualTo(3);
-      assertThat(server.output()).contains("error: the heap is full");
+      assertThat(server.output()).containsPattern("error: .*the JVM is out of memory.* -Xmx");
     }
   }
 
