@@ -115,7 +115,7 @@ public final class CompanionMember {
    */
   boolean follows(long leader) {
     var now = runningMember;
-    return now != null && isListed(now) && now.engine().leadership().leader() == leader;
+    return now != null && isListed(now) && now.engine().follows(leader);
   }
 
   /** Returns whether the member list, as this member knows it, has its name and client URLs. */

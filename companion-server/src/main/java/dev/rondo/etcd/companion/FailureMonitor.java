@@ -29,6 +29,12 @@ final class FailureMonitor implements AutoCloseable {
   private static final int RESERVE_BYTES = (int) Math.min(16 << 20, Math.max(1 << 20, HEAP / 2048));
 
   private static final int ATTEMPTS = 40;
+  private static final String STOPPED = "the cluster has stopped because ";
+  private static final String HEAP_IS_FULL =
+      STOPPED
+          + "the JVM is out of memory with a heap of "
+          + (HEAP >> 20)
+          + " MiB: give it more with -Xmx, or lower the quota";
 
   private final @Nullable Path dataDir;
   private final AtomicReference<byte @Nullable []> reserve =
@@ -86,8 +92,7 @@ final class FailureMonitor implements AutoCloseable {
   private void checkHeap() {
     try {
       if (sentinel.get() == null) {
-        Reference.reachabilityFence(new byte[ROOM_BYTES]);
-        sentinel = new SoftReference<>(new Object());
+        sentinel = new SoftReference<>(new byte[ROOM_BYTES]);
       }
     } catch (OutOfMemoryError e) {
       report(e);
@@ -115,18 +120,14 @@ final class FailureMonitor implements AutoCloseable {
 
   /** Returns an exception whose message explains a failure to the user. */
   IllegalStateException explain(Throwable failure) {
-    String reason;
     if (isOutOfMemory(failure)) {
-      reason =
-          "the JVM is out of memory with a heap of "
-              + (HEAP >> 20)
-              + " MiB: give it more with -Xmx, or lower the quota";
-    } else if (failure instanceof IOException && dataDir != null) {
-      reason = "it cannot write to the data directory " + dataDir + ": " + failure.getMessage();
-    } else {
-      reason = "of an internal error: " + failure;
+      return new IllegalStateException(HEAP_IS_FULL, failure);
     }
-    return new IllegalStateException("the cluster has stopped because " + reason, failure);
+    var reason =
+        failure instanceof IOException && dataDir != null
+            ? "it cannot write to the data directory " + dataDir + ": " + failure.getMessage()
+            : "of an internal error: " + failure;
+    return new IllegalStateException(STOPPED + reason, failure);
   }
 
   /** Does not wait for the thread, whose listener may be waiting for the caller. */

@@ -4,16 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
 import dev.rondo.etcd.wire.MemberRemoveRequest;
 import dev.rondo.etcd.wire.ResponseHeader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
@@ -53,9 +56,9 @@ class DataDirTest {
 
   @Test
   void aRestoredLeaseExpiresWithItsKey() {
-    try (var cluster = builder().start();
+    try (var cluster = builder().fsync(false).start();
         var client = CompanionClient.of(cluster.member(0))) {
-      client.leases().leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(3).build());
+      client.leases().leaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(5).build());
       client.kv().put(CompanionClient.put("key").toBuilder().setLease(7).build());
     }
 
@@ -93,6 +96,26 @@ class DataDirTest {
       try (var client = CompanionClient.of(cluster.addMember())) {
         assertThat(client.getLocally("key")).isEqualTo("value");
       }
+    }
+  }
+
+  @Test
+  @ExtendWith(CapturedLog.class)
+  void zerosAtTheEndOfTheJournalAreCutOff() throws IOException {
+    builder().start().close();
+    Files.write(
+        directory().resolve("companion-0000000000000001.journal"),
+        new byte[4096],
+        StandardOpenOption.APPEND);
+
+    try (var cluster = builder().start();
+        var client = CompanionClient.of(cluster.member(0))) {
+      client.put("key", "value");
+    }
+
+    try (var cluster = builder().start();
+        var client = CompanionClient.of(cluster.member(0))) {
+      assertThat(client.get("key")).isEqualTo("value");
     }
   }
 

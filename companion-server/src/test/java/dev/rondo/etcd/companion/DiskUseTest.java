@@ -47,7 +47,7 @@ class DiskUseTest {
   }
 
   private CompanionCluster start() {
-    return CompanionCluster.builder().dataDir(directory).start();
+    return CompanionCluster.builder().dataDir(directory).fsync(false).start();
   }
 
   /** Puts that many values of 1 MB at one key, and compacts after every fifth. */

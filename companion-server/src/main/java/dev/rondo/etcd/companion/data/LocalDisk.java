@@ -4,16 +4,22 @@ import java.io.BufferedInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.RandomAccessFile;
-import java.nio.channels.FileChannel;
+import java.io.OutputStream;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
-/** A directory of the file system, which nobody else can open until it is closed. */
+/**
+ * A directory of the file system, which nobody else can open until it is closed.
+ *
+ * <p>It writes with streams and forces with asynchronous channels, because both ignore interrupts.
+ * An interrupt of one member's thread would close a {@code FileChannel} for all members.
+ */
 public final class LocalDisk implements Disk {
   /** Windows cannot open a directory. NTFS logs changes of names in order by itself. */
   private static final boolean IS_POSIX =
@@ -80,14 +86,21 @@ public final class LocalDisk implements Disk {
     return new BufferedInputStream(Files.newInputStream(directory.resolve(name)));
   }
 
-  /** Uses no channel: an interrupt of one member's thread would close that for all members. */
   @Override
   public OpenFile write(String name, long length) throws IOException {
-    var path = directory.resolve(name).toFile();
-    try (var whole = new RandomAccessFile(path, "rw")) {
-      whole.setLength(length);
+    var path = directory.resolve(name);
+    var channel =
+        AsynchronousFileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    try {
+      channel.truncate(length);
+      return openFile(new FileOutputStream(path.toFile(), /* append= */ true), channel);
+    } catch (IOException e) {
+      channel.close();
+      throw e;
     }
-    var file = new FileOutputStream(path, /* append= */ true);
+  }
+
+  private static OpenFile openFile(OutputStream file, AsynchronousFileChannel channel) {
     return new OpenFile() {
       @Override
       public void write(byte[] bytes, int offset, int count) throws IOException {
@@ -96,12 +109,14 @@ public final class LocalDisk implements Disk {
 
       @Override
       public void force() throws IOException {
-        file.getFD().sync();
+        channel.force(true);
       }
 
       @Override
       public void close() throws IOException {
-        file.close();
+        try (channel) {
+          file.close();
+        }
       }
     };
   }
@@ -123,7 +138,7 @@ public final class LocalDisk implements Disk {
 
   private static void forceDirectory(Path directory) throws IOException {
     if (IS_POSIX) {
-      try (var channel = FileChannel.open(directory)) {
+      try (var channel = AsynchronousFileChannel.open(directory)) {
         channel.force(true);
       }
     }

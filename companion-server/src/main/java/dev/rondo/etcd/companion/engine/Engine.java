@@ -410,6 +410,12 @@ public final class Engine implements AutoCloseable {
     return consensus.leadership();
   }
 
+  /** Returns whether this member has that leader, and new reads will not fail for the change. */
+  public boolean follows(long leader) {
+    var now = consensus.leadership();
+    return now.leader() == leader && now.equals(leadershipNotifier.now());
+  }
+
   public boolean hasLeader() {
     return consensus.leadership().isKnown();
   }

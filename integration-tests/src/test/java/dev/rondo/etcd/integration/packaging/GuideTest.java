@@ -42,6 +42,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -180,6 +181,27 @@ class GuideTest {
     }
 
     assertThat(etcd.kv().get("last-report")).isPresent();
+  }
+
+  @Test
+  void dataThatStays(@TempDir Path directory) {
+    try (CompanionCluster cluster =
+            CompanionCluster.builder()
+                .dataDir(directory)
+                .fsync(false) // survives the JVM, but not a power cut
+                .autoCompactOlderThan(Duration.ofHours(1)) // or autoCompactKeeping(1000)
+                .member(0, member -> member.advertiseAll(List.of("http://proxy.invalid:2379")))
+                .onFailure(failure -> show(failure.getMessage()))
+                .start();
+        Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
+      etcd.kv().put("orders/17", "paid"); // the next cluster on this directory has it
+    }
+
+    try (CompanionCluster next =
+            CompanionCluster.builder().dataDir(directory).autoCompactKeeping(1000).start();
+        Etcd etcd = Etcd.builder().endpoints(next.endpoints()).build()) {
+      assertThat(etcd.kv().get("orders/17")).isPresent();
+    }
   }
 
   @Test

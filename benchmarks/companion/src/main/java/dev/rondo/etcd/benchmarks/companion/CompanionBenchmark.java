@@ -10,13 +10,14 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Measures the companion and etcd in turn, and prints a table. A brief run needs {@code --rounds=1
- * --round-millis=200 --keys=10000}.
+ * Measures the companion and etcd in turn, and prints three tables: of the program's starts, of its
+ * calls, and of the library. A brief run needs {@code --rounds=1 --round-millis=200 --keys=10000}.
  */
 public final class CompanionBenchmark {
   private int rounds = 7;
   private Duration round = Duration.ofSeconds(2);
   private int keys = 1_000_000;
+  private List<String> tables = List.of("starts", "calls", "library");
 
   private CompanionBenchmark() {}
 
@@ -36,13 +37,28 @@ public final class CompanionBenchmark {
       case "--rounds" -> rounds = Integer.parseInt(value);
       case "--round-millis" -> round = Duration.ofMillis(Long.parseLong(value));
       case "--keys" -> keys = Integer.parseInt(value);
+      case "--tables" -> tables = List.of(value.split(",", -1));
       default ->
           throw new IllegalArgumentException(
-              "options are --rounds, --round-millis and --keys, was " + option);
+              "options are --rounds, --round-millis, --keys and --tables, was " + option);
     }
   }
 
   private void run() throws Exception {
+    for (String table : tables) {
+      switch (table) {
+        case "starts" -> new ProgramBenchmark(rounds, round).starts();
+        case "calls" -> new ProgramBenchmark(rounds, round).calls();
+        case "library" -> library();
+        default ->
+            throw new IllegalArgumentException(
+                "tables are starts, calls and library, was " + table);
+      }
+      line("");
+    }
+  }
+
+  private void library() throws Exception {
     line("| what | companion | etcd | companion / etcd | goal |");
     line("|---|--:|--:|--:|--:|");
     coldStart(1, "2000 ms");
@@ -151,7 +167,7 @@ public final class CompanionBenchmark {
     return ratios;
   }
 
-  private static double median(List<Double> numbers) {
+  static double median(List<Double> numbers) {
     List<Double> sorted = numbers.stream().sorted().toList();
     int half = sorted.size() / 2;
     return sorted.size() % 2 == 1
@@ -159,7 +175,7 @@ public final class CompanionBenchmark {
         : (sorted.get(half - 1) + sorted.get(half)) / 2;
   }
 
-  private static void line(String format, Object... arguments) {
+  static void line(String format, Object... arguments) {
     System.out.printf(Locale.ROOT, format + "%n", arguments);
   }
 }

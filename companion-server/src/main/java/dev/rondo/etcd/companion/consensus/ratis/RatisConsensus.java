@@ -63,6 +63,7 @@ public final class RatisConsensus implements Consensus {
   private final RaftGroupId groupId;
   private final RaftServer server;
   private final RaftServer.Division division;
+  private final CurrentConfiguration configuration;
   private final RatisInternals internals;
   private final InMemoryLog log;
   private final LogReceiver receiver;
@@ -108,11 +109,11 @@ public final class RatisConsensus implements Consensus {
             .setParameters(LocalRpcType.parameters(this))
             .build();
     division = server.getDivision(groupId);
+    configuration = new CurrentConfiguration(division);
     internals = new RatisInternals(division);
     receiver = new LogReceiver(division, internals, applied);
     log = new InMemoryLog(division, memory, internals::leaderAppended);
     log.open(log.getSnapshotIndex(), entry -> {});
-    internals.use(log);
     internals.configure(applied.configurationAndUnapplied());
   }
 
@@ -133,7 +134,7 @@ public final class RatisConsensus implements Consensus {
         () -> made.set(new RatisConsensus(settings, network, machine, memory, journal, threads)));
     var member = Objects.requireNonNull(made.get());
     try {
-      threads.run(member.server::start);
+      threads.run(() -> member.internals.start(member.log));
     } catch (IOException e) {
       member.close();
       throw e;
@@ -238,16 +239,12 @@ public final class RatisConsensus implements Consensus {
       return CompletableFuture.failedFuture(
           new NotConfirmedException("the member is not the leader", null));
     }
-    return new ReadIndexRound(settings.member(), committedIndex(), quorums())
+    return new ReadIndexRound(settings.member(), committedIndex(), configuration.quorums())
         .start(voter -> call(voter, peer -> peer.isInTerm(now.term())));
   }
 
   private CompletableFuture<Boolean> isInTerm(long term) {
     return CompletableFuture.completedFuture(division.getInfo().getCurrentTerm() == term);
-  }
-
-  private Quorums quorums() {
-    return Quorums.of(division.getRaftConf());
   }
 
   @Override
@@ -309,7 +306,7 @@ public final class RatisConsensus implements Consensus {
 
   @Override
   public Configuration configuration() {
-    return PeerIds.configuration(division.getRaftConf());
+    return configuration.members();
   }
 
   @Override
@@ -357,7 +354,8 @@ public final class RatisConsensus implements Consensus {
   }
 
   private boolean hasQuorumWithin(long millis) {
-    return quorums()
+    return configuration
+        .quorums()
         .agree(voter -> voter == settings.member() || followers.respondedWithin(voter, millis));
   }
 

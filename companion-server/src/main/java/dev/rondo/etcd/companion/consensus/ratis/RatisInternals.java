@@ -5,10 +5,13 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
+import javax.management.ObjectName;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.util.JmxRegister;
+import org.apache.ratis.util.JvmPauseMonitor;
 
 /**
  * Gives a server of Ratis another log and keeps it away from files. Ratis has no API for that, so
@@ -38,12 +41,22 @@ final class RatisInternals {
     }
   }
 
-  /** Sets the log, and a storage that is never opened. Call it before the server starts. */
-  void use(RaftLog log) throws IOException {
+  /**
+   * Starts the server with a log, and with a storage that is never opened. Leaves out its JMX bean,
+   * which slows the start, and its monitor of pauses of the JVM, which affect all members alike.
+   */
+  void start(RaftLog log) throws IOException {
+    var server = division.getRaftServer();
     var storage = RaftStorage.newBuilder().setDirectory(RatisProperties.NO_DIRECTORY).build();
     try {
       memoize(read(state, "log"), log);
       memoize(read(state, "raftStorage"), storage);
+      var bean = read(division, "jmxAdapter");
+      var beanName = field(JmxRegister.class, "registeredName");
+      beanName.set(bean, ObjectName.WILDCARD); // it seems to be registered already
+      server.start();
+      beanName.set(bean, null);
+      ((JvmPauseMonitor) read(server, "pauseMonitor")).stop();
     } catch (ReflectiveOperationException e) {
       throw otherVersion(e);
     }

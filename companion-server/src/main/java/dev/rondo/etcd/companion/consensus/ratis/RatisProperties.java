@@ -36,8 +36,6 @@ final class RatisProperties {
     properties.set(RaftConfigKeys.Rpc.TYPE_KEY, LocalRpcType.class.getName());
     RaftServerConfigKeys.setStorageDir(properties, List.of(NO_DIRECTORY));
     RaftServerConfigKeys.setStagingTimeout(properties, time(STAGING));
-    // A pause of the JVM affects all members alike, so it is no reason to close one.
-    RaftServerConfigKeys.setCloseThreshold(properties, time(Duration.ofDays(1)));
     // Each request is sent only once and has its own id, so Ratis' cache against duplicates is not
     // needed.
     RetryCache.setExpiryTime(properties, time(Duration.ofSeconds(1)));
@@ -55,8 +53,7 @@ final class RatisProperties {
     Rpc.setFirstElectionTimeoutMin(properties, time(first));
     Rpc.setFirstElectionTimeoutMax(properties, time(ConsensusTimings.electionMax(first)));
     LeaderElection.setPreVote(properties, settings.preVote());
-    // How long a leader that has stepped down cannot be elected again. A leader also steps down
-    // after a pause of the JVM of this length.
+    // How long a leader that has stepped down cannot be elected again.
     LeaderElection.setLeaderStepDownWaitTime(
         properties, time(consensusTimings.electionMax().multipliedBy(2)));
   }
