@@ -49,9 +49,7 @@ final class ProcessExit {
   }
 
   void failWhileServing(Throwable failure) {
-    halt(
-        FAILED,
-        line(failure.getMessage()));
+    halt(FAILED, line(failure.getMessage()));
   }
 
   /** Errors end the process. Members report the exceptions that they cannot survive themselves. */

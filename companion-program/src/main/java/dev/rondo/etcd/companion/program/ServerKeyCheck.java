@@ -1,5 +1,7 @@
 package dev.rondo.etcd.companion.program;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,14 +16,14 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.Map;
 import java.util.regex.Pattern;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /** Checks that a key belongs to a certificate. Netty would start, and fail every handshake. */
 final class ServerKeyCheck {
   private static final Pattern PKCS8 = Pattern.compile("BEGIN PRIVATE KEY-+([^-]+)-");
 
   /** Keys of other algorithms are not checked. */
-  private static final Map<String, String> SIGNATURES = Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA");
+  private static final Map<String, String> SIGNATURES =
+      Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA");
 
   private ServerKeyCheck() {}
 
@@ -48,7 +50,8 @@ final class ServerKeyCheck {
   private static PKCS8EncodedKeySpec privateKey(Path key) {
     var pem = PKCS8.matcher(read(key));
     if (!pem.find()) {
-      throw new IllegalArgumentException(key + " has no unencrypted PKCS#8 key; this converts others: openssl pkey -in " + key);
+      throw new IllegalArgumentException(
+          key + " has no unencrypted PKCS#8 key; this converts others: openssl pkey -in " + key);
     }
     return new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pem.group(1)));
   }

@@ -39,7 +39,7 @@ final class TlsFlags {
     refuseIf(requiresClientCa && clientCa.isEmpty(), "--client-cert-auth needs --trusted-ca-file");
     if (isEnabled()) {
       ServerKeyCheck.check(Path.of(certificate), Path.of(key));
-var tls = CompanionTls.builder().identity(Path.of(certificate), Path.of(key));
+      var tls = CompanionTls.builder().identity(Path.of(certificate), Path.of(key));
       if (!clientCa.isEmpty()) {
         tls.clientCa(Path.of(clientCa));
       }

@@ -1,9 +1,9 @@
 package dev.rondo.etcd.companion.program;
 
-import dev.rondo.etcd.testing.Certificates;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.etcd.testing.Certificates;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -128,22 +128,27 @@ class InvocationTest {
   }
 
   @Test
-void refusesACertificateWithoutItsKey() {
-try (var certificates = Certificates.create()) {
-var own = certificates.member(0);
+  void refusesACertificateWithoutItsKey() {
+    try (var certificates = Certificates.create()) {
+      var own = certificates.member(0);
 
-assertThatThrownBy(() -> configureTls(own.certificate(), certificates.client().key())).hasMessageContaining("is not the key of the certificate");
-assertThatThrownBy(() -> configureTls(own.certificate(), own.certificate())).hasMessageContaining("has no unencrypted PKCS#8 key");
-assertThatThrownBy(() -> configureTls(own.key(), own.key())).hasMessageEndingWith("has no certificate");
-}
-}
+      assertThatThrownBy(() -> configureTls(own.certificate(), certificates.client().key()))
+          .hasMessageContaining("is not the key of the certificate");
+      assertThatThrownBy(() -> configureTls(own.certificate(), own.certificate()))
+          .hasMessageContaining("has no unencrypted PKCS#8 key");
+      assertThatThrownBy(() -> configureTls(own.key(), own.key()))
+          .hasMessageEndingWith("has no certificate");
+    }
+  }
 
-private static void configureTls(Path certificate, Path key) {
-new Invocation(List.of("--cert-file=" + certificate, "--key-file=" + key), Map.of()).parse().cluster();
-}
+  private static void configureTls(Path certificate, Path key) {
+    new Invocation(List.of("--cert-file=" + certificate, "--key-file=" + key), Map.of())
+        .parse()
+        .cluster();
+  }
 
-@Test
-void listensOnLoopbackByDefault() {
+  @Test
+  void listensOnLoopbackByDefault() {
     assertThat(new MemberFlags().listenUrl(0, false)).hasToString("http://127.0.0.1:2379");
   }
 

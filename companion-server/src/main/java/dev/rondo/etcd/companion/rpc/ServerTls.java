@@ -62,8 +62,8 @@ public record ServerTls(String certificate, String key, Optional<String> clientC
     } catch (IllegalArgumentException | SSLException e) {
       throw new IllegalArgumentException(
           "cannot serve TLS with this certificate, key or client CA: " + e.getMessage(), e);
-}
-}
+    }
+  }
 
   private static InputStream stream(String text) {
     return new ByteArrayInputStream(text.getBytes(US_ASCII));

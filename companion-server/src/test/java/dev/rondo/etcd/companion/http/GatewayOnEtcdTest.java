@@ -1,5 +1,7 @@
 package dev.rondo.etcd.companion.http;
 
+import static org.awaitility.Awaitility.await;
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
@@ -57,7 +59,8 @@ class GatewayOnEtcdTest {
       var ours = GatewayClient.plain(companion.endpoints().get(0));
 
       assertThat(responses(ours)).containsExactlyElementsOf(responses(etcd));
-      assertThat(metricTypes(etcd)).containsAll(metricTypes(ours));
+      // etcd has no cluster version right after its start.
+await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(metricTypes(etcd)).containsAll(metricTypes(ours)));
     }
   }
 

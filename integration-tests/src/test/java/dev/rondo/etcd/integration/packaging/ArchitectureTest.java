@@ -196,7 +196,7 @@ class ArchitectureTest {
     "membership, error storage",
     "watch, error storage",
     "consensus,",
-"data, consensus",
+    "data, consensus",
     "consensus.ratis, consensus",
     "engine.apply, error storage lease membership",
     "engine, engine.apply error storage lease membership consensus",

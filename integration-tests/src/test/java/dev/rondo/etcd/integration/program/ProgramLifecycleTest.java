@@ -68,7 +68,7 @@ class ProgramLifecycleTest {
     assertThat(Files.getLastModifiedTime(folder.resolve("rondo"))).isEqualTo(written);
     assertThat(Files.readAllLines(loaded))
         .anyMatch(line -> line.contains("CompanionMain source: shared objects file"));
-Files.delete(etcd); // JUnit warns of links that lead out of its folder
+    Files.delete(etcd); // JUnit warns of links that lead out of its folder
   }
 
   @Test
