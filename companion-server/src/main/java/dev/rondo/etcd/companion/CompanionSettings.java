@@ -37,7 +37,7 @@ record CompanionSettings(
 
   /**
    * Returns a quota that is reached before the heap is full. Each member has a copy of the data,
-   * the G1 collector needs up to twice the size of large values, and one share is for all else.
+   * and a second one while it loads a snapshot. One more share is for everything else.
    */
   static long defaultQuota(long heap, int members) {
     return Math.min(EngineSettings.DEFAULT_QUOTA, heap / (2L * members + 1));

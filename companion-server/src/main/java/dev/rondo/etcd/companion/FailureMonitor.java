@@ -1,7 +1,6 @@
 package dev.rondo.etcd.companion;
 
 import java.io.IOException;
-import java.lang.ref.Reference;
 import java.lang.ref.SoftReference;
 import java.nio.file.Path;
 import java.util.Objects;

@@ -27,6 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NoRoomTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
+  /** Just over half a region of the G1 collector, which wastes the most. */
+  private static final String VALUE = "0123456789".repeat(53_000);
+
   @TempDir private Path home;
 
   @ParameterizedTest
@@ -80,12 +83,14 @@ class NoRoomTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void theDefaultQuotaIsReachedBeforeTheHeapIsFull(int members) throws IOException {
-    try (var process = new ClusterProcess(home, "members=" + members);
-        var client = CompanionClient.of(process.endpoints().get(0))) {
-      assertThat(fill(client).getDescription())
-          .isEqualTo("etcdserver: mvcc: database space exceeded");
+    for (int start = 0; start < 2; start++) { // the same heap also opens the full directory
+      try (var process = new ClusterProcess(home, "members=" + members, "dataDir=data");
+          var client = CompanionClient.of(process.endpoints().get(0))) {
+        assertThat(fill(client).getDescription())
+            .isEqualTo("etcdserver: mvcc: database space exceeded");
 
-      assertThat(client.get("key")).isNotEmpty();
+        assertThat(client.get("key")).isEqualTo(VALUE);
+      }
     }
   }
 
@@ -116,10 +121,9 @@ class NoRoomTest {
 
   /** Writes until that fails. */
   private static Status fill(CompanionClient client) {
-    var value = "x".repeat(300_000);
     try {
       while (true) {
-        client.put("key", value);
+        client.put("key", VALUE);
       }
     } catch (StatusRuntimeException e) {
       return e.getStatus();

@@ -135,7 +135,8 @@ final class SnapshotFormat {
     var key = Key.of(read.getKey());
     var head = contents.index().head(key);
     var name = head == null ? key.asByteString() : head.keyValue().getKey();
-    var version = new KeyVersion(read.toBuilder().setKey(name).build(), sub, head);
+    var value = LargeValues.inPieces(read.getValue());
+    var version = new KeyVersion(read.toBuilder().setKey(name).setValue(value).build(), sub, head);
     contents.index().put(key, version);
     return version;
   }

@@ -57,7 +57,7 @@ final class WriteTransaction implements Store.Mutation {
             .setCreateRevision(old == null ? revision : old.getCreateRevision())
             .setModRevision(revision)
             .setVersion(old == null ? 1 : old.getVersion() + 1)
-            .setValue(value)
+            .setValue(LargeValues.inPieces(value))
             .setLease(lease)
             .build();
     add(key, keyValue, head);
