@@ -1,13 +1,13 @@
 package dev.rondo.etcd.companion.http;
 
-import static org.awaitility.Awaitility.await;
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonParser;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Timeout;
@@ -60,7 +60,9 @@ class GatewayOnEtcdTest {
 
       assertThat(responses(ours)).containsExactlyElementsOf(responses(etcd));
       // etcd has no cluster version right after its start.
-await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(metricTypes(etcd)).containsAll(metricTypes(ours)));
+      await()
+          .atMost(Duration.ofSeconds(30))
+          .untilAsserted(() -> assertThat(metricTypes(etcd)).containsAll(metricTypes(ours)));
     }
   }
 
