@@ -7,7 +7,8 @@ import java.util.regex.Pattern;
 /** What the program prints about itself. */
 final class Banner {
   static final String TITLE =
-      "Rondo companion: an etcd-compatible server for development and tests. Use etcd in production.";
+      "Rondo companion: an etcd-compatible server for development and tests."
++ " Use etcd in production.";
 
   private static final Pattern LOOPBACK =
       Pattern.compile("\\w+://(localhost|127\\.[\\d.]+|\\[::1]):\\d+");

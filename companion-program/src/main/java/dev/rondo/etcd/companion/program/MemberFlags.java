@@ -31,7 +31,8 @@ final class MemberFlags {
       names = LISTEN,
       paramLabel = "URLS",
       description =
-          "Where clients connect: a URL for each member, or one whose port grows by 2 for each further member. Port 0 is any free port.%nDefault: http://127.0.0.1:2379.")
+          "Where clients connect: a URL for each member, or one whose port grows by 2 for each"
++ " further member. Port 0 is any free port.%nDefault: http://127.0.0.1:2379.")
   private @Nullable String listen;
 
   @Option(

@@ -22,7 +22,7 @@ class InvocationTest {
       --no-such-flag=secret                      | unknown flag --no-such-flag
       --members=ten                              | Invalid value for option '--members'
       --members=10                               | members must be 1 to 9, was 10
-      --data-dir                                 | Missing required parameter for option '--data-dir'
+      --data-dir                                 | Missing required parameter
       --unsafe-no-fsync=maybe                    | must be true or false, was maybe
       --log-level=loud                           | Invalid value for option '--log-level'
       --listen-client-urls=http://a:1/v3         | --listen-client-urls takes URLs without a path

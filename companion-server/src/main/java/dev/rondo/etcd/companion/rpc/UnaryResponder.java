@@ -17,10 +17,11 @@ final class UnaryResponder {
     var client = (ServerCallStreamObserver<T>) observer;
     var answer = begin(request);
     client.setOnCancelHandler(() -> answer.cancel(false));
-    var unused =
+    // Sending can fail too, if the heap is too small for the response.
+var unused =
         answer
             .thenAccept(
-                response -> respond(client, response)) // fails if the heap is too small for it
+                response -> respond(client, response)) 
             .whenComplete(
                 (sent, failure) -> {
                   if (failure != null && !client.isCancelled()) {
