@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 final class Banner {
   static final String TITLE =
       "Rondo companion: an etcd-compatible server for development and tests."
-+ " Use etcd in production.";
+          + " Use etcd in production.";
 
   private static final Pattern LOOPBACK =
       Pattern.compile("\\w+://(localhost|127\\.[\\d.]+|\\[::1]):\\d+");

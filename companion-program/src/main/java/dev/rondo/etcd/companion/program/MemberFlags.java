@@ -32,7 +32,7 @@ final class MemberFlags {
       paramLabel = "URLS",
       description =
           "Where clients connect: a URL for each member, or one whose port grows by 2 for each"
-+ " further member. Port 0 is any free port.%nDefault: http://127.0.0.1:2379.")
+              + " further member. Port 0 is any free port.%nDefault: http://127.0.0.1:2379.")
   private @Nullable String listen;
 
   @Option(

@@ -18,10 +18,9 @@ final class UnaryResponder {
     var answer = begin(request);
     client.setOnCancelHandler(() -> answer.cancel(false));
     // Sending can fail too, if the heap is too small for the response.
-var unused =
+    var unused =
         answer
-            .thenAccept(
-                response -> respond(client, response)) 
+            .thenAccept(response -> respond(client, response))
             .whenComplete(
                 (sent, failure) -> {
                   if (failure != null && !client.isCancelled()) {
