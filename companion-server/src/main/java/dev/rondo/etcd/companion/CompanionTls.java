@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The TLS settings with which members serve clients: server certificates and, optionally, the CA
- * for client certificates. All files are PEM; private keys are unencrypted PKCS#8.
+ * for client certificates. All files are PEM; private keys are unencrypted PKCS#8, PKCS#1 or SEC 1.
  *
  * <pre>{@code
  * CompanionTls.builder()

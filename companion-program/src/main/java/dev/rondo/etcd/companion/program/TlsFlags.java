@@ -16,7 +16,7 @@ final class TlsFlags {
   @Option(
       names = "--key-file",
       paramLabel = "FILE",
-      description = "Its private key (PEM, unencrypted PKCS#8).")
+      description = "Its private key (PEM, unencrypted).")
   private String key = "";
 
   @Option(
@@ -38,7 +38,6 @@ final class TlsFlags {
     refuseIf(!isEnabled() && !clientCa.isEmpty(), "--trusted-ca-file needs --cert-file");
     refuseIf(requiresClientCa && clientCa.isEmpty(), "--client-cert-auth needs --trusted-ca-file");
     if (isEnabled()) {
-      ServerKeyCheck.check(Path.of(certificate), Path.of(key));
       var tls = CompanionTls.builder().identity(Path.of(certificate), Path.of(key));
       if (!clientCa.isEmpty()) {
         tls.clientCa(Path.of(clientCa));

@@ -3,7 +3,6 @@ package dev.rondo.etcd.companion.program;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.rondo.etcd.testing.Certificates;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -125,26 +124,6 @@ class InvocationTest {
   @CsvSource({"1h30m, PT1H30M", "1.5s, PT1.5S", "250ms, PT0.25S"})
   void readsDurationsOfGo(String text, Duration duration) {
     assertThat(GoSyntax.duration(text)).isEqualTo(duration);
-  }
-
-  @Test
-  void refusesACertificateWithoutItsKey() {
-    try (var certificates = Certificates.create()) {
-      var own = certificates.member(0);
-
-      assertThatThrownBy(() -> configureTls(own.certificate(), certificates.client().key()))
-          .hasMessageContaining("is not the key of the certificate");
-      assertThatThrownBy(() -> configureTls(own.certificate(), own.certificate()))
-          .hasMessageContaining("has no unencrypted PKCS#8 key");
-      assertThatThrownBy(() -> configureTls(own.key(), own.key()))
-          .hasMessageEndingWith("has no certificate");
-    }
-  }
-
-  private static void configureTls(Path certificate, Path key) {
-    new Invocation(List.of("--cert-file=" + certificate, "--key-file=" + key), Map.of())
-        .parse()
-        .cluster();
   }
 
   @Test

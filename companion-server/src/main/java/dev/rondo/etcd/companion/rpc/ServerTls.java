@@ -24,7 +24,7 @@ import javax.net.ssl.SSLException;
  * The TLS settings of a member's server. All texts are PEM.
  *
  * @param certificate the member's certificate, followed by intermediate certificates, if any
- * @param key the private key as unencrypted PKCS#8
+ * @param key the private key as unencrypted PKCS#8, PKCS#1 or SEC 1
  * @param clientCa the CA certificates for client certificates; empty if clients need none
  */
 public record ServerTls(String certificate, String key, Optional<String> clientCa) {
@@ -56,7 +56,8 @@ public record ServerTls(String certificate, String key, Optional<String> clientC
    */
   SslContext context() {
     try {
-      var builder = SslContextBuilder.forServer(stream(certificate), stream(key));
+      var pkcs8 = ServerKey.asPkcs8(key, certificate);
+      var builder = SslContextBuilder.forServer(stream(certificate), stream(pkcs8));
       clientCa.ifPresent(ca -> builder.trustManager(stream(ca)).clientAuth(ClientAuth.REQUIRE));
       return GrpcSslContexts.configure(builder).applicationProtocolConfig(ALPN).build();
     } catch (IllegalArgumentException | SSLException e) {

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
+import dev.rondo.etcd.testing.Command;
+import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.PutResponse;
@@ -17,11 +19,15 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MemberServerTlsTest {
   private static Certificates certificates;
@@ -114,6 +120,45 @@ class MemberServerTlsTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("cannot serve TLS with this certificate, key or client CA: ");
     assertThat(swapped.toString()).doesNotContain(Files.readString(member.key()));
+  }
+
+  @Test
+  void refusesACertificateWithoutItsKey() {
+    var certificate = certificates.member(0).certificate();
+    var otherKey = ServerTls.read(certificate, certificates.client().key(), Optional.empty());
+    var noKey = ServerTls.read(certificate, certificate, Optional.empty());
+
+    assertThatThrownBy(otherKey::context)
+        .hasMessageEndingWith("does not belong to the certificate");
+    assertThatThrownBy(noKey::context)
+        .hasMessageEndingWith("has no unencrypted private key in PEM");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RSA, genrsa -traditional 2048",
+    "EC, ecparam -genkey -name prime256v1",
+    "EC, ecparam -genkey -name secp384r1 -noout"
+  })
+  void servesWithTheOlderFormsOfKeys(String form, String generate, @TempDir Path folder)
+      throws Exception {
+    var key = Files.writeString(folder.resolve("key"), openssl(generate));
+    var selfSigned =
+        openssl("req -x509 -subj /CN=m -addext subjectAltName=IP:127.0.0.1 -key", key.toString());
+    var certificate = Files.writeString(folder.resolve("certificate"), selfSigned);
+    assertThat(key).content().contains("BEGIN " + form + " PRIVATE KEY");
+
+    ours = TestServer.start(ServerTls.read(certificate, key, Optional.empty()));
+
+    assertServes(client(certificate, null));
+  }
+
+  private static String openssl(String words, String... more) {
+    if (Command.find("openssl").isEmpty()) {
+      throw new MissingPrerequisite("openssl (Debian: openssl)");
+    }
+    var command = Stream.of(("openssl " + words).split(" ", -1));
+    return Command.run(Stream.concat(command, Stream.of(more)).toList());
   }
 
   private static ServerTls tls(Optional<Path> clientCa) {
