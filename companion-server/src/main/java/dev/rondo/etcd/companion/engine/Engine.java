@@ -57,6 +57,7 @@ import dev.rondo.etcd.wire.StatusResponse;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -118,7 +119,7 @@ public final class Engine implements AutoCloseable {
     removalDetector = new RemovalDetector(settings, executors);
     leadershipNotifier = new LeadershipNotifier(executors);
     var pendingProposals = new PendingProposals(settings);
-    var changes = new MembershipApplier(table, responseHeaders, removalDetector);
+    var changes = new MembershipApplier(table, responseHeaders, removalDetector::removed);
     var applier = new Applier(store, leases, table, responseHeaders, changes);
     var saved = new SavedState(table, leases, store);
     replica =
@@ -338,6 +339,11 @@ public final class Engine implements AutoCloseable {
     return "%salarm:%s ".formatted(member, alarm.getAlarm());
   }
 
+  /** Returns the alarms that this member knows of. */
+  public List<AlarmMember> alarms() {
+    return table.alarms(AlarmType.NONE);
+  }
+
   public CompletableFuture<AlarmResponse> alarm(AlarmRequest request) {
     return proposals.propose(Command.newBuilder().setAlarm(request));
   }
@@ -404,6 +410,12 @@ public final class Engine implements AutoCloseable {
     return consensus.leadership();
   }
 
+  /** Returns whether this member has that leader, and new reads will not fail for the change. */
+  public boolean follows(long leader) {
+    var now = consensus.leadership();
+    return now.leader() == leader && now.equals(leadershipNotifier.now());
+  }
+
   public boolean hasLeader() {
     return consensus.leadership().isKnown();
   }
@@ -424,6 +436,11 @@ public final class Engine implements AutoCloseable {
     return self()
         .map(Member::getIsLearner)
         .orElseGet(() -> !consensus.configuration().voters().contains(settings.memberId()));
+  }
+
+  /** Returns the maximum size of this member's store in bytes. */
+  public long quota() {
+    return settings.quota();
   }
 
   public Duration electionTimeout() {
@@ -452,14 +469,14 @@ public final class Engine implements AutoCloseable {
     removalDetector.onRemoved(listener);
   }
 
-  /** Calls the listener once, on the scheduler, when this member's log can no longer be written. */
-  public void onLogFailed(Consumer<Throwable> listener) {
-    var unused = replica.logFailure().thenAcceptAsync(listener, executors.scheduler());
+  /** Calls the listener once when this member can no longer take part. It must not block. */
+  public void onFailure(Consumer<Throwable> listener) {
+    var unused = replica.failure().thenAccept(listener);
   }
 
-  /** Writes a snapshot of the state for the next start. Call it after {@link #close}. */
-  public void saveState() {
-    consensus.saveState();
+  /** Starts an election; see {@link Consensus#campaign}. */
+  public void campaign() {
+    consensus.campaign();
   }
 
   /**

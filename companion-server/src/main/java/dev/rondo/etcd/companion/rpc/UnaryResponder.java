@@ -17,19 +17,23 @@ final class UnaryResponder {
     var client = (ServerCallStreamObserver<T>) observer;
     var answer = begin(request);
     client.setOnCancelHandler(() -> answer.cancel(false));
+    // Sending can fail too, if the heap is too small for the response.
     var unused =
-        answer.whenComplete(
-            (value, failure) -> {
-              if (client.isCancelled()) {
-                return;
-              }
-              if (failure == null) {
-                client.onNext(value);
-                client.onCompleted();
-              } else {
-                client.onError(FailureStatus.status(failure).asRuntimeException());
-              }
-            });
+        answer
+            .thenAccept(response -> respond(client, response))
+            .whenComplete(
+                (sent, failure) -> {
+                  if (failure != null && !client.isCancelled()) {
+                    client.onError(FailureStatus.status(failure).asRuntimeException());
+                  }
+                });
+  }
+
+  private static <T> void respond(ServerCallStreamObserver<T> client, T response) {
+    if (!client.isCancelled()) {
+      client.onNext(response);
+      client.onCompleted();
+    }
   }
 
   /**

@@ -29,6 +29,7 @@ import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -199,12 +201,42 @@ class GuideTest {
   }
 
   @Test
+  void dataThatStays(@TempDir Path directory) {
+    try (CompanionCluster cluster =
+            CompanionCluster.builder()
+                .dataDir(directory)
+                .fsync(false) // survives the JVM, but not a power cut
+                .autoCompactOlderThan(Duration.ofHours(1)) // or autoCompactKeeping(1000)
+                .member(0, member -> member.advertiseAll(List.of("http://proxy.invalid:2379")))
+                .onFailure(failure -> show(failure.getMessage()))
+                .start();
+        Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
+      etcd.kv().put("orders/17", "paid"); // the next cluster on this directory has it
+    }
+
+    try (CompanionCluster next =
+            CompanionCluster.builder().dataDir(directory).autoCompactKeeping(1000).start();
+        Etcd etcd = Etcd.builder().endpoints(next.endpoints()).build()) {
+      assertThat(etcd.kv().get("orders/17")).isPresent();
+    }
+  }
+
+  @Test
   void testing() {
     try (CompanionCluster cluster = CompanionCluster.builder().members(3).start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       etcd.kv().put("orders/17", "paid");
       cluster.leader().kill();
       assertThat(etcd.kv().get("orders/17")).isPresent();
+    }
+  }
+
+  @Test
+  void companionProgram() throws IOException {
+    try (CompanionCluster cluster = CompanionCluster.builder().start();
+        InputStream health =
+            URI.create(cluster.endpoints().get(0) + "/health").toURL().openStream()) {
+      assertThat(health).hasContent("{\"health\":\"true\",\"reason\":\"\"}");
     }
   }
 
