@@ -2,6 +2,7 @@ package dev.rondo.etcd.companion;
 
 import dev.rondo.etcd.companion.data.Disk;
 import dev.rondo.etcd.companion.data.LocalDisk;
+import dev.rondo.etcd.companion.engine.EngineSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -24,7 +25,7 @@ public final class CompanionClusterBuilder {
   private int members = 1;
   private Timings timings = Timings.CI;
   private @Nullable CompanionTls tls;
-  private OptionalLong quota = OptionalLong.empty();
+  private OptionalLong quota = OptionalLong.of(EngineSettings.DEFAULT_QUOTA); // empty: by heap
   private Duration watchProgressInterval = CompanionSettings.DEFAULT_PROGRESS_INTERVAL;
   private Duration leaseCheckpointInterval = CompanionSettings.DEFAULT_CHECKPOINT_INTERVAL;
   private boolean preVote = true;
@@ -80,17 +81,23 @@ public final class CompanionClusterBuilder {
   }
 
   /**
-   * Sets the maximum size of a member's store in bytes. A write that would exceed it is refused and
-   * raises the {@code NOSPACE} alarm.
-   *
-   * <p>Each member has its store on the heap. So the default is the maximum heap divided by {@code
-   * 2 * members + 1}, and at most etcd's 2 GiB.
+   * Sets the maximum size of a member's store in bytes; the default is 2 GiB, as in etcd. A write
+   * that would exceed it is refused and raises the {@code NOSPACE} alarm.
    */
   public CompanionClusterBuilder quota(long bytes) {
     if (bytes <= 0) {
       throw new IllegalArgumentException("quota must be positive, was " + bytes);
     }
     this.quota = OptionalLong.of(bytes);
+    return this;
+  }
+
+  /**
+   * Sets a {@link #quota} that is reached before the members fill the heap: the maximum heap
+   * divided by {@code 2 * members + 1}, and at most 2 GiB.
+   */
+  public CompanionClusterBuilder quotaFromHeap() {
+    this.quota = OptionalLong.empty();
     return this;
   }
 
@@ -244,14 +251,13 @@ public final class CompanionClusterBuilder {
 
   /** Starts the cluster with its data directory on the disk that {@code disks} opens. */
   CompanionCluster start(Function<Path, Disk> disks) {
-    long heap = Runtime.getRuntime().maxMemory();
     return CompanionCluster.start(
         new CompanionSettings(
             members,
             new TreeMap<>(memberOptions),
             timings,
             tls,
-            quota.orElse(CompanionSettings.defaultQuota(heap, members)),
+            quota.orElse(CompanionSettings.heapQuota(members)),
             watchProgressInterval,
             leaseCheckpointInterval,
             preVote,

@@ -39,7 +39,8 @@ record CompanionSettings(
    * Returns a quota that is reached before the heap is full. Each member has a copy of the data,
    * and a second one while it loads a snapshot. One more share is for everything else.
    */
-  static long defaultQuota(long heap, int members) {
+  static long heapQuota(int members) {
+    long heap = Runtime.getRuntime().maxMemory();
     return Math.min(EngineSettings.DEFAULT_QUOTA, heap / (2L * members + 1));
   }
 

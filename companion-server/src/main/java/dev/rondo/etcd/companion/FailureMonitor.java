@@ -104,7 +104,10 @@ final class FailureMonitor implements AutoCloseable {
       try {
         task.run();
         return;
-      } catch (OutOfMemoryError e) {
+      } catch (RuntimeException | Error e) {
+        if (!isOutOfMemory(e)) {
+          throw e;
+        }
         LockSupport.parkNanos(PERIOD_NANOS);
       }
     }

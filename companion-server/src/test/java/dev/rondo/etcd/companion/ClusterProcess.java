@@ -63,6 +63,7 @@ final class ClusterProcess implements AutoCloseable {
         CompanionCluster.builder()
             .members(Integer.getInteger("members", 1))
             .snapshotEntries(Integer.getInteger("snapshotEntries", 20_000))
+            .quotaFromHeap()
             .onFailure(failure -> System.out.println(failure.getMessage()));
     Optional.ofNullable(System.getProperty("dataDir")).map(Path::of).ifPresent(builder::dataDir);
     Optional.ofNullable(Long.getLong("quota")).ifPresent(builder::quota);

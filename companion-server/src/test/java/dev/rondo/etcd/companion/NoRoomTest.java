@@ -82,7 +82,7 @@ class NoRoomTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  void theDefaultQuotaIsReachedBeforeTheHeapIsFull(int members) throws IOException {
+  void aQuotaFromTheHeapIsReachedBeforeTheHeapIsFull(int members) throws IOException {
     for (int start = 0; start < 2; start++) { // the same heap also opens the full directory
       try (var process = new ClusterProcess(home, "members=" + members, "dataDir=data");
           var client = CompanionClient.of(process.endpoints().get(0))) {

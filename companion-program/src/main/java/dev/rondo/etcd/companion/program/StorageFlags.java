@@ -51,7 +51,9 @@ final class StorageFlags {
     if (!dataDir.isEmpty()) {
       cluster.dataDir(Path.of(dataDir)).fsync(!noFsync);
     }
-    if (quota != 0) {
+    if (quota == 0) {
+      cluster.quotaFromHeap();
+    } else {
       cluster.quota(quota);
     }
     if (snapshotCount != 0) {

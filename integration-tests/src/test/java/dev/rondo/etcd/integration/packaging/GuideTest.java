@@ -188,6 +188,7 @@ class GuideTest {
     try (CompanionCluster cluster =
             CompanionCluster.builder()
                 .dataDir(directory)
+                .quotaFromHeap()
                 .fsync(false) // survives the JVM, but not a power cut
                 .autoCompactOlderThan(Duration.ofHours(1)) // or autoCompactKeeping(1000)
                 .member(0, member -> member.advertiseAll(List.of("http://proxy.invalid:2379")))

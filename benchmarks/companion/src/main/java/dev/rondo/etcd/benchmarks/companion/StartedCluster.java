@@ -7,11 +7,8 @@ import java.util.List;
 
 /** A running cluster of the companion or of etcd. */
 record StartedCluster(List<String> endpoints, Runnable end) implements AutoCloseable {
-  private static final long ETCD_QUOTA = 2L << 30;
-
   static StartedCluster companion(int members) {
-    CompanionCluster cluster =
-        CompanionCluster.builder().members(members).quota(ETCD_QUOTA).start();
+    CompanionCluster cluster = CompanionCluster.builder().members(members).start();
     return new StartedCluster(cluster.endpoints(), cluster::close);
   }
 

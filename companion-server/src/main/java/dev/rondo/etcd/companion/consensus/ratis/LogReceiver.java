@@ -1,11 +1,13 @@
 package dev.rondo.etcd.companion.consensus.ratis;
 
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.server.protocol.TermIndex;
 
 /** Receives entries and snapshots from leaders, one message at a time. */
 final class LogReceiver {
@@ -26,7 +28,17 @@ final class LogReceiver {
     if (isClosed) {
       throw new IOException("the member has stopped");
     }
+    if (division.getInfo().isListener() && continuesLog(request)) {
+      // Ratis would promote a learner with its lock held, and wait for a thread that may need it.
+      internals.configure(request.getEntriesList());
+    }
     return ((RaftServerAsynchronousProtocol) division).appendEntriesAsync(request);
+  }
+
+  private boolean continuesLog(AppendEntriesRequestProto request) {
+    var previous = request.hasPreviousLog() ? TermIndex.valueOf(request.getPreviousLog()) : null;
+    return request.getLeaderTerm() >= division.getInfo().getCurrentTerm()
+        && Objects.equals(previous, division.getRaftLog().getLastEntryTermIndex());
   }
 
   /**
