@@ -139,7 +139,7 @@ public final class Store {
    * Begins a transaction, which creates at most one revision. Must be called by the writing thread,
    * which ends the transaction before it begins another, compacts, saves or loads.
    */
-  public Mutation begin() {
+  public Transaction begin() {
     return new WriteTransaction(contents, listener);
   }
 
@@ -223,7 +223,7 @@ public final class Store {
   }
 
   /** A transaction in progress. It sees its own changes; readers see them after {@link #commit}. */
-  public interface Mutation extends AutoCloseable {
+  public interface Transaction extends AutoCloseable {
     /**
      * Like {@link Store#range}. After a change, the newest revision is that of this transaction.
      */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Puts its versions into the index immediately. Readers do not see them before {@link #commit},
  * because their revision is not published yet.
  */
-final class WriteTransaction implements Store.Mutation {
+final class WriteTransaction implements Store.Transaction {
   private final Contents contents;
   private final long revision; // of its changes
   private final Consumer<Commit> listener;

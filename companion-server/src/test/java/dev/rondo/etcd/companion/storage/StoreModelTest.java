@@ -133,7 +133,7 @@ class StoreModelTest {
       }
     }
 
-    private void apply(Operation operation, Store.Mutation txn) {
+    private void apply(Operation operation, Store.Transaction txn) {
       if (operation instanceof Operation.Put put) {
         txn.put(bytes(put.key()), bytes(put.value()), put.lease());
         model.put(bytes(put.key()), bytes(put.value()), put.lease());

@@ -39,7 +39,7 @@ record TextStore(Store store) {
     return write(txn -> txn.delete(single(key)));
   }
 
-  long write(Consumer<Store.Mutation> changes) {
+  long write(Consumer<Store.Transaction> changes) {
     try (var txn = store.begin()) {
       changes.accept(txn);
       return txn.commit();

@@ -159,7 +159,7 @@ public final class Txns {
     private final Writes writes;
     private final View.Changing view;
 
-    Run(Store.Mutation change, long before) {
+    Run(Store.Transaction change, long before) {
       this.writes = new Writes(change, leases);
       this.view = new View.Changing(change, before);
     }

@@ -81,7 +81,7 @@ public interface View {
   }
 
   /** Reads the store within a transaction that is still open, including its own writes. */
-  record Changing(Store.Mutation change, long before) implements View {
+  record Changing(Store.Transaction change, long before) implements View {
     @Override
     public long revision() {
       return change.isChanged() ? before + 1 : before;

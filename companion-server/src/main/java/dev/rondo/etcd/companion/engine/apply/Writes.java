@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 public final class Writes {
   public static final long NO_LEASE = 0;
 
-  private final Store.Mutation change;
+  private final Store.Transaction change;
   private final Lessor leases;
 
-  public Writes(Store.Mutation change, Lessor leases) {
+  public Writes(Store.Transaction change, Lessor leases) {
     this.change = change;
     this.leases = leases;
   }
