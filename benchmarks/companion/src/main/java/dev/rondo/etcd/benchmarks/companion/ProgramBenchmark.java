@@ -3,6 +3,8 @@ package dev.rondo.etcd.benchmarks.companion;
 import static dev.rondo.etcd.benchmarks.companion.CompanionBenchmark.line;
 import static dev.rondo.etcd.benchmarks.companion.CompanionBenchmark.median;
 
+import com.google.common.collect.Maps;
+import com.google.common.io.Closer;
 import dev.rondo.etcd.benchmarks.companion.ServerProcesses.Durability;
 import dev.rondo.etcd.benchmarks.companion.ServerProcesses.ServerKind;
 import dev.rondo.etcd.benchmarks.companion.StubCallers.StubCall;
@@ -13,10 +15,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Measures the companion as a program, beside etcd. One cluster runs at a time. */
+/** Measures the companion as a program, beside etcd. */
 record ProgramBenchmark(int rounds, Duration round) {
-  private static final Duration SETTLING = Duration.ofSeconds(30); // for the JIT compiler
-  private static final Duration IDLING = Duration.ofSeconds(10);
+  private static final Duration IDLING = Duration.ofSeconds(30);
 
   /** Prints the time to the first write, the memory after it, and the CPU of idle members. */
   void starts() throws Exception {
@@ -37,11 +38,7 @@ record ProgramBenchmark(int rounds, Duration round) {
       millis.print("first write, members: " + members, "%.0f ms");
       memory.print("resident after it, members: " + members, "%.0f MiB");
     }
-    ProgramRow idle = new ProgramRow();
-    for (ServerKind kind : ServerKind.values()) {
-      idle.add(kind, idlePercent(kind));
-    }
-    idle.print("share of a core while idle, members: 3", "%.1f %%");
+    idle();
   }
 
   private static void measureStart(
@@ -55,16 +52,47 @@ record ProgramBenchmark(int rounds, Duration round) {
     }
   }
 
-  private static double idlePercent(ServerKind kind) throws Exception {
-    try (ServerProcesses servers = ServerProcesses.start(kind, 3, Durability.MEMORY)) {
-      Thread.sleep(SETTLING.toMillis());
-      long before = servers.cpuNanos();
+  /**
+   * Prints the CPU of three idle members for two spans of time: the JIT compiler works in the
+   * first.
+   */
+  private static void idle() throws Exception {
+    try (Closer closer = Closer.create()) {
+      Map<ServerKind, ServerProcesses> all = startAll(3, Durability.MEMORY, closer);
       Thread.sleep(IDLING.toMillis());
-      return 100.0 * (servers.cpuNanos() - before) / IDLING.toNanos();
+      for (int span = 1; span <= 2; span++) {
+        Map<ServerKind, Long> before =
+            Map.copyOf(Maps.transformValues(all, ServerProcesses::cpuNanos));
+        Thread.sleep(IDLING.toMillis());
+        ProgramRow idle = new ProgramRow();
+        all.forEach(
+            (kind, servers) ->
+                idle.add(
+                    kind,
+                    100.0
+                        * (servers.cpuNanos() - before.getOrDefault(kind, 0L))
+                        / IDLING.toNanos()));
+        idle.print(
+            "share of a core, 3 members idle for " + span * IDLING.toSeconds() + " s", "%.1f %%");
+      }
     }
   }
 
-  /** Prints the puts and gets a second of 64 callers, with a data directory. */
+  private static Map<ServerKind, ServerProcesses> startAll(
+      int members, Durability durability, Closer closer) throws Exception {
+    Map<ServerKind, ServerProcesses> all = new EnumMap<>(ServerKind.class);
+    for (ServerKind kind : ServerKind.values()) {
+      ServerProcesses servers = ServerProcesses.start(kind, members, durability);
+      closer.register(servers::close);
+      all.put(kind, servers);
+    }
+    return all;
+  }
+
+  /**
+   * Prints the puts and gets a second of 64 callers, with a data directory. The clusters take
+   * turns.
+   */
   void calls() throws Exception {
     header();
     for (int members : List.of(1, 3)) {
@@ -76,13 +104,18 @@ record ProgramBenchmark(int rounds, Duration round) {
   private void calls(int members, Durability durability, String words) throws Exception {
     ProgramRow puts = new ProgramRow();
     ProgramRow gets = new ProgramRow();
-    for (ServerKind kind : ServerKind.values()) {
-      try (ServerProcesses servers = ServerProcesses.start(kind, members, durability);
-          StubCallers callers = new StubCallers(servers.endpoints())) {
+    try (Closer closer = Closer.create()) {
+      Map<ServerKind, StubCallers> all = new EnumMap<>(ServerKind.class);
+      for (var servers : startAll(members, durability, closer).entrySet()) {
+        StubCallers callers = new StubCallers(servers.getValue().endpoints());
+        closer.register(callers::close);
         callers.fill(2 * StubCallers.KEYS); // warms up, and writes the keys that the gets read
-        for (int i = 0; i < rounds; i++) {
-          puts.add(kind, callers.perSecond(StubCall.PUT, round));
-          gets.add(kind, callers.perSecond(StubCall.GET, round));
+        all.put(servers.getKey(), callers);
+      }
+      for (int i = 0; i < rounds; i++) {
+        for (var callers : all.entrySet()) {
+          puts.add(callers.getKey(), callers.getValue().perSecond(StubCall.PUT, round));
+          gets.add(callers.getKey(), callers.getValue().perSecond(StubCall.GET, round));
         }
       }
     }
