@@ -27,6 +27,7 @@ final class ClusterResources implements AutoCloseable {
   private final ExecutorService readers;
   private final ExecutorService streams;
   private final ExecutorService background;
+  private final ExecutorService consoleActions;
   private final ScheduledThreadPoolExecutor scheduler;
 
   ClusterResources() {
@@ -35,6 +36,7 @@ final class ClusterResources implements AutoCloseable {
     this.readers = workers(READERS, name + "-reader");
     this.streams = workers(STREAMS, name + "-stream");
     this.background = workers(1, name + "-background");
+    this.consoleActions = workers(1, name + "-console");
     this.scheduler =
         new ScheduledThreadPoolExecutor(
             1, threads(name + "-timer"), new ThreadPoolExecutor.DiscardPolicy());
@@ -93,6 +95,11 @@ final class ClusterResources implements AutoCloseable {
     return background;
   }
 
+  /** Returns the single thread that applies the faults of the console. */
+  ExecutorService consoleActions() {
+    return consoleActions;
+  }
+
   ScheduledThreadPoolExecutor scheduler() {
     return scheduler;
   }
@@ -102,7 +109,7 @@ final class ClusterResources implements AutoCloseable {
   public void close() {
     network.close();
     scheduler.shutdownNow();
-    var pools = List.of(readers, streams, background);
+    var pools = List.of(readers, streams, background, consoleActions);
     pools.forEach(ExecutorService::shutdownNow);
     var ended = loops.shutdownGracefully(0, LIMIT_SECONDS, TimeUnit.SECONDS);
     try {

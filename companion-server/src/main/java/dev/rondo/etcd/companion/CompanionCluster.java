@@ -1,10 +1,14 @@
 package dev.rondo.etcd.companion;
 
+import dev.rondo.etcd.companion.activity.CallRecording;
+import dev.rondo.etcd.companion.activity.ClusterEvent;
 import dev.rondo.etcd.companion.consensus.Configuration;
+import dev.rondo.etcd.companion.console.ConsoleServer;
 import dev.rondo.etcd.companion.data.Disk;
 import dev.rondo.etcd.companion.engine.Engine;
 import dev.rondo.etcd.companion.error.EtcdError;
 import dev.rondo.etcd.companion.error.EtcdErrorException;
+import dev.rondo.etcd.companion.recording.CallRecorder;
 import dev.rondo.etcd.companion.rpc.MemberServer;
 import dev.rondo.etcd.wire.Member;
 import dev.rondo.etcd.wire.MemberAddRequest;
@@ -25,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An etcd-compatible cluster in this JVM. Its members can be killed, paused and isolated.
@@ -54,9 +59,11 @@ public final class CompanionCluster implements AutoCloseable {
   private final CompanionSettings settings;
   private final ClusterEventLog eventLog = new ClusterEventLog(Clock.systemUTC());
   private final ClusterResources resources = new ClusterResources();
+  private final CallRecorder recorder = new CallRecorder();
   private final FailureMonitor failures;
   private final MemberFactory memberFactory;
   private final List<CompanionMember> members = new CopyOnWriteArrayList<>();
+  private volatile @Nullable String consoleUrl;
   private boolean closed; // guarded by this
 
   private CompanionCluster(CompanionSettings settings) {
@@ -75,6 +82,7 @@ public final class CompanionCluster implements AutoCloseable {
     try {
       cluster.startMembers(cluster.memberFactory.open(disks));
       cluster.awaitReady(DEFAULT_TIMEOUT);
+      cluster.startConsole();
       cluster.startBackgroundTasks();
       return cluster;
     } catch (RuntimeException | OutOfMemoryError e) {
@@ -99,6 +107,18 @@ public final class CompanionCluster implements AutoCloseable {
         .findFirst()
         .flatMap(CompanionMember::engine)
         .ifPresent(Engine::campaign);
+  }
+
+  private void startConsole() {
+    var console = settings.console();
+    if (console != null) {
+      consoleUrl =
+          ConsoleServer.start(
+              console,
+              new ClusterControl(this),
+              resources.loops().next(),
+              resources.consoleActions());
+    }
   }
 
   private void startBackgroundTasks() {
@@ -190,7 +210,7 @@ public final class CompanionCluster implements AutoCloseable {
   }
 
   /** A disconnected leader may not have noticed its successor yet, so the highest term wins. */
-  private Optional<CompanionMember> currentLeader() {
+  Optional<CompanionMember> currentLeader() {
     return members.stream()
         .filter(CompanionMember::shouldTakePart)
         .filter(CompanionMember::isLeader)
@@ -339,6 +359,29 @@ public final class CompanionCluster implements AutoCloseable {
    */
   public void writeLog(Path file) throws IOException {
     eventLog.writeTo(file);
+  }
+
+  /** Returns the latest 5000 starts, faults and elections of members, oldest first. */
+  public List<ClusterEvent> events() {
+    return eventLog.events();
+  }
+
+  /** Starts to record the calls of clients. Several recordings may be open at a time. */
+  public CallRecording recordCalls() {
+    return recorder.open();
+  }
+
+  /**
+   * Returns the URL of the {@linkplain CompanionClusterBuilder#console console} if there is one,
+   * such as {@code http://127.0.0.1:2378}. For the page's buttons, append {@code /#token=} and the
+   * token.
+   */
+  public Optional<String> consoleUrl() {
+    return Optional.ofNullable(consoleUrl);
+  }
+
+  CallRecorder recorder() {
+    return recorder;
   }
 
   ClusterEventLog eventLog() {

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion;
 
+import dev.rondo.etcd.companion.console.ConsoleSettings;
 import dev.rondo.etcd.companion.data.Disk;
 import dev.rondo.etcd.companion.data.LocalDisk;
 import dev.rondo.etcd.companion.engine.EngineSettings;
@@ -35,6 +36,7 @@ public final class CompanionClusterBuilder {
   private @Nullable Path dataDir;
   private boolean fsync = true;
   private @Nullable AutoCompaction autoCompaction;
+  private @Nullable ConsoleSettings console;
   private Consumer<? super IllegalStateException> failureListener =
       failure -> log.error(failure.getMessage(), failure.getCause());
   private final Map<Integer, CompanionMemberOptions> memberOptions = new TreeMap<>();
@@ -232,6 +234,19 @@ public final class CompanionClusterBuilder {
     return this;
   }
 
+  /**
+   * Serves the console on 127.0.0.1: a page that shows the calls of clients, and faults by HTTP. By
+   * default, there is none. {@link CompanionCluster#consoleUrl} returns its address.
+   *
+   * @param port 0 for any free port
+   * @param token what requests for faults must present: 1 to 200 ASCII letters, digits or {@code
+   *     ._~-}
+   */
+  public CompanionClusterBuilder console(int port, String token) {
+    this.console = new ConsoleSettings(port, token);
+    return this;
+  }
+
   private static Duration positive(String name, Duration value) {
     if (value.isZero() || value.isNegative()) {
       throw new IllegalArgumentException(name + " must be positive, was " + value);
@@ -267,6 +282,7 @@ public final class CompanionClusterBuilder {
             dataDir,
             fsync,
             autoCompaction,
+            console,
             failureListener),
         disks);
   }

@@ -1,10 +1,13 @@
 package dev.rondo.etcd.companion;
 
+import dev.rondo.etcd.companion.console.PageRecording;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -28,14 +31,16 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * }</pre>
  *
  * <p>If the field is static, all tests of the class and its nested classes share one cluster;
- * otherwise each test has a new one. After a failed test, the events of the cluster are written to
- * a file in {@code target/companion-logs}, and the path is printed to standard error.
+ * otherwise each test has a new one. After a failed test, the events of the cluster and a page with
+ * the test's last calls are written to {@code target/companion-logs}, and the paths are printed to
+ * standard error.
  */
 public final class CompanionExtension
     implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
   private static final Path LOGS = Path.of("target", "companion-logs");
 
   private final CompanionClusterBuilder builder;
+  private final Map<String, PageRecording> recordings = new HashMap<>(); // by test; guarded by this
   private volatile @Nullable CompanionCluster cluster;
   private int classes; // test classes that share the cluster, nested ones included; guarded by this
 
@@ -87,15 +92,25 @@ public final class CompanionExtension
     if (classes == 0) {
       cluster = builder.start();
     }
+    recordings.put(context.getUniqueId(), new PageRecording(new ClusterControl(cluster())));
   }
 
   @Override
   public synchronized void afterEach(ExtensionContext context) {
-    if (context.getExecutionException().isPresent()) {
-      keepLog(context);
-    }
-    if (classes == 0) {
-      close();
+    // There is no recording if the test failed before beforeEach had finished.
+    try (var recording = recordings.remove(context.getUniqueId())) {
+      if (context.getExecutionException().isPresent()) {
+        keepLog(context);
+        if (recording != null) {
+          keepPage(context, recording);
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot keep the log of the cluster", e);
+    } finally {
+      if (classes == 0) {
+        close();
+      }
     }
   }
 
@@ -114,25 +129,34 @@ public final class CompanionExtension
     }
   }
 
-  private void keepLog(ExtensionContext context) {
-    var file = LOGS.resolve(fileName(context)).toAbsolutePath();
-    try {
-      cluster().writeLog(file);
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot keep the log of the cluster", e);
-    }
+  private void keepLog(ExtensionContext context) throws IOException {
+    var file = file(context, "log");
+    cluster().writeLog(file);
     System.err.println("Events of the cluster: " + file);
   }
 
-  /** Returns a file name that is unique for each test and each set of test parameters. */
-  private static String fileName(ExtensionContext context) {
-    var test =
-        context.getRequiredTestClass().getSimpleName()
-            + "."
-            + context.getRequiredTestMethod().getName();
-    return test
-        + "-"
-        + String.format(Locale.ROOT, "%08x", context.getUniqueId().hashCode())
-        + ".log";
+  private static void keepPage(ExtensionContext context, PageRecording recording)
+      throws IOException {
+    var file = file(context, "html");
+    recording.save(file, testName(context));
+    System.err.println("Last calls of the test: " + file.toUri());
+  }
+
+  /** Returns a file that is unique for each test and each set of test parameters. */
+  private static Path file(ExtensionContext context, String extension) {
+    var name =
+        String.format(
+            Locale.ROOT,
+            "%s-%08x.%s",
+            testName(context),
+            context.getUniqueId().hashCode(),
+            extension);
+    return LOGS.resolve(name).toAbsolutePath();
+  }
+
+  private static String testName(ExtensionContext context) {
+    return context.getRequiredTestClass().getSimpleName()
+        + "."
+        + context.getRequiredTestMethod().getName();
   }
 }

@@ -1,7 +1,10 @@
 package dev.rondo.etcd.companion;
 
+import dev.rondo.etcd.companion.activity.ClusterEventType;
 import dev.rondo.etcd.companion.consensus.Configuration;
+import dev.rondo.etcd.companion.console.MemberSnapshot;
 import dev.rondo.etcd.companion.engine.Engine;
+import dev.rondo.etcd.companion.recording.RecordingInterceptor;
 import dev.rondo.etcd.companion.rpc.MemberServer;
 import dev.rondo.etcd.companion.rpc.WatchService;
 import java.time.Duration;
@@ -139,18 +142,41 @@ public final class CompanionMember {
         : name + (isListed(now) ? ": " : ", not listed yet: ") + now.engine();
   }
 
+  /** Takes no lock of the member, which a fault holds while it waits for the event loops. */
+  MemberSnapshot snapshot(boolean isLeader) {
+    var now = runningMember;
+    return new MemberSnapshot(
+        name,
+        endpoint,
+        now != null,
+        isLeader,
+        paused,
+        isolated,
+        cluster.faults().delayOf(id),
+        server.connections(),
+        now == null ? 0 : now.watches().watcherCount(),
+        now == null ? 0 : now.engine().leaseCount(),
+        server.streams());
+  }
+
   synchronized void start() {
     if (closed) {
       throw new IllegalStateException(name + " cannot start: its cluster is closed");
     }
     starts++;
-    note(starts == 1 ? "starts" : "restarts");
+    note(ClusterEventType.STARTED, starts == 1 ? "starts" : "restarts");
     var born = memberFactory.start(this, starts);
     runningMember = born;
     born.engine().onRemoved(this::removed);
-    born.engine().store().onLoad(() -> note("took over the leader's snapshot"));
-    born.engine().onLeadership(() -> note("knows " + born.engine().leadership()));
-    server.start(born.engine(), new WatchService(born.watches()));
+    born.engine()
+        .store()
+        .onLoad(() -> cluster.eventLog().note(name, "took over the leader's snapshot"));
+    born.engine()
+        .onLeadership(() -> cluster.eventLog().noteLeadership(name, born.engine()::leadership));
+    server.start(
+        born.engine(),
+        new RecordingInterceptor(cluster.recorder(), name),
+        new WatchService(born.watches()));
   }
 
   /**
@@ -161,7 +187,7 @@ public final class CompanionMember {
    */
   public synchronized void kill() {
     running();
-    note("killed");
+    note(ClusterEventType.KILLED, "killed");
     end(server::kill);
   }
 
@@ -176,7 +202,7 @@ public final class CompanionMember {
     if (isLeader()) {
       cluster.handOver(this);
     }
-    note("stopped");
+    note(ClusterEventType.STOPPED, "stopped");
     end(() -> server.stop(GRACE));
   }
 
@@ -210,7 +236,7 @@ public final class CompanionMember {
   public synchronized void pause() {
     running();
     if (!paused) {
-      note("paused");
+      note(ClusterEventType.PAUSED, "paused");
       paused = true;
       cluster.faults().pause(id);
       server.pause();
@@ -223,7 +249,7 @@ public final class CompanionMember {
    */
   public synchronized void resume() {
     if (paused) {
-      note("resumed");
+      note(ClusterEventType.RESUMED, "resumed");
       paused = false;
       cluster.faults().resume(id);
       server.resume();
@@ -237,14 +263,20 @@ public final class CompanionMember {
    */
   public synchronized void isolate() {
     running();
-    note("isolated");
+    note(ClusterEventType.ISOLATED, "isolated");
     isolated = true;
     cluster.faults().isolate(id);
   }
 
+  /** Delays what the member exchanges with the other members, until {@link #heal}. */
+  synchronized void delay(Duration delay) {
+    note(ClusterEventType.DELAYED, "delayed by " + delay);
+    cluster.faults().delay(id, delay);
+  }
+
   /** Ends the member's isolation and all faults of single links from or to it. */
   public synchronized void heal() {
-    note("healed");
+    note(ClusterEventType.HEALED, "healed");
     isolated = false;
     cluster.faults().heal(id);
   }
@@ -265,13 +297,13 @@ public final class CompanionMember {
   /** Called when the member was removed from the cluster: it stops as if it were killed. */
   private synchronized void removed() {
     if (runningMember != null) {
-      note("was removed from the cluster");
+      note(ClusterEventType.STOPPED, "was removed from the cluster");
       end(server::kill);
     }
   }
 
-  private void note(String what) {
-    cluster.eventLog().note(name, what);
+  private void note(ClusterEventType type, String what) {
+    cluster.eventLog().note(name, type, what);
   }
 
   synchronized void close() {

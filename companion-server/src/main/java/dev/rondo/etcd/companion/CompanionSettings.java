@@ -1,6 +1,7 @@
 package dev.rondo.etcd.companion;
 
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
+import dev.rondo.etcd.companion.console.ConsoleSettings;
 import dev.rondo.etcd.companion.engine.EngineSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +25,7 @@ record CompanionSettings(
     @Nullable Path dataDir,
     boolean fsync,
     @Nullable AutoCompaction autoCompaction,
+    @Nullable ConsoleSettings console,
     Consumer<? super IllegalStateException> failureListener) {
   static final Duration DEFAULT_PROGRESS_INTERVAL = Duration.ofMinutes(10);
   static final int WHOLE_ELECTION_TIMEOUT = 0;

@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the requested faults of all links and applies them to the {@link Network}. Each fault is
@@ -30,6 +29,7 @@ final class LinkFaults {
   private final Set<Long> isolated = new HashSet<>();
   private final Set<FaultyLink> dropped = new HashSet<>();
   private final Map<FaultyLink, Duration> delays = new HashMap<>();
+  private final Map<Long, Duration> memberDelays = new HashMap<>();
 
   LinkFaults(Network<?> network) {
     this.network = network;
@@ -62,6 +62,7 @@ final class LinkFaults {
   /** Ends the isolation of a member and the faults of its links, but not its pause. */
   synchronized void heal(long member) {
     isolated.remove(member);
+    memberDelays.remove(member);
     dropped.removeIf(faultyLink -> faultyLink.touches(member));
     delays.keySet().removeIf(link -> link.touches(member));
     apply(member);
@@ -71,6 +72,12 @@ final class LinkFaults {
     var faultyLink = new FaultyLink(from, to);
     dropped.add(faultyLink);
     apply(faultyLink);
+  }
+
+  /** Delays all links from and to a member, in addition to their own delays. */
+  synchronized void delay(long member, Duration delay) {
+    memberDelays.put(member, delay);
+    apply(member);
   }
 
   synchronized void delay(long from, long to, Duration delay) {
@@ -84,6 +91,10 @@ final class LinkFaults {
     dropped.remove(faultyLink);
     delays.remove(faultyLink);
     apply(faultyLink);
+  }
+
+  synchronized Duration delayOf(long member) {
+    return memberDelays.getOrDefault(member, Duration.ZERO);
   }
 
   private void apply(long member) {
@@ -103,8 +114,12 @@ final class LinkFaults {
       return;
     }
     network.heal(faultyLink.from, faultyLink.to);
-    @Nullable Duration delay = delays.get(faultyLink);
-    if (delay != null) {
+    var delay =
+        delays
+            .getOrDefault(faultyLink, Duration.ZERO)
+            .plus(delayOf(faultyLink.from))
+            .plus(delayOf(faultyLink.to));
+    if (!delay.isZero()) {
       network.delay(faultyLink.from, faultyLink.to, delay, Duration.ZERO);
     }
   }

@@ -2,6 +2,7 @@ package dev.rondo.etcd.companion.program;
 
 import dev.rondo.etcd.companion.CompanionCluster;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** What the program prints about itself. */
@@ -17,7 +18,7 @@ final class Banner {
   private Banner() {}
 
   /** Returns the lines that follow the title when the cluster is ready. */
-  static String of(ServerFlags flags, List<String> endpoints) {
+  static String of(ServerFlags flags, List<String> endpoints, Optional<String> consoleUrl) {
     var all = String.join(",", endpoints);
     var local = WILDCARD.matcher(all).replaceAll("//127.0.0.1:");
     return String.join(
@@ -25,6 +26,7 @@ final class Banner {
         "  endpoints  " + all,
         "  access     " + access(endpoints),
         "  data       " + flags.storage().describe(),
+        "  console    " + flags.console().describe(consoleUrl),
         "  try        etcdctl --endpoints=" + local + flags.tls().forEtcdctl() + " put hello world",
         "Ready to serve client requests. Ctrl-C stops it.");
   }

@@ -36,7 +36,7 @@ public final class CompanionMain {
     System.out.println(Banner.TITLE);
     warnings.forEach(LoggerFactory.getLogger(CompanionMain.class)::warn);
     var cluster = builder.start();
-    System.out.println(Banner.of(flags, cluster.endpoints()));
+    System.out.println(Banner.of(flags, cluster.endpoints(), cluster.consoleUrl()));
     return cluster;
   }
 }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 /** All flags that have an effect. Picocli sets the fields. */
 @Command(
     name = "rondo-companion-server",
-    customSynopsis = "rondo-companion-server [flags]",
+    customSynopsis = {"rondo-companion-server [flags]", "       rondo-companion-server drill [flags]   (see drill --help)"},
     description = {Banner.TITLE, ""},
     footer = {
       "",
@@ -26,6 +26,7 @@ final class ServerFlags {
   @Mixin private MemberFlags members = new MemberFlags();
   @Mixin private StorageFlags storage = new StorageFlags();
   @Mixin private TlsFlags tls = new TlsFlags();
+  @Mixin private ConsoleFlags console = new ConsoleFlags();
 
   @Option(
       names = "--heartbeat-interval",
@@ -104,6 +105,7 @@ final class ServerFlags {
     tls.configure(cluster);
     members.configure(cluster, tls.isEnabled());
     storage.configure(cluster);
+    console.configure(cluster);
     return cluster;
   }
 
@@ -113,6 +115,10 @@ final class ServerFlags {
 
   TlsFlags tls() {
     return tls;
+  }
+
+  ConsoleFlags console() {
+    return console;
   }
 
   LogLevel logLevel() {

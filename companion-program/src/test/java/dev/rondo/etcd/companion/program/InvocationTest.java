@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +45,9 @@ class InvocationTest {
       --auto-compaction-mode=revision --auto-compaction-retention=1h | must be a number of revisions
       --initial-cluster=a=http://a:1,b=http://b:1 | --members 3 starts three
       --initial-cluster-state existing           | --initial-cluster-state is refused
+      --console-port=65536                       | port must be 0 to 65535
+      --console-token=secret                     | --console-token needs --console-port
+      --console-port=0 --console-token=secret#   | token must be 1 to 200 of the characters
       --auto-tls                                 | --auto-tls is refused
       --max-txn-ops 1000                         | the limit is always 128
       """)
@@ -133,7 +137,7 @@ class InvocationTest {
 
   @Test
   void theBannerSaysWhenOtherMachinesMayConnect() {
-    assertThat(Banner.of(new ServerFlags(), List.of("http://0.0.0.0:2379")))
+    assertThat(Banner.of(new ServerFlags(), List.of("http://0.0.0.0:2379"), Optional.empty()))
         .contains("other machines may connect", "etcdctl --endpoints=http://127.0.0.1:2379 put");
   }
 

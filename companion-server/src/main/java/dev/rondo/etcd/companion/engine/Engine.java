@@ -273,6 +273,10 @@ public final class Engine implements AutoCloseable {
     return CompletableFuture.supplyAsync(this::listLeases, executors.readers());
   }
 
+  public int leaseCount() {
+    return leases.count();
+  }
+
   private LeaseLeasesResponse listLeases() {
     var response = LeaseLeasesResponse.newBuilder().setHeader(responseHeaders.now());
     for (long id : leases.ids()) {

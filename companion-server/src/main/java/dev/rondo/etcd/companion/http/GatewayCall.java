@@ -25,11 +25,13 @@ final class GatewayCall<RequestT, ResponseT> extends ServerCall<RequestT, Respon
   private static final ByteString RESULT_START = ByteString.copyFromUtf8("{\"result\":");
   private static final ByteString RESULT_END = ByteString.copyFromUtf8("}\n");
 
-  /** The HTTP headers that etcd's services read, with their names in gRPC. */
+  /** The HTTP headers that the member reads, with their names in gRPC. */
   private static final Map<AsciiString, String> METADATA =
       Map.of(
           HttpHeaderNames.AUTHORIZATION,
           "token",
+          HttpHeaderNames.USER_AGENT,
+          "user-agent",
           AsciiString.of("grpc-metadata-hasleader"),
           "hasleader");
 

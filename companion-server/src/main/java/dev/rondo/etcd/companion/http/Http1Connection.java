@@ -54,7 +54,7 @@ final class Http1Connection extends ChannelDuplexHandler implements ResponseWrit
     DISCARDING
   }
 
-  private final HttpApi api;
+  private final RequestHandler handler;
   private final Queue<HttpObject> unread = new ArrayDeque<>();
   private Http1Phase phase = Http1Phase.READING;
   private @Nullable IncomingRequest request;
@@ -68,13 +68,14 @@ final class Http1Connection extends ChannelDuplexHandler implements ResponseWrit
   @SuppressWarnings("NullAway.Init") // likewise
   private Future<?> timeout;
 
-  private Http1Connection(HttpApi api) {
-    this.api = api;
+  private Http1Connection(RequestHandler handler) {
+    this.handler = handler;
   }
 
-  static void install(ChannelPipeline pipeline, HttpApi api) {
+  static void install(ChannelPipeline pipeline, RequestHandler handler) {
     pipeline.addLast(
-        new HttpServerCodec(MAX_HEAD_BYTES, MAX_HEAD_BYTES, CHUNK_BYTES), new Http1Connection(api));
+        new HttpServerCodec(MAX_HEAD_BYTES, MAX_HEAD_BYTES, CHUNK_BYTES),
+        new Http1Connection(handler));
   }
 
   @Override
@@ -138,7 +139,7 @@ final class Http1Connection extends ChannelDuplexHandler implements ResponseWrit
     } else if (part instanceof LastHttpContent) {
       request = null;
       phase = Http1Phase.RESPONDING;
-      api.serve(incoming, this);
+      handler.serve(incoming, this);
     }
   }
 

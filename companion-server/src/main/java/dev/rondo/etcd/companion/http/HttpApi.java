@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
-import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
@@ -12,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Routes the HTTP requests of one member. */
-public final class HttpApi {
+public final class HttpApi implements RequestHandler {
   private final List<ServerServiceDefinition> services;
   private final Map<String, StatusPage> pages;
 
@@ -22,18 +21,13 @@ public final class HttpApi {
     this.pages = Map.copyOf(pages);
   }
 
-  /** Serves HTTP/1 at the end of a pipeline. */
-  public void serveHttp1(ChannelPipeline pipeline) {
-    Http1Connection.install(pipeline, this);
-  }
-
   /** Serves those streams of gRPC's connection that are not gRPC calls. */
   public void serveHttp2(Http2ConnectionHandler grpc) {
     Http2Streams.install(grpc, this);
   }
 
-  /** Starts to answer a complete request. Called on the event loop. */
-  void serve(IncomingRequest request, ResponseWriter writer) {
+  @Override
+  public void serve(IncomingRequest request, ResponseWriter writer) {
     // Any site can make a browser on this machine send requests to the loopback address.
     if (request.header(HttpHeaderNames.ORIGIN).isPresent()) {
       writer.send(

@@ -1,8 +1,9 @@
 package dev.rondo.etcd.companion.http;
 
-import com.google.gson.JsonObject;
+import com.google.gson.JsonElement;
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -14,7 +15,8 @@ public record HttpReply(HttpResponseStatus status, Map<String, String> headers, 
   static final Map<String, String> JSON = Map.of("content-type", "application/json");
   private static final String TEXT = "text/plain; charset=utf-8";
 
-  static HttpReply json(HttpResponseStatus status, JsonObject body) {
+  /** Returns a response with a JSON body. */
+  public static HttpReply json(HttpResponseStatus status, JsonElement body) {
     return new HttpReply(status, JSON, ByteString.copyFromUtf8(body.toString()));
   }
 
@@ -24,9 +26,13 @@ public record HttpReply(HttpResponseStatus status, Map<String, String> headers, 
   }
 
   static HttpReply allowOnly(String method) {
-    return new HttpReply(
-        HttpResponseStatus.METHOD_NOT_ALLOWED,
-        Map.of("content-type", TEXT, "allow", method),
-        ByteString.copyFromUtf8("Method Not Allowed\n"));
+    return text(HttpResponseStatus.METHOD_NOT_ALLOWED, "Method Not Allowed").with("allow", method);
+  }
+
+  /** Returns this response with one more header. */
+  public HttpReply with(String header, String value) {
+    var more = new HashMap<>(headers);
+    more.put(header, value);
+    return new HttpReply(status, more, body);
   }
 }

@@ -13,7 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** An HTTP request, which collects its body up to a limit. */
-final class IncomingRequest {
+public final class IncomingRequest {
   /** Enough for the largest request that a member accepts, in Base64. */
   private static final int MAX_BODY_BYTES = 4 * 1024 * 1024;
 
@@ -46,16 +46,17 @@ final class IncomingRequest {
     return fits(body.size());
   }
 
-  String method() {
+  public String method() {
     return method;
   }
 
-  String path() {
+  /** Returns the path, with its escapes. */
+  public String path() {
     return target.rawPath();
   }
 
   /** Returns the parameters of the query; none if it is malformed. */
-  Map<String, List<String>> parameters() {
+  public Map<String, List<String>> parameters() {
     try {
       return target.parameters();
     } catch (IllegalArgumentException malformed) {
@@ -63,7 +64,7 @@ final class IncomingRequest {
     }
   }
 
-  Optional<String> header(AsciiString name) {
+  public Optional<String> header(AsciiString name) {
     return Optional.ofNullable(headers.apply(name)).map(CharSequence::toString);
   }
 

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 
 /** Writes the response to one request. All methods but {@link #loop} are for the event loop. */
-interface ResponseWriter {
+public interface ResponseWriter {
   /** Returns the event loop of the connection. */
   Executor loop();
 

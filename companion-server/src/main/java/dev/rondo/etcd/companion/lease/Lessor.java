@@ -182,6 +182,11 @@ public final class Lessor {
     return leading != null ? leading.ids() : leases.keySet().stream().sorted().toList();
   }
 
+  /** Returns the number of leases. */
+  public int count() {
+    return leases.size();
+  }
+
   /**
    * Starts the countdown of all leases. Each gets the time in its checkpoint, or else its full TTL,
    * plus the extension, so that a change of leader never shortens a lease. If there are many

@@ -23,6 +23,7 @@ final class FaultGate {
   private final EventLoopGroup loops;
   private final Set<GatedConnection> connections = ConcurrentHashMap.newKeySet();
   private volatile @Nullable GatedListener listener;
+  private volatile int readAhead;
   private volatile boolean shut;
   private volatile boolean ended;
 
@@ -54,6 +55,15 @@ final class FaultGate {
     }
   }
 
+  int connections() {
+    return connections.size();
+  }
+
+  /** Returns whether a connection may read on, after it has read this much at the shut gate. */
+  boolean allowsReading(long bytesWhileShut) {
+    return !shut || bytesWhileShut < readAhead;
+  }
+
   boolean isShut() {
     return shut;
   }
@@ -61,8 +71,11 @@ final class FaultGate {
   /**
    * Stops reading, writing and closing on all connections. New connections are accepted, but not
    * served.
+   *
+   * @param readAhead about how many bytes each connection still reads
    */
-  void shut() {
+  void shut(int readAhead) {
+    this.readAhead = readAhead;
     shut = true;
     onEachLoop(GatedConnection::hold);
   }

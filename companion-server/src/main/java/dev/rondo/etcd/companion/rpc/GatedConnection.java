@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.rpc;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelHandlerContext;
@@ -13,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection that does not use its socket while its {@link FaultGate} is shut. Handlers still
- * write to Netty's buffer, which then fills up as it does for a client that does not read.
+ * A connection that does not use its socket while its {@link FaultGate} is shut, except to read
+ * ahead. Handlers still write to Netty's buffer, which then fills up as it does for a client that
+ * does not read.
  *
  * <p>All methods must be called on the event loop.
  */
@@ -23,6 +25,7 @@ final class GatedConnection extends NioSocketChannel {
 
   private final FaultGate gate;
   private final GateHandler gateHandler = new GateHandler();
+  private long bytesWhileShut;
 
   GatedConnection(GatedListener listener, SocketChannel socket, FaultGate gate) {
     super(listener, socket);
@@ -31,10 +34,13 @@ final class GatedConnection extends NioSocketChannel {
   }
 
   void hold() {
-    clearReadPending();
+    if (!gate.allowsReading(bytesWhileShut)) {
+      clearReadPending();
+    }
   }
 
   void release() {
+    bytesWhileShut = 0;
     unsafe().forceFlush();
     // The handlers always want to read, but their requests were ignored while the gate was shut.
     read();
@@ -58,7 +64,7 @@ final class GatedConnection extends NioSocketChannel {
 
   @Override
   protected void doBeginRead() throws Exception {
-    if (!gate.isShut()) {
+    if (gate.allowsReading(bytesWhileShut)) {
       super.doBeginRead();
     }
   }
@@ -73,8 +79,8 @@ final class GatedConnection extends NioSocketChannel {
   }
 
   /**
-   * The handler next to the socket. It registers the connection with the gate, and delays closing
-   * while the gate is shut.
+   * The handler next to the socket. It registers the connection with the gate, and limits reading
+   * and delays closing while the gate is shut.
    */
   private final class GateHandler extends ChannelDuplexHandler {
     private final Queue<Runnable> closing = new ArrayDeque<>();
@@ -83,6 +89,15 @@ final class GatedConnection extends NioSocketChannel {
     public void channelRegistered(ChannelHandlerContext context) {
       gate.enter(GatedConnection.this);
       context.fireChannelRegistered();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) {
+      if (gate.isShut()) {
+        bytesWhileShut += ((ByteBuf) bytes).readableBytes();
+        hold();
+      }
+      context.fireChannelRead(bytes);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.rondo.etcd.companion.rpc;
 import dev.rondo.etcd.companion.engine.Engine;
 import dev.rondo.etcd.companion.http.HttpApi;
 import dev.rondo.etcd.companion.http.StatusPage;
+import dev.rondo.etcd.companion.recording.RecordingInterceptor;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
@@ -51,8 +52,12 @@ public final class MemberServer implements AutoCloseable {
   private static final Duration CLOSING_GRACE = Duration.ofMillis(100);
   private static final int BACKLOG = 4096;
 
+  /** About what the kernel takes in for a connection of a stopped process. */
+  private static final int READ_AHEAD_BYTES = 256 * 1024;
+
   /** The server from one start to the next stop. */
-  private record RunningServer(Server server, FaultGate gate, Future<?> leaderChecks) {
+  private record RunningServer(
+      Server server, FaultGate gate, RecordingInterceptor calls, Future<?> leaderChecks) {
     void awaitEnd(Duration atMost) {
       try {
         server.awaitTermination(atMost.toNanos(), TimeUnit.NANOSECONDS);
@@ -67,7 +72,7 @@ public final class MemberServer implements AutoCloseable {
   private final EventLoopGroup loops;
   private final Executor executor;
   private @Nullable PortReservation reservation; // guarded by this; null while the server runs
-  private @Nullable RunningServer runningServer; // guarded by this; null while it does not
+  private volatile @Nullable RunningServer runningServer; // set under the lock; null while down
 
   /**
    * Reserves the address, at which clients are refused until {@link #start}.
@@ -92,6 +97,18 @@ public final class MemberServer implements AutoCloseable {
     return address;
   }
 
+  /** Returns the number of open connections. Does not block. */
+  public int connections() {
+    var now = runningServer;
+    return now == null ? 0 : now.gate().connections();
+  }
+
+  /** Returns the number of open streams of each client. Does not block. */
+  public Map<String, Integer> streams() {
+    var now = runningServer;
+    return now == null ? Map.of() : now.calls().streams();
+  }
+
   /**
    * Starts to serve clients.
    *
@@ -99,17 +116,19 @@ public final class MemberServer implements AutoCloseable {
    * @throws IllegalStateException if the server is running already, or if another process has taken
    *     its port
    */
-  public synchronized void start(Engine engine, BindableService... more) {
+  public synchronized void start(
+      Engine engine, RecordingInterceptor calls, BindableService... more) {
     var services = new ArrayList<BindableService>(List.of(more));
     services.add(new KvService(engine));
     services.add(new LeaseService(engine));
     services.add(new ClusterService(engine));
     services.add(new MaintenanceService(engine));
-    start(MemberAvailability.of(engine), services, StatusPage.allOf(engine));
+    start(MemberAvailability.of(engine), calls, services, StatusPage.allOf(engine));
   }
 
   synchronized void start(
       MemberAvailability memberAvailability,
+      RecordingInterceptor calls,
       List<BindableService> services,
       Map<String, StatusPage> pages) {
     if (runningServer != null) {
@@ -119,7 +138,7 @@ public final class MemberServer implements AutoCloseable {
     var gate = new FaultGate(loops);
     var leaderStreams = new LeaderStreams(memberAvailability.hasLeader());
     var interceptor = new MemberInterceptor(memberAvailability, leaderStreams);
-    var guarded = guarded(services, interceptor);
+    var guarded = guarded(services, interceptor, calls);
     var server = builder(gate, new HttpApi(guarded, pages)).addServices(guarded).build();
     listen(server);
     long election = memberAvailability.electionTimeout().toNanos();
@@ -128,7 +147,7 @@ public final class MemberServer implements AutoCloseable {
             .next()
             .scheduleAtFixedRate(
                 leaderStreams::checkLeader, election, election, TimeUnit.NANOSECONDS);
-    runningServer = new RunningServer(server, gate, looks);
+    runningServer = new RunningServer(server, gate, calls, looks);
   }
 
   private NettyServerBuilder builder(FaultGate gate, HttpApi http) {
@@ -155,12 +174,12 @@ public final class MemberServer implements AutoCloseable {
   }
 
   private static List<ServerServiceDefinition> guarded(
-      List<BindableService> services, MemberInterceptor interceptor) {
+      List<BindableService> services, MemberInterceptor interceptor, RecordingInterceptor calls) {
     // Reports all services as serving, as etcd does as soon as it listens.
     var health = new HealthStatusManager().getHealthService();
     var limit = new RequestLimit();
     return Stream.concat(services.stream(), Stream.of(health))
-        .map(service -> ServerInterceptors.intercept(service, interceptor))
+        .map(service -> ServerInterceptors.intercept(service, interceptor, calls))
         .map(ServerInterceptors::useInputStreamMessages)
         .map(service -> ServerInterceptors.intercept(service, limit))
         .toList();
@@ -177,12 +196,12 @@ public final class MemberServer implements AutoCloseable {
 
   /**
    * Behaves like a stopped process: connections stay open and new ones are accepted, but nothing is
-   * read or sent.
+   * processed or sent. Requests are read only if calls are being recorded.
    *
    * @throws IllegalStateException if the server is not running
    */
   public synchronized void pause() {
-    running().gate().shut();
+    running().gate().shut(running().calls().holdIfRecording() ? READ_AHEAD_BYTES : 0);
   }
 
   /**
@@ -192,6 +211,7 @@ public final class MemberServer implements AutoCloseable {
    * @throws IllegalStateException if the server is not running
    */
   public synchronized void resume() {
+    running().calls().release();
     running().gate().open();
   }
 
@@ -201,7 +221,7 @@ public final class MemberServer implements AutoCloseable {
    */
   public synchronized void kill() {
     if (runningServer != null) {
-      runningServer.gate().reset();
+      runningServer.calls().abort(runningServer.gate()::reset);
       end(runningServer);
     }
   }
@@ -221,7 +241,7 @@ public final class MemberServer implements AutoCloseable {
     }
     runningServer.server().shutdown();
     runningServer.awaitEnd(grace);
-    runningServer.gate().hangUp();
+    runningServer.calls().abort(runningServer.gate()::hangUp);
     end(runningServer);
   }
 

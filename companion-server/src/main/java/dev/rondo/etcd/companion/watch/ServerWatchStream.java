@@ -174,6 +174,7 @@ public final class ServerWatchStream {
         timer.cancel(false);
       }
       watchers.all().forEach(hub::leave);
+      hub.countWatchers(-watchers.all().size());
     }
     notificationQueue.clear();
     requests.clear();
@@ -282,6 +283,7 @@ public final class ServerWatchStream {
       return;
     }
     var watcher = watchers.create(this, request, revision);
+    hub.countWatchers(1);
     announced = revision;
     // Changes that the hub queues from now on are processed in a later turn, so the client receives
     // the creation first.
@@ -298,6 +300,7 @@ public final class ServerWatchStream {
     }
     watcher.canceled = true;
     hub.leave(watcher);
+    hub.countWatchers(-1);
     unsynced.remove(watcher);
     if (watcher.isCompacted) {
       compactedCount--;

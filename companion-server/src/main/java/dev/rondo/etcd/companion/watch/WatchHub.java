@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongFunction;
 
 /**
@@ -29,6 +30,7 @@ public final class WatchHub {
   private final WatchResponses watchResponses;
   private final WatchSettings settings;
 
+  private final AtomicInteger watcherCount = new AtomicInteger();
   private final WatcherIndex synced = new WatcherIndex(); // guarded by this
   private long lastRevision; // the newest revision handed to synced watchers; guarded by this
 
@@ -114,6 +116,15 @@ public final class WatchHub {
   synchronized void notifyProgress(
       ServerWatchStream stream, LongFunction<StreamNotification> notice) {
     stream.enqueue(notice.apply(lastRevision));
+  }
+
+  void countWatchers(int change) {
+    watcherCount.addAndGet(change);
+  }
+
+  /** Returns the number of watchers, synced or not. */
+  public int watcherCount() {
+    return watcherCount.get();
   }
 
   /** Returns the number of synced watchers. */

@@ -67,7 +67,7 @@ class FaultGateTest {
 
   @Test
   void letsNothingThroughWhileShutAndEverythingInOrderAfterwards() throws Exception {
-    gate.shut();
+    gate.shut(0);
     client.getOutputStream().write('a');
     var unused = server.writeAndFlush(server.alloc().buffer().writeByte('b'));
     assertSilent();
@@ -86,7 +86,7 @@ class FaultGateTest {
     }
     var written = server.writeAndFlush(numbers);
 
-    gate.shut();
+    gate.shut(0);
     var input = client.getInputStream();
     var inTheSockets = new ByteArrayOutputStream();
     assertThatThrownBy(() -> input.transferTo(inTheSockets))
@@ -105,7 +105,7 @@ class FaultGateTest {
 
   @Test
   void holdsUpTheEndOfAConnection() throws Exception {
-    gate.shut();
+    gate.shut(0);
 
     var closed = server.close();
     assertSilent();
@@ -121,7 +121,7 @@ class FaultGateTest {
   void canBeShutAndOpenedAgainAndAgain() throws Exception {
     client.setSoTimeout(10_000);
     for (int i = 0; i < 100; i++) {
-      gate.shut();
+      gate.shut(0);
       client.getOutputStream().write(i);
       gate.open();
       assertThat(client.getInputStream().read()).isEqualTo(i);
@@ -130,7 +130,7 @@ class FaultGateTest {
 
   @Test
   void resetsWithoutAWordThoughMuchIsHeld() throws Exception {
-    gate.shut();
+    gate.shut(0);
     var unused = server.writeAndFlush(server.alloc().buffer().writeByte('b'));
 
     gate.reset();

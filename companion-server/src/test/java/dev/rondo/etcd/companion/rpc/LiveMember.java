@@ -14,6 +14,8 @@ import dev.rondo.etcd.companion.engine.Engine;
 import dev.rondo.etcd.companion.engine.EngineExecutors;
 import dev.rondo.etcd.companion.engine.EngineSettings;
 import dev.rondo.etcd.companion.lease.Lessor;
+import dev.rondo.etcd.companion.recording.CallRecorder;
+import dev.rondo.etcd.companion.recording.RecordingInterceptor;
 import dev.rondo.etcd.companion.storage.Store;
 import dev.rondo.etcd.testing.ServerLoops;
 import dev.rondo.etcd.wire.Member;
@@ -74,7 +76,7 @@ final class LiveMember implements AutoCloseable {
             Optional.empty(),
             loops,
             Runnable::run);
-    server.start(engine);
+    server.start(engine, new RecordingInterceptor(new CallRecorder(), "m0"));
     channel =
         NettyChannelBuilder.forAddress("127.0.0.1", server.address().getPort())
             .usePlaintext()

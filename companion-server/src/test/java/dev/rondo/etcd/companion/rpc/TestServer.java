@@ -1,5 +1,7 @@
 package dev.rondo.etcd.companion.rpc;
 
+import dev.rondo.etcd.companion.recording.CallRecorder;
+import dev.rondo.etcd.companion.recording.RecordingInterceptor;
 import dev.rondo.etcd.testing.ServerLoops;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
@@ -52,6 +54,7 @@ final class TestServer implements AutoCloseable {
     all.addAll(List.of(more));
     server.start(
         new MemberAvailability(() -> hasLeader.getAsBoolean(), () -> isLearner, ELECTION_TIMEOUT),
+        new RecordingInterceptor(new CallRecorder(), "m0"),
         all,
         Map.of());
   }

@@ -85,7 +85,7 @@ final class PublicClasses {
     Set<Path> packages =
         descriptor(directory)
             .map(module -> exports(module, directory))
-            .orElseGet(() -> Set.of(rootPackage(types)));
+            .orElseGet(() -> Set.of(rootPackage(types), rootPackage(types).resolve("activity")));
     return types.stream().filter(type -> packages.contains(type.getParent())).toList();
   }
 
@@ -107,7 +107,7 @@ final class PublicClasses {
     }
   }
 
-  /** Returns the only package for applications where there is no descriptor. */
+  /** Without a descriptor, applications use this package, and the companion's "activity" below it. */
   private static Path rootPackage(List<Path> types) {
     return types.stream()
         .map(Path::getParent)

@@ -201,7 +201,10 @@ class ArchitectureTest {
     "engine.apply, error storage lease membership",
     "engine, engine.apply error storage lease membership consensus",
     "http, storage engine",
-    "rpc, http error storage membership watch engine engine.apply"
+    "activity,",
+    "recording, activity",
+    "console, activity http",
+    "rpc, recording http error storage membership watch engine engine.apply"
   })
   void aPackageOfTheCompanionKnowsOnlyTheOnesBelowIt(String name, String below) {
     List<String> known = new ArrayList<>(List.of(COMPANION + "." + name));
@@ -226,7 +229,12 @@ class ArchitectureTest {
 
   @Test
   void theProgramUsesOnlyWhatUsersOfTheCompanionCanUse() {
-    List<String> known = List.of(COMPANION, COMPANION + ".program");
+    List<String> known =
+        List.of(
+            COMPANION,
+            COMPANION + ".activity",
+            COMPANION + ".program",
+            COMPANION + ".program.drill");
 
     noClasses()
         .should()
@@ -252,7 +260,7 @@ class ArchitectureTest {
   void noPublicSignatureOfTheCompanionShowsALibrary() {
     classes()
         .that()
-        .resideInAPackage(COMPANION)
+        .resideInAnyPackage(COMPANION, COMPANION + ".activity")
         .and(areVisible())
         .should(
             showNothingOf("io.grpc", "io.netty", "com.google.protobuf", "org.apache.ratis", WIRE))

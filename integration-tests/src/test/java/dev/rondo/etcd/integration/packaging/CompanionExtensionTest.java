@@ -82,7 +82,7 @@ class CompanionExtensionTest {
 
     try (Stream<Path> logs = Files.list(Path.of("target", "companion-logs"))) {
       assertThat(logs)
-          .filteredOn(log -> log.getFileName().toString().startsWith("Failing.fails-"))
+          .filteredOn(log -> log.getFileName().toString().matches("Failing\\.fails-.*\\.log"))
           .singleElement()
           .satisfies(log -> assertThat(log).content().contains("m0 starts", "m0 killed"));
     }

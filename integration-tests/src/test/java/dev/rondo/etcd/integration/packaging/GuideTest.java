@@ -1,5 +1,8 @@
 package dev.rondo.etcd.integration.packaging;
 
+import dev.rondo.etcd.companion.activity.CallRecording;
+import dev.rondo.etcd.companion.activity.ClusterEventType;
+import dev.rondo.etcd.companion.activity.RecordedCall;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -239,6 +242,30 @@ class GuideTest {
             URI.create(cluster.endpoints().get(0) + "/health").toURL().openStream()) {
       assertThat(health).hasContent("{\"health\":\"true\",\"reason\":\"\"}");
     }
+  }
+
+  @Test
+  void console() {
+    try (CompanionCluster cluster = CompanionCluster.builder().console(0, "my-token").start();
+        CallRecording calls = cluster.recordCalls(); // also without a console
+        Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
+      show(cluster.consoleUrl().orElseThrow() + "/#token=my-token");
+      etcd.kv().put("orders/17", "paid");
+      assertThat(calls.takeEnded()).anyMatch(RecordedCall::isOk);
+      calls.waiting().forEach(this::show); // member, client, method, start
+      assertThat(cluster.events().get(0).type()).isEqualTo(ClusterEventType.STARTED);
+    }
+  }
+
+  @Test
+  void drill() {
+    try {
+      etcd.kv().put("orders/20", "paid");
+    } catch (EtcdException e) { // only your program knows that this call has failed for good
+      show(e.code());
+    }
+
+    assertThat(shown).isEmpty();
   }
 
   @Test

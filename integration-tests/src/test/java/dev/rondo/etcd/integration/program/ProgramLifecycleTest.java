@@ -28,7 +28,7 @@ class ProgramLifecycleTest {
 
       assertThat(server.exitCode()).isZero();
       assertThat(server.output().lines())
-          .hasSize(6)
+          .hasSize(7)
           .first()
           .asString()
           .endsWith("Use etcd in production.");

@@ -18,7 +18,8 @@ public final class Heap {
     }
   }
 
-  private static long used() {
+  /** Returns the bytes in use after a garbage collection. */
+  static long used() {
     System.gc();
     return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }

@@ -1,0 +1,93 @@
+package dev.rondo.etcd.benchmarks.companion;
+
+import java.util.Arrays;
+import dev.rondo.etcd.testing.browser.Chromium;
+import dev.rondo.etcd.companion.CompanionCluster;
+import dev.rondo.etcd.companion.CompanionClusterBuilder;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import dev.rondo.etcd.benchmarks.companion.StubCallers.StubCall;
+
+/** Measures what the console costs, with the cluster, its callers and a browser on one machine. */
+public final class ConsoleBenchmark {
+  private static final Duration WINDOW = Duration.ofSeconds(30);
+  private static final Duration TURN = Duration.ofSeconds(2);
+
+  /** Gives a page that has just reconnected as much to draw as one that was open all the time. */
+  private static final String FILL_WINDOW =
+      """
+      known.frames.unshift(...full.map(frame =>
+        ({...frame, time: frame.time - full.at(-1).time + known.frames[0].time})))
+      """;
+
+  private ConsoleBenchmark() {}
+
+  /** The arguments are {@code cost} or {@code memory}, and the number of rounds. */
+  public static void main(String[] arguments) throws Exception {
+    int rounds = Integer.parseInt(arguments[1]);
+    try (var browser = Chromium.start();
+        var cluster = builder().console(0, "benchmark").start();
+        var callers = new StubCallers(cluster.endpoints())) {
+      browser.screen(1100, 900, "light");
+      browser.open(cluster.consoleUrl().orElseThrow());
+      switch (arguments[0]) {
+        case "cost" -> cost(browser, callers, rounds);
+        case "memory" -> memory(browser, callers, rounds);
+        default -> throw new IllegalArgumentException("say cost or memory, not " + arguments[0]);
+      }
+    }
+  }
+
+  private static CompanionClusterBuilder builder() {
+    return CompanionCluster.builder().members(3).autoCompactOlderThan(Duration.ofSeconds(1));
+  }
+
+  private static void cost(Chromium browser, StubCallers callers, int rounds) throws Exception {
+    try (var plain = builder().start();
+        var plainCallers = new StubCallers(plain.endpoints())) {
+      plainCallers.fill(StubCallers.KEYS);
+      callers.perSecond(StubCall.PUT, WINDOW);
+      browser.evaluate("const full = known.frames; stop()");
+      double[][] rates = new double[3][rounds];
+      for (int round = 0; round < rounds; round++) {
+        for (int turn = 0; turn < 3; turn++) {
+          int kind = (round + turn) % 3;
+          rates[kind][round] =
+              switch (kind) {
+                case 0 -> plainCallers.perSecond(StubCall.PUT, TURN);
+                case 1 -> callers.perSecond(StubCall.PUT, TURN);
+                default -> withPage(browser, callers);
+              };
+        }
+      }
+      System.out.printf("no console: %.0f puts/s%n", Arrays.stream(rates[0]).average().orElseThrow());
+      printRatio("nobody looks / no console", rates[1], rates[0]);
+      printRatio("page open / no console", rates[2], rates[0]);
+      printRatio("page open / nobody looks", rates[2], rates[1]);
+    }
+  }
+
+  private static double withPage(Chromium browser, StubCallers callers) throws Exception {
+    browser.evaluate("known.frames = []; follow()");
+    browser.await("known.frames.length > 0");
+    browser.evaluate(FILL_WINDOW);
+    double rate = callers.perSecond(StubCall.PUT, TURN);
+    browser.evaluate("stop()"); // ends the stream of events
+    return rate;
+  }
+
+  private static void printRatio(String name, double[] rates, double[] base) {
+    int rounds = rates.length;
+    double[] ratios = IntStream.range(0, rounds).mapToDouble(i -> rates[i] / base[i]).sorted().toArray();
+    System.out.printf(
+        "%s: median %.3f, quartiles %.3f to %.3f%n", name, ratios[rounds / 2], ratios[rounds / 4], ratios[3 * rounds / 4]);
+  }
+
+  private static void memory(Chromium browser, StubCallers callers, int rounds) throws Exception {
+    for (int round = 0; round < rounds; round++) {
+      double rate = callers.perSecond(StubCall.LOCAL_GET, WINDOW);
+      System.out.printf(
+          "%.0f calls/s: heap of the JVM %.1f MB, of the page %.1f MB%n", rate, Heap.used() / 1e6, browser.heapBytes() / 1e6);
+    }
+  }
+}

@@ -1,0 +1,145 @@
+package dev.rondo.etcd.testing.browser;
+
+import java.util.Base64;
+import java.time.Duration;
+import java.nio.file.Files;
+import java.io.IOException;
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.Map;
+import dev.rondo.etcd.testing.MissingPrerequisite;
+import java.nio.file.Path;
+import dev.rondo.etcd.testing.Polling;
+import java.util.stream.Stream;
+import dev.rondo.etcd.testing.TemporaryFolder;
+import java.util.concurrent.TimeUnit;
+import dev.rondo.etcd.testing.Command;
+
+/** One tab of a headless Chromium, which reaches no host but 127.0.0.1. For one thread. */
+public final class Chromium implements AutoCloseable {
+  /** A name that this browser resolves to 127.0.0.1. */
+  public static final String OTHER_SITE = "other.test";
+
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  private final TemporaryFolder profile = TemporaryFolder.create("browser");
+  private final Process process;
+  private final DevToolsPipe pipe;
+
+  private Chromium() throws IOException {
+    process =
+        new ProcessBuilder(
+                "sh",
+                "-c",
+                "exec chromium \"$@\" 3<&0 4>&1 </dev/null >/dev/null 2>&1",
+                "sh",
+                "--remote-debugging-pipe", // on descriptors 3 and 4; the browser ends with it
+                "--headless",
+                "--no-sandbox", // which root cannot have
+                "--disable-gpu",
+                "--disable-dev-shm-usage",
+                "--disable-extensions",
+                "--disable-background-networking",
+                "--disable-component-update",
+                "--no-first-run",
+                "--no-proxy-server",
+                "--host-resolver-rules=MAP " + OTHER_SITE + " 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+                "--hide-scrollbars",
+                "--user-data-dir=" + profile.path(),
+                "about:blank")
+            .start();
+    pipe = new DevToolsPipe(process);
+  }
+
+  /** Starts the browser, or skips the test if there is none. */
+  public static Chromium start() throws IOException {
+    if (Command.find("chromium").isEmpty()) {
+      throw new MissingPrerequisite("Chromium (Debian: chromium)");
+    }
+    var browser = new Chromium();
+    try {
+      browser.pipe.openTab();
+      for (var domain : List.of("Page", "Runtime", "Log")) {
+        browser.pipe.send(domain + ".enable", Map.of());
+      }
+      return browser;
+    } catch (RuntimeException e) {
+      browser.close();
+      throw e;
+    }
+  }
+
+  /** Loads another page. */
+  public void open(String url) {
+    pipe.forgetEvents();
+    pipe.send("Page.navigate", Map.of("url", url));
+    await("document.readyState === 'complete' && location.href === new URL(`" + url + "`).href");
+  }
+
+  /** Sets the size of the screen, and its colour scheme: "light" or "dark". */
+  public void screen(int width, int height, String scheme) {
+    pipe.send(
+        "Emulation.setDeviceMetricsOverride",
+        Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+    pipe.send(
+        "Emulation.setEmulatedMedia",
+        Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
+  }
+
+  /** Runs JavaScript in the page, and returns its primitive result, or that of its promise, as text. */
+  public String evaluate(String script) {
+    var outcome = pipe.send("Runtime.evaluate", Map.of("expression", script, "awaitPromise", true));
+    if (outcome.has("exceptionDetails")) {
+      throw new IllegalStateException(script + " threw " + outcome.get("result"));
+    }
+    var value = outcome.getAsJsonObject("result").get("value");
+    return value == null || value.isJsonNull() ? "" : value.getAsString();
+  }
+
+  /** Waits until a condition in JavaScript is true. */
+  public void await(String condition) {
+    var afterDrawing = "new Promise(requestAnimationFrame).then(() => " + condition + ")";
+    Polling.await(condition, PATIENCE, () -> evaluate(afterDrawing).equals("true"));
+  }
+
+  public void pressTab() {
+    pipe.send("Input.dispatchKeyEvent", Map.of("type", "keyDown", "key", "Tab", "windowsVirtualKeyCode", 9));
+  }
+
+  public void pressEnter() {
+    pipe.send("Input.dispatchKeyEvent", Map.of("type", "keyDown", "key", "Enter", "text", "\r"));
+  }
+
+  /** Writes the screen as PNG. */
+  public void screenshot(Path file) throws IOException {
+    var data = pipe.send("Page.captureScreenshot", Map.of()).get("data").getAsString();
+    Files.createDirectories(file.toAbsolutePath().getParent());
+    Files.write(file, Base64.getDecoder().decode(data));
+  }
+
+  /** Returns the uncaught exceptions of the page, and its requests that failed or were blocked. */
+  public List<String> errors() {
+    var logged =
+        pipe.events("Log.entryAdded")
+            .filter(event -> event.getAsJsonObject("entry").get("level").getAsString().equals("error"));
+    return Stream.concat(pipe.events("Runtime.exceptionThrown"), logged).map(JsonObject::toString).toList();
+  }
+
+  /** Returns the bytes that the page's JavaScript uses after a garbage collection. */
+  public long heapBytes() {
+    pipe.send("HeapProfiler.collectGarbage", Map.of());
+    return pipe.send("Runtime.getHeapUsage", Map.of()).get("usedSize").getAsLong();
+  }
+
+  /** Ends the browser in order, so that none of its processes writes to the profile any more. */
+  @Override
+  public void close() throws IOException {
+    var helpers = process.descendants().toList();
+    try (profile) {
+      process.getOutputStream().close();
+      process.onExit().completeOnTimeout(process, PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+      process.destroyForcibly();
+      helpers.forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+}

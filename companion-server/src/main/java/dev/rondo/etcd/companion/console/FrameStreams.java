@@ -1,0 +1,69 @@
+package dev.rondo.etcd.companion.console;
+
+import com.google.protobuf.ByteString;
+import dev.rondo.etcd.companion.http.ResponseWriter;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Sends {@link Frames} to viewers as server-sent events. The next frame waits until the socket has
+ * taken the previous one, so a viewer that does not read costs no more than its recording.
+ *
+ * <p>All state is confined to the event loop.
+ */
+final class FrameStreams {
+  private static final Map<String, String> HEADERS =
+      Map.of("content-type", "text/event-stream", "cache-control", "no-store");
+  private static final int MAX_VIEWERS = 16;
+  private static final long INTERVAL_MILLIS = 200;
+
+  /** Under load the page is drawn less often: the browser shares the processor with the members. */
+  private static final long BUSY_INTERVAL_MILLIS = 1000;
+
+  private static final int BUSY_CALLS_PER_SECOND = 500;
+
+  private final ControlledCluster cluster;
+  private final ScheduledExecutorService loop;
+  private final Set<Frames> viewers = new HashSet<>();
+
+  FrameStreams(ControlledCluster cluster, ScheduledExecutorService loop) {
+    this.cluster = cluster;
+    this.loop = loop;
+  }
+
+  void open(ResponseWriter writer) throws ConsoleRefusal {
+    if (viewers.size() == MAX_VIEWERS) {
+      throw new ConsoleRefusal(
+          HttpResponseStatus.SERVICE_UNAVAILABLE,
+          MAX_VIEWERS + " streams of events are open; close one");
+    }
+    var frames = new Frames(cluster);
+    viewers.add(frames);
+    writer.onClose(() -> close(frames));
+    writer.begin(HttpResponseStatus.OK, HEADERS);
+    send(frames, writer);
+  }
+
+  private void send(Frames frames, ResponseWriter writer) {
+    if (viewers.contains(frames)) {
+      writer
+          .write(ByteString.copyFromUtf8("data: " + frames.next(Frames.WINDOW) + "\n\n"))
+          .addListener(written -> sendLater(frames, writer));
+    }
+  }
+
+  private void sendLater(Frames frames, ResponseWriter writer) {
+    long millis =
+        frames.callsPerSecond() > BUSY_CALLS_PER_SECOND ? BUSY_INTERVAL_MILLIS : INTERVAL_MILLIS;
+    var unused = loop.schedule(() -> send(frames, writer), millis, TimeUnit.MILLISECONDS);
+  }
+
+  private void close(Frames frames) {
+    viewers.remove(frames);
+    frames.close();
+  }
+}

@@ -1,0 +1,43 @@
+package dev.rondo.etcd.companion.console;
+
+import java.util.Locale;
+import java.util.Optional;
+
+/** What the console can do to a member. */
+public enum MemberAction {
+  KILL,
+  RESTART,
+  PAUSE,
+  RESUME,
+  ISOLATE,
+  DELAY,
+  HEAL,
+  LEAD;
+
+  /** Returns the last segment of the action's path. */
+  String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Returns the state of the member that rules this action out, such as "is down". */
+  Optional<String> obstacle(MemberSnapshot member) {
+    if (!member.isRunning() && this != RESTART && this != HEAL) {
+      return Optional.of("is down");
+    }
+    boolean isDelayed = !member.delay().isZero();
+    return switch (this) {
+      case KILL, RESTART -> Optional.empty();
+      case PAUSE -> when(member.isPaused(), "is paused already");
+      case RESUME -> when(!member.isPaused(), "is not paused");
+      case ISOLATE -> when(member.isIsolated(), "is isolated already");
+      case DELAY -> when(isDelayed, "is delayed already");
+      case HEAL -> when(!member.isIsolated() && !isDelayed, "is neither isolated nor delayed");
+      case LEAD ->
+          when(!member.isFollower(), member.isLeader() ? "leads already" : "is paused or isolated");
+    };
+  }
+
+  private static Optional<String> when(boolean condition, String obstacle) {
+    return condition ? Optional.of(obstacle) : Optional.empty();
+  }
+}

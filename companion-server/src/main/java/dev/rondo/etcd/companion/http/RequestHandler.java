@@ -1,0 +1,14 @@
+package dev.rondo.etcd.companion.http;
+
+import io.netty.channel.ChannelPipeline;
+
+/** Answers HTTP requests. */
+public interface RequestHandler {
+  /** Starts to answer a complete request. Called on the event loop. */
+  void serve(IncomingRequest request, ResponseWriter writer);
+
+  /** Serves HTTP/1 at the end of a pipeline. */
+  default void serveHttp1(ChannelPipeline pipeline) {
+    Http1Connection.install(pipeline, this);
+  }
+}

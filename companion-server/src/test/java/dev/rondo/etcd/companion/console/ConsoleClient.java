@@ -1,0 +1,56 @@
+package dev.rondo.etcd.companion.console;
+
+import java.util.ArrayList;
+import java.io.BufferedReader;
+import dev.rondo.etcd.companion.CompanionCluster;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.util.Iterator;
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.net.Socket;
+import java.net.URI;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import com.google.gson.JsonParser;
+
+/** Calls the console through a plain socket, because the JDK's clients choose the host header. */
+record ConsoleClient(CompanionCluster cluster) {
+  static final String TOKEN = "test-token";
+
+  int port() {
+    return URI.create(cluster.consoleUrl().orElseThrow()).getPort();
+  }
+
+  /** Sends a method and path, such as "GET /". Of two headers with one name, the first counts. */
+  Socket send(String request, String... headers) throws IOException {
+    var lines = new ArrayList<>(List.of(request + " HTTP/1.0"));
+    lines.addAll(List.of(headers));
+    lines.addAll(List.of("Host: localhost:" + port(), "Authorization: Bearer " + TOKEN, "", ""));
+    var socket = new Socket("127.0.0.1", port());
+    socket.setSoTimeout(60_000);
+    socket.getOutputStream().write(String.join("\r\n", lines).getBytes(UTF_8));
+    return socket;
+  }
+
+  /** Returns the status and the body, with single quotes. */
+  String call(String request, String... headers) throws IOException {
+    return response(send(request, headers));
+  }
+
+  static String response(Socket socket) throws IOException {
+    try (socket) {
+      return new String(socket.getInputStream().readAllBytes(), UTF_8)
+          .replaceFirst("(?s)\\S+ (\\d+).*?\r\n\r\n", "$1 ")
+          .replace('"', '\'');
+    }
+  }
+
+  /** Returns the frames of a stream of events; none if it was refused. */
+  static Iterator<JsonObject> frames(Socket socket) throws IOException {
+    return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8))
+        .lines()
+        .filter(line -> line.startsWith("data: "))
+        .map(line -> JsonParser.parseString(line.substring("data: ".length())).getAsJsonObject())
+        .iterator();
+  }
+}

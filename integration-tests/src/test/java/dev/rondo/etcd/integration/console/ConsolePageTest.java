@@ -1,0 +1,268 @@
+package dev.rondo.etcd.integration.console;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpRequest.BodyPublishers;
+import dev.rondo.etcd.testing.browser.Chromium;
+import dev.rondo.etcd.companion.CompanionCluster;
+import dev.rondo.etcd.companion.CompanionClusterBuilder;
+import dev.rondo.etcd.companion.CompanionExtension;
+import dev.rondo.etcd.companion.CompanionMember;
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import org.junit.platform.testkit.engine.EngineTestKit;
+import java.nio.file.Files;
+import java.net.http.HttpClient;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import dev.rondo.etcd.integration.Lengths;
+import java.util.List;
+import java.nio.file.Path;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import java.net.URI;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
+import com.sun.net.httpserver.HttpServer;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+
+/** Uses the console's page in a real browser. The guide's pictures are those of a full run. */
+@Timeout(300)
+class ConsolePageTest {
+  private static final Path PICTURES = Path.of("target", "console-pictures");
+  private static final String TOKEN = "test-token";
+  private static final String MARKUP = "</script><script>hacked=1</script><img src=x>{{script}}";
+  private static final String BLUE = "0,114,178";
+  private static final String LIGHT_BLUE = "86,180,233";
+  private static final String RED = "196,61,0";
+  private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  private static Chromium browser;
+
+  @BeforeEach
+  void startBrowser() throws IOException {
+    if (browser == null) { // here, so that each test is reported as skipped
+      browser = Chromium.start();
+    }
+    browser.open("about:blank");
+    browser.screen(1100, 900, "light");
+  }
+
+  @AfterAll
+  static void closeBrowser() throws IOException {
+    if (browser != null) {
+      browser.close();
+    }
+  }
+
+  @Test
+  @SuppressWarnings("try") // the calls only need to run
+  void theDotsMoveToTheNewLeaderWhenTheOldOneIsFrozenByKeyboard() throws IOException {
+    try (var cluster = CompanionCluster.builder().members(3).console(0, TOKEN).start();
+        var calls = new SteadyCalls(cluster.endpoints())) {
+      open(cluster, TOKEN);
+      awaitText("1 watch · 1 lease");
+      var frozen = cluster.awaitLeader();
+      int lane = cluster.members().indexOf(frozen);
+      browser.await(rightmost(lane, BLUE) + " > 0");
+      letThePictureGrow(19);
+
+      for (int i = 0; i < 8 * lane + 3; i++) {
+        browser.pressTab();
+      }
+      browser.pressEnter();
+      awaitText(frozen.name() + " paused");
+      var waiting = put(frozen, "a-script/1.0");
+
+      var successor = cluster.awaitLeader();
+      int next = cluster.members().indexOf(successor);
+      awaitText(successor.name() + " became the leader");
+      awaitText("a-script/1.0\t0\t0\t1\t0");
+      browser.await(rightmost(next, BLUE) + " > 40 + " + rightmost(lane, BLUE));
+      browser.await(rightmost(lane, RED) + " > " + canvas(lane) + ".width - 8");
+      letThePictureGrow(8);
+      checkScreens(next);
+      assertThat(waiting).isNotDone();
+      assertThat(browser.errors()).isEmpty();
+      click(lane, "resume");
+      assertThat(waiting).succeedsWithin(Duration.ofMinutes(1));
+    }
+  }
+
+  private static void checkScreens(int busyLane) throws IOException {
+    browser.screenshot(PICTURES.resolve("console.png"));
+    browser.screen(360, 900, "dark");
+    browser.await(canvas(busyLane) + ".width < 360 && " + rightmost(busyLane, LIGHT_BLUE) + " > 0");
+    assertThat(browser.evaluate("document.documentElement.scrollWidth")).isEqualTo("360");
+    assertThat(browser.evaluate("getComputedStyle(document.body).backgroundColor")).isEqualTo("rgb(15, 18, 22)");
+    browser.screenshot(PICTURES.resolve("console-phone.png"));
+  }
+
+  private static void letThePictureGrow(int seconds) {
+    browser.evaluate("new Promise(done => setTimeout(done, " + Lengths.of(0, seconds) * 1000 + "))");
+  }
+
+  @Test
+  void namesAreTextAndButtonsNeedTheToken() {
+    try (var cluster = withMarkup(CompanionCluster.builder()).console(0, TOKEN).start()) {
+      open(cluster, "wrong");
+      put(cluster.member(0), MARKUP).join();
+      checkMarkupIsText();
+
+      click(0, "kill");
+      awaitText("Refused: the token is wrong.");
+      assertThat(cluster.member(0).isRunning()).isTrue();
+
+      browser.evaluate("location.hash = 'token=" + TOKEN + "'");
+      click(0, "delay");
+      awaitText("delayed 200 ms");
+      click(0, "kill");
+      awaitText(MARKUP + " killed");
+    }
+    awaitText("The companion does not answer");
+  }
+
+  @Test
+  void anotherSiteChangesNothingEvenWithTheToken() throws IOException {
+    var site = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    site.start(); // its page "not found" is enough
+    try (var cluster = CompanionCluster.builder().console(0, TOKEN).start()) {
+      var console = cluster.consoleUrl().orElseThrow();
+      var kill =
+          """
+          fetch('%s/members/m0/kill', {method: 'POST', headers: {Authorization: 'Bearer %s'}})
+            .then(response => response.status, () => 'blocked')
+          """;
+
+      browser.open("http://127.0.0.1:" + site.getAddress().getPort());
+      assertThat(browser.evaluate(kill.formatted(console, TOKEN))).isEqualTo("blocked");
+      browser.evaluate("document.body.innerHTML = '<iframe src=" + console + "></iframe>'");
+      await().atMost(Duration.ofMinutes(1)).until(() -> browser.errors().toString().contains("frame-ancestors"));
+      browser.open(console.replace("127.0.0.1", Chromium.OTHER_SITE)); // as after DNS rebinding
+      assertThat(browser.evaluate(kill.formatted("", TOKEN))).isEqualTo("403");
+
+      assertThat(cluster.member(0).isRunning()).isTrue();
+    } finally {
+      site.stop(0);
+    }
+  }
+
+  @Test
+  void theFramesOfANightLeaveThePageSmall() {
+    try (var cluster = CompanionCluster.builder().console(0, TOKEN).start()) {
+      open(cluster, TOKEN);
+    }
+    var hours =
+        """
+        for (let second = 1; second <= %d * 3600; second++) {
+          const since = known.latest.time, time = since + 1000;
+          known.add({
+            ...known.latest, since, time,
+            events: [{time, member: 'm0', type: second & 1 ? 'paused' : 'resumed'}],
+            clients: [{name: `client ${time}`, calls: 10000, failed: 0, waiting: 0, streams: 0}],
+            lanes: [{ok: new Array(200).fill(0).map((_, i) => [5 * i, 100 * i]), failed: [], waiting: []}],
+          });
+          if (second %% 3600 === 0) render();
+        }
+        document.querySelectorAll('*').length
+        """;
+    awaitText("The companion does not answer");
+    var elements = browser.evaluate(hours.formatted(1));
+    long heap = browser.heapBytes();
+
+    assertThat(browser.evaluate(hours.formatted(11))).isEqualTo(elements);
+    assertThat(browser.heapBytes()).isLessThan(heap + 500_000);
+  }
+
+  @Test
+  void aFailedTestLeavesAPageThatStandsAlone(@TempDir Path elsewhere) throws IOException {
+    EngineTestKit.engine("junit-jupiter")
+        .selectors(selectClass(FailingOrders.class))
+        .execute()
+        .testEvents()
+        .assertStatistics(tests -> tests.failed(1).succeeded(1));
+
+    try (var found = Files.list(Path.of("target", "companion-logs"))) {
+      var pages = found.filter(file -> file.toString().matches(".*FailingOrders.*html")).toList();
+      assertThat(pages).hasSize(1);
+      browser.open(Files.move(pages.get(0), elsewhere.resolve("page.html")).toUri().toString());
+    }
+
+    awaitText("FailingOrders.fails failed at");
+    awaitText(MARKUP + " killed");
+    browser.await(rightmost(0, BLUE) + " > 0");
+    checkMarkupIsText();
+    assertThat(browser.evaluate("document.body.innerText")).doesNotContain("Restart");
+    browser.screenshot(PICTURES.resolve("failed-test.png"));
+  }
+
+  static class FailingOrders {
+    @RegisterExtension final CompanionExtension etcd = CompanionExtension.of(ConsolePageTest::withMarkup);
+
+    @Test
+    void passes() {}
+
+    @Test
+    void fails() {
+      put(etcd.cluster().member(0), MARKUP).join();
+      etcd.cluster().member(0).kill();
+      throw new AssertionError("on purpose");
+    }
+  }
+
+  private static CompanionClusterBuilder withMarkup(CompanionClusterBuilder cluster) {
+    return cluster.member(0, member -> member.name(MARKUP));
+  }
+
+  private static void checkMarkupIsText() {
+    for (var place : List.of(".lane h2", "#clients td", "#timeline b")) {
+      browser.await("document.querySelector('" + place + "').textContent === '" + MARKUP + "'");
+    }
+    assertThat(browser.evaluate("typeof hacked + ' ' + document.images.length")).isEqualTo("undefined 0");
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  private static void open(CompanionCluster cluster, String token) {
+    browser.open(cluster.consoleUrl().orElseThrow() + "/#token=" + token);
+    awaitText("became the leader");
+  }
+
+  private static void awaitText(String text) {
+    browser.await("document.body.innerText.includes('" + text + "')");
+  }
+
+  private static void click(int lane, String action) {
+    browser.evaluate("document.querySelectorAll('[value=" + action + "]')[" + lane + "].click()");
+  }
+
+  private static String canvas(int lane) {
+    return "document.querySelectorAll('canvas')[" + lane + "]";
+  }
+
+  /** Returns JavaScript for the last column of a lane that has a pixel of this colour, or 0. */
+  private static String rightmost(int lane, String colour) {
+    return """
+        ((canvas, colour) => {
+          const {data, width} = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height);
+          let last = 0;
+          for (let i = 0; i < data.length; i += 4) {
+            if (colour.every((part, j) => Math.abs(data[i + j] - part) < 8)) last = Math.max(last, i / 4 %% width);
+          }
+          return last;
+        })(%s, [%s])"""
+        .formatted(canvas(lane), colour);
+  }
+
+  private static CompletableFuture<HttpResponse<Void>> put(CompanionMember member, String agent) {
+    var request =
+        HttpRequest.newBuilder(URI.create(member.endpoint() + "/v3/kv/put"))
+            .header("User-Agent", agent)
+            .POST(BodyPublishers.ofString("{\"key\":\"YQ==\"}"));
+    return HTTP.sendAsync(request.build(), BodyHandlers.discarding());
+  }
+}
