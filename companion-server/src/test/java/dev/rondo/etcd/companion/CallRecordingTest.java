@@ -1,31 +1,32 @@
 package dev.rondo.etcd.companion;
 
-import org.junit.jupiter.api.AfterEach;
-import io.grpc.CallOptions;
-import dev.rondo.etcd.companion.activity.CallRecording;
-import io.grpc.ClientCall;
-import java.time.Duration;
-import java.io.IOException;
-import dev.rondo.etcd.wire.KVGrpc;
-import java.util.List;
-import io.grpc.Metadata;
-import dev.rondo.etcd.companion.activity.RecordedCall;
-import dev.rondo.etcd.companion.recording.RecordingInterceptor;
-import dev.rondo.etcd.wire.StatusRequest;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import java.net.URI;
-import dev.rondo.etcd.wire.WatchCancelRequest;
-import dev.rondo.etcd.wire.WatchCreateRequest;
-import dev.rondo.etcd.wire.WatchGrpc;
-import dev.rondo.etcd.wire.WatchRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
-import java.util.concurrent.Future;
+
+import dev.rondo.etcd.companion.activity.CallRecording;
+import dev.rondo.etcd.companion.activity.RecordedCall;
+import dev.rondo.etcd.companion.recording.RecordingInterceptor;
+import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.PutResponse;
+import dev.rondo.etcd.wire.StatusRequest;
+import dev.rondo.etcd.wire.WatchCancelRequest;
+import dev.rondo.etcd.wire.WatchCreateRequest;
+import dev.rondo.etcd.wire.WatchGrpc;
+import dev.rondo.etcd.wire.WatchRequest;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 class CallRecordingTest {
@@ -52,10 +53,14 @@ class CallRecordingTest {
 
     var calls = recording.takeEnded();
     assertThat(calls)
-        .extracting(RecordedCall::member, RecordedCall::method, RecordedCall::status, RecordedCall::isOk)
-        .containsExactly(tuple("m0", "Put", "OK", true), tuple("m0", "Range", "INVALID_ARGUMENT", false));
+        .extracting(
+            RecordedCall::member, RecordedCall::method, RecordedCall::status, RecordedCall::isOk)
+        .containsExactly(
+            tuple("m0", "Put", "OK", true), tuple("m0", "Range", "INVALID_ARGUMENT", false));
     assertThat(calls.get(0).client()).startsWith("grpc-java-netty/");
-    assertThat(List.of(start, calls.get(0).startNanos(), calls.get(0).endNanos(), System.nanoTime())).isSorted();
+    assertThat(
+            List.of(start, calls.get(0).startNanos(), calls.get(0).endNanos(), System.nanoTime()))
+        .isSorted();
     assertThat(recording.takeEnded()).isEmpty();
   }
 
@@ -86,7 +91,9 @@ class CallRecordingTest {
     member.restart();
 
     assertThatThrownBy(lost::get).hasMessageContaining("UNAVAILABLE");
-    assertThat(recording.takeEnded()).extracting(RecordedCall::status).containsExactly("CANCELLED", "UNAVAILABLE");
+    assertThat(recording.takeEnded())
+        .extracting(RecordedCall::status)
+        .containsExactly("CANCELLED", "UNAVAILABLE");
     var engine = cluster.awaitLeader().running().engine();
     assertThat(engine.range(CompanionClient.range("b")).get().getCount()).isZero();
   }
@@ -96,7 +103,8 @@ class CallRecordingTest {
     pause();
     var stub = KVGrpc.newFutureStub(client.channel());
 
-    var puts = Stream.generate(() -> stub.put(CompanionClient.put("k".repeat(2000)))).limit(400).toList();
+    var puts =
+        Stream.generate(() -> stub.put(CompanionClient.put("k".repeat(2000)))).limit(400).toList();
 
     await().until(() -> !recording.waiting().isEmpty());
     await().during(Duration.ofMillis(500)).until(() -> recording.waiting().size() < 200);
@@ -109,14 +117,18 @@ class CallRecordingTest {
   @Test
   void watchesAndStreamsAreCountedWhileTheyAreOpen() {
     var watch = client.channel().newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
-    var create = WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.getDefaultInstance()).build();
+    var create =
+        WatchRequest.newBuilder().setCreateRequest(WatchCreateRequest.getDefaultInstance()).build();
     watch.start(new ClientCall.Listener<>() {}, new Metadata());
 
     watch.sendMessage(create);
     watch.sendMessage(create);
     await().until(() -> member.snapshot(true).watches() == 2);
     assertThat(member.snapshot(true).streams().values()).containsExactly(1);
-    watch.sendMessage(WatchRequest.newBuilder().setCancelRequest(WatchCancelRequest.getDefaultInstance()).build());
+    watch.sendMessage(
+        WatchRequest.newBuilder()
+            .setCancelRequest(WatchCancelRequest.getDefaultInstance())
+            .build());
     await().until(() -> member.snapshot(true).watches() == 1);
 
     member.pause();
@@ -132,7 +144,8 @@ class CallRecordingTest {
     var calls = new RecordingInterceptor(cluster.recorder(), "m0");
     assertThat(calls.holdIfRecording()).isFalse();
 
-    try (var events = URI.create(cluster.consoleUrl().orElseThrow() + "/events").toURL().openStream()) {
+    try (var events =
+        URI.create(cluster.consoleUrl().orElseThrow() + "/events").toURL().openStream()) {
       assertThat(events.read()).isPositive();
       assertThat(calls.holdIfRecording()).isTrue();
     }

@@ -1,19 +1,19 @@
 package dev.rondo.etcd.testing.browser;
 
-import java.util.Base64;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.io.IOException;
 import com.google.gson.JsonObject;
+import dev.rondo.etcd.testing.Command;
+import dev.rondo.etcd.testing.MissingPrerequisite;
+import dev.rondo.etcd.testing.Polling;
+import dev.rondo.etcd.testing.TemporaryFolder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import dev.rondo.etcd.testing.MissingPrerequisite;
-import java.nio.file.Path;
-import dev.rondo.etcd.testing.Polling;
-import java.util.stream.Stream;
-import dev.rondo.etcd.testing.TemporaryFolder;
 import java.util.concurrent.TimeUnit;
-import dev.rondo.etcd.testing.Command;
+import java.util.stream.Stream;
 
 /** One tab of a headless Chromium, which reaches no host but 127.0.0.1. For one thread. */
 public final class Chromium implements AutoCloseable {
@@ -43,7 +43,9 @@ public final class Chromium implements AutoCloseable {
                 "--disable-component-update",
                 "--no-first-run",
                 "--no-proxy-server",
-                "--host-resolver-rules=MAP " + OTHER_SITE + " 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+                "--host-resolver-rules=MAP "
+                    + OTHER_SITE
+                    + " 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
                 "--hide-scrollbars",
                 "--user-data-dir=" + profile.path(),
                 "about:blank")
@@ -86,7 +88,9 @@ public final class Chromium implements AutoCloseable {
         Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
   }
 
-  /** Runs JavaScript in the page, and returns its primitive result, or that of its promise, as text. */
+  /**
+   * Runs JavaScript in the page, and returns its primitive result, or that of its promise, as text.
+   */
   public String evaluate(String script) {
     var outcome = pipe.send("Runtime.evaluate", Map.of("expression", script, "awaitPromise", true));
     if (outcome.has("exceptionDetails")) {
@@ -103,7 +107,9 @@ public final class Chromium implements AutoCloseable {
   }
 
   public void pressTab() {
-    pipe.send("Input.dispatchKeyEvent", Map.of("type", "keyDown", "key", "Tab", "windowsVirtualKeyCode", 9));
+    pipe.send(
+        "Input.dispatchKeyEvent",
+        Map.of("type", "keyDown", "key", "Tab", "windowsVirtualKeyCode", 9));
   }
 
   public void pressEnter() {
@@ -121,8 +127,11 @@ public final class Chromium implements AutoCloseable {
   public List<String> errors() {
     var logged =
         pipe.events("Log.entryAdded")
-            .filter(event -> event.getAsJsonObject("entry").get("level").getAsString().equals("error"));
-    return Stream.concat(pipe.events("Runtime.exceptionThrown"), logged).map(JsonObject::toString).toList();
+            .filter(
+                event -> event.getAsJsonObject("entry").get("level").getAsString().equals("error"));
+    return Stream.concat(pipe.events("Runtime.exceptionThrown"), logged)
+        .map(JsonObject::toString)
+        .toList();
   }
 
   /** Returns the bytes that the page's JavaScript uses after a garbage collection. */

@@ -1,23 +1,27 @@
 package dev.rondo.etcd.testing.browser;
 
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.HashMap;
-import java.io.IOException;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.Gson;
 import com.google.gson.JsonObject;
-import java.util.concurrent.LinkedBlockingQueue;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
-import java.util.concurrent.TimeUnit;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.io.UncheckedIOException;
-import com.google.gson.Gson;
-import com.google.gson.JsonParser;
 import java.util.Scanner;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Speaks the DevTools protocol with a browser: JSON messages that end with a zero byte. For one thread. */
+/**
+ * Speaks the DevTools protocol with a browser: JSON messages that end with a zero byte. For one
+ * thread.
+ */
 final class DevToolsPipe {
   private static final int PATIENCE_SECONDS = 90;
   private static final Gson GSON = new Gson();
@@ -48,12 +52,16 @@ final class DevToolsPipe {
   /** Opens a tab, to which all further commands go. */
   void openTab() {
     var tab = send("Target.createTarget", Map.of("url", "about:blank")).get("targetId");
-    session = send("Target.attachToTarget", Map.of("targetId", tab, "flatten", true)).get("sessionId").getAsString();
+    session =
+        send("Target.attachToTarget", Map.of("targetId", tab, "flatten", true))
+            .get("sessionId")
+            .getAsString();
   }
 
   /** Sends a command, and waits for its result. */
   JsonObject send(String method, Map<String, ?> parameters) {
-    var command = new HashMap<String, Object>(Map.of("id", ++lastId, "method", method, "params", parameters));
+    var command =
+        new HashMap<String, Object>(Map.of("id", ++lastId, "method", method, "params", parameters));
     if (session != null) {
       command.put("sessionId", session);
     }
@@ -62,7 +70,8 @@ final class DevToolsPipe {
       browser.getOutputStream().flush();
       var response = responses.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
       if (response == null || response.has("error")) {
-        throw new IllegalStateException(method + (response == null ? " timed out" : " failed: " + response));
+        throw new IllegalStateException(
+            method + (response == null ? " timed out" : " failed: " + response));
       }
       return response.getAsJsonObject("result");
     } catch (IOException e) {

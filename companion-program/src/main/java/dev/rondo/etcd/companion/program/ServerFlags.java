@@ -13,7 +13,10 @@ import picocli.CommandLine.Option;
 /** All flags that have an effect. Picocli sets the fields. */
 @Command(
     name = "rondo-companion-server",
-    customSynopsis = {"rondo-companion-server [flags]", "       rondo-companion-server drill [flags]   (see drill --help)"},
+    customSynopsis = {
+      "rondo-companion-server [flags]",
+      "       rondo-companion-server drill [flags]   (see drill --help)"
+    },
     description = {Banner.TITLE, ""},
     footer = {
       "",

@@ -1,17 +1,18 @@
 package dev.rondo.etcd.companion.console;
 
-import java.util.ArrayList;
-import java.io.BufferedReader;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import dev.rondo.etcd.companion.CompanionCluster;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.util.Iterator;
-import com.google.gson.JsonObject;
-import java.util.List;
 import java.net.Socket;
 import java.net.URI;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import com.google.gson.JsonParser;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 
 /** Calls the console through a plain socket, because the JDK's clients choose the host header. */
 record ConsoleClient(CompanionCluster cluster) {

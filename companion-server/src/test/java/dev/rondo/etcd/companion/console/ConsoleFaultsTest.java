@@ -1,20 +1,22 @@
 package dev.rondo.etcd.companion.console;
 
-import java.util.ArrayList;
-import dev.rondo.etcd.companion.CompanionCluster;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.time.Duration;
-import java.io.IOException;
-import java.util.Iterator;
-import com.google.gson.JsonObject;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.net.Socket;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import java.net.URI;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import dev.rondo.etcd.companion.CompanionCluster;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 @Timeout(120)
 class ConsoleFaultsTest {
   private static CompanionCluster start(int members) {
@@ -22,13 +24,17 @@ class ConsoleFaultsTest {
   }
 
   @ParameterizedTest
-  @CsvSource(quoteCharacter = '"', textBlock = """
+  @CsvSource(
+      quoteCharacter = '"',
+      textBlock =
+          """
       kill,             'running':false,   is down,             restart
       pause,            'paused':true,     is paused already,   resume
       isolate,          'isolated':true,   is isolated already, heal
       delay?millis=200, 'delayMillis':200, is delayed already,  heal
       """)
-  void ofTwoEqualFaultsOneIsRefused(String fault, String state, String reason, String cure) throws IOException {
+  void ofTwoEqualFaultsOneIsRefused(String fault, String state, String reason, String cure)
+      throws IOException {
     try (var cluster = start(1)) {
       var console = new ConsoleClient(cluster);
 
@@ -60,7 +66,8 @@ class ConsoleFaultsTest {
         put.getOutputStream().write("{\"key\":\"YQ==\"}".getBytes(UTF_8));
         put.getInputStream().close();
         var call = recording.takeEnded().get(0);
-        assertThat(Duration.ofNanos(call.endNanos() - call.startNanos())).isGreaterThan(Duration.ofMillis(200));
+        assertThat(Duration.ofNanos(call.endNanos() - call.startNanos()))
+            .isGreaterThan(Duration.ofMillis(200));
       }
     }
   }

@@ -1,28 +1,34 @@
 package dev.rondo.etcd.companion.console;
 
-import java.util.ArrayList;
-import dev.rondo.etcd.companion.CompanionCluster;
-import dev.rondo.etcd.companion.CompanionExtension;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.io.IOException;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import java.net.Socket;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+
+import dev.rondo.etcd.companion.CompanionCluster;
+import dev.rondo.etcd.companion.CompanionExtension;
+import java.io.IOException;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 @Timeout(120)
 class ConsoleRefusalsTest {
   @RegisterExtension
-  static final CompanionExtension etcd = CompanionExtension.of(cluster -> cluster.console(0, ConsoleClient.TOKEN));
+  static final CompanionExtension etcd =
+      CompanionExtension.of(cluster -> cluster.console(0, ConsoleClient.TOKEN));
 
   private final ConsoleClient console = new ConsoleClient(etcd.cluster());
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', textBlock = """
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
       POST /members/m7/kill                     | 404 | there are leader, follower, m0
       POST /members/%zz/kill                    | 400 | malformed
       POST /members/m0/explode                  | 404 | there are kill, restart
@@ -41,7 +47,8 @@ class ConsoleRefusalsTest {
       GET /../page.js                           | 404 | no such path
       nonsense                                  | 400 | not valid HTTP
       """)
-  void aWrongRequestChangesNothing(String request, String status, String reason) throws IOException {
+  void aWrongRequestChangesNothing(String request, String status, String reason)
+      throws IOException {
     var before = console.call("GET /members");
 
     assertThat(console.call(request)).startsWith(status).contains(reason);
@@ -94,11 +101,13 @@ class ConsoleRefusalsTest {
     for (var viewer : viewers) {
       viewer.close();
     }
-    await().until(() -> {
-      try (var viewer = console.send("GET /events")) {
-        return ConsoleClient.frames(viewer).hasNext();
-      }
-    });
+    await()
+        .until(
+            () -> {
+              try (var viewer = console.send("GET /events")) {
+                return ConsoleClient.frames(viewer).hasNext();
+              }
+            });
   }
 
   @Test

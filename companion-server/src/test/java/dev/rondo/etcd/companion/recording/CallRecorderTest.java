@@ -1,8 +1,10 @@
 package dev.rondo.etcd.companion.recording;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.grpc.Status;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+
 class CallRecorderTest {
   @Test
   void aRecordingThatNobodyReadsKeepsTheLatestCalls() {

@@ -107,7 +107,9 @@ final class PublicClasses {
     }
   }
 
-  /** Without a descriptor, applications use this package, and the companion's "activity" below it. */
+  /**
+   * Without a descriptor, applications use this package, and the companion's "activity" below it.
+   */
   private static Path rootPackage(List<Path> types) {
     return types.stream()
         .map(Path::getParent)

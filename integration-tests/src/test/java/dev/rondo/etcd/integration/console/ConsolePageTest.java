@@ -1,35 +1,36 @@
 package dev.rondo.etcd.integration.console;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeEach;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.net.http.HttpRequest.BodyPublishers;
-import dev.rondo.etcd.testing.browser.Chromium;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
+
+import com.sun.net.httpserver.HttpServer;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionClusterBuilder;
 import dev.rondo.etcd.companion.CompanionExtension;
 import dev.rondo.etcd.companion.CompanionMember;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import org.junit.platform.testkit.engine.EngineTestKit;
-import java.nio.file.Files;
-import java.net.http.HttpClient;
+import dev.rondo.etcd.integration.Lengths;
+import dev.rondo.etcd.testing.browser.Chromium;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import dev.rondo.etcd.integration.Lengths;
-import java.util.List;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import java.net.URI;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
-import com.sun.net.httpserver.HttpServer;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.testkit.engine.EngineTestKit;
 
 /** Uses the console's page in a real browser. The guide's pictures are those of a full run. */
 @Timeout(300)
@@ -40,7 +41,8 @@ class ConsolePageTest {
   private static final String BLUE = "0,114,178";
   private static final String LIGHT_BLUE = "86,180,233";
   private static final String RED = "196,61,0";
-  private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   private static Chromium browser;
 
@@ -99,12 +101,14 @@ class ConsolePageTest {
     browser.screen(360, 900, "dark");
     browser.await(canvas(busyLane) + ".width < 360 && " + rightmost(busyLane, LIGHT_BLUE) + " > 0");
     assertThat(browser.evaluate("document.documentElement.scrollWidth")).isEqualTo("360");
-    assertThat(browser.evaluate("getComputedStyle(document.body).backgroundColor")).isEqualTo("rgb(15, 18, 22)");
+    assertThat(browser.evaluate("getComputedStyle(document.body).backgroundColor"))
+        .isEqualTo("rgb(15, 18, 22)");
     browser.screenshot(PICTURES.resolve("console-phone.png"));
   }
 
   private static void letThePictureGrow(int seconds) {
-    browser.evaluate("new Promise(done => setTimeout(done, " + Lengths.of(0, seconds) * 1000 + "))");
+    browser.evaluate(
+        "new Promise(done => setTimeout(done, " + Lengths.of(0, seconds) * 1000 + "))");
   }
 
   @Test
@@ -142,7 +146,9 @@ class ConsolePageTest {
       browser.open("http://127.0.0.1:" + site.getAddress().getPort());
       assertThat(browser.evaluate(kill.formatted(console, TOKEN))).isEqualTo("blocked");
       browser.evaluate("document.body.innerHTML = '<iframe src=" + console + "></iframe>'");
-      await().atMost(Duration.ofMinutes(1)).until(() -> browser.errors().toString().contains("frame-ancestors"));
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> browser.errors().toString().contains("frame-ancestors"));
       browser.open(console.replace("127.0.0.1", Chromium.OTHER_SITE)); // as after DNS rebinding
       assertThat(browser.evaluate(kill.formatted("", TOKEN))).isEqualTo("403");
 
@@ -202,7 +208,8 @@ class ConsolePageTest {
   }
 
   static class FailingOrders {
-    @RegisterExtension final CompanionExtension etcd = CompanionExtension.of(ConsolePageTest::withMarkup);
+    @RegisterExtension
+    final CompanionExtension etcd = CompanionExtension.of(ConsolePageTest::withMarkup);
 
     @Test
     void passes() {}
@@ -223,7 +230,8 @@ class ConsolePageTest {
     for (var place : List.of(".lane h2", "#clients td", "#timeline b")) {
       browser.await("document.querySelector('" + place + "').textContent === '" + MARKUP + "'");
     }
-    assertThat(browser.evaluate("typeof hacked + ' ' + document.images.length")).isEqualTo("undefined 0");
+    assertThat(browser.evaluate("typeof hacked + ' ' + document.images.length"))
+        .isEqualTo("undefined 0");
     assertThat(browser.errors()).isEmpty();
   }
 

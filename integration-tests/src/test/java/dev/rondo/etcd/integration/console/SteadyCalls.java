@@ -1,13 +1,14 @@
 package dev.rondo.etcd.integration.console;
 
-import java.time.Duration;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.EtcdException;
-import java.util.concurrent.Executors;
 import dev.rondo.etcd.api.KeyRange;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+
 /** An application with a lease and a watch, which reads and writes some times a second. */
 final class SteadyCalls implements AutoCloseable {
   private final Etcd etcd;

@@ -1,8 +1,5 @@
 package dev.rondo.etcd.integration.packaging;
 
-import dev.rondo.etcd.companion.activity.CallRecording;
-import dev.rondo.etcd.companion.activity.ClusterEventType;
-import dev.rondo.etcd.companion.activity.RecordedCall;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -21,6 +18,9 @@ import dev.rondo.etcd.cluster.MemberAdded;
 import dev.rondo.etcd.cluster.MembershipEvent.Removed;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionTls;
+import dev.rondo.etcd.companion.activity.CallRecording;
+import dev.rondo.etcd.companion.activity.ClusterEventType;
+import dev.rondo.etcd.companion.activity.RecordedCall;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.PutResult;

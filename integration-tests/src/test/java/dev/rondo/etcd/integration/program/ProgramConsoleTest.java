@@ -1,11 +1,12 @@
 package dev.rondo.etcd.integration.program;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.testing.Command;
+import dev.rondo.etcd.testing.MissingPrerequisite;
 import java.io.IOException;
 import java.util.List;
-import dev.rondo.etcd.testing.MissingPrerequisite;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import dev.rondo.etcd.testing.Command;
 
 /** Uses the console of the program from other languages, as the guide shows it. */
 class ProgramConsoleTest {
@@ -18,7 +19,13 @@ class ProgramConsoleTest {
       var urlAndToken = server.banner("console").split("/#token=", 2);
 
       var output =
-          Command.run("env", "no_proxy=*", "python3", "../examples/python/kill_the_leader.py", urlAndToken[0], urlAndToken[1]);
+          Command.run(
+              "env",
+              "no_proxy=*",
+              "python3",
+              "../examples/python/kill_the_leader.py",
+              urlAndToken[0],
+              urlAndToken[1]);
 
       assertThat(output).startsWith("the order survived the death of m");
     }
@@ -30,7 +37,9 @@ class ProgramConsoleTest {
       var url = server.banner("console").replace("/#token=YOUR_TOKEN", "");
       var curl = new Curl(url, List.of("--oauth2-bearer", "my-token"));
 
-      assertThat(curl.post("/members/leader/pause", "")).contains("\"paused\":true").endsWith("200");
+      assertThat(curl.post("/members/leader/pause", ""))
+          .contains("\"paused\":true")
+          .endsWith("200");
       assertThat(curl.get("/")).contains("<title>Rondo companion</title>");
       assertThat(server.output()).doesNotContain("my-token");
     }

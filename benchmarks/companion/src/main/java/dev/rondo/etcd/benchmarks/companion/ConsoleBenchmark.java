@@ -1,12 +1,12 @@
 package dev.rondo.etcd.benchmarks.companion;
 
-import java.util.Arrays;
-import dev.rondo.etcd.testing.browser.Chromium;
+import dev.rondo.etcd.benchmarks.companion.StubCallers.StubCall;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionClusterBuilder;
+import dev.rondo.etcd.testing.browser.Chromium;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.stream.IntStream;
-import dev.rondo.etcd.benchmarks.companion.StubCallers.StubCall;
 
 /** Measures what the console costs, with the cluster, its callers and a browser on one machine. */
 public final class ConsoleBenchmark {
@@ -60,7 +60,8 @@ public final class ConsoleBenchmark {
               };
         }
       }
-      System.out.printf("no console: %.0f puts/s%n", Arrays.stream(rates[0]).average().orElseThrow());
+      System.out.printf(
+          "no console: %.0f puts/s%n", Arrays.stream(rates[0]).average().orElseThrow());
       printRatio("nobody looks / no console", rates[1], rates[0]);
       printRatio("page open / no console", rates[2], rates[0]);
       printRatio("page open / nobody looks", rates[2], rates[1]);
@@ -78,16 +79,19 @@ public final class ConsoleBenchmark {
 
   private static void printRatio(String name, double[] rates, double[] base) {
     int rounds = rates.length;
-    double[] ratios = IntStream.range(0, rounds).mapToDouble(i -> rates[i] / base[i]).sorted().toArray();
+    double[] ratios =
+        IntStream.range(0, rounds).mapToDouble(i -> rates[i] / base[i]).sorted().toArray();
     System.out.printf(
-        "%s: median %.3f, quartiles %.3f to %.3f%n", name, ratios[rounds / 2], ratios[rounds / 4], ratios[3 * rounds / 4]);
+        "%s: median %.3f, quartiles %.3f to %.3f%n",
+        name, ratios[rounds / 2], ratios[rounds / 4], ratios[3 * rounds / 4]);
   }
 
   private static void memory(Chromium browser, StubCallers callers, int rounds) throws Exception {
     for (int round = 0; round < rounds; round++) {
       double rate = callers.perSecond(StubCall.LOCAL_GET, WINDOW);
       System.out.printf(
-          "%.0f calls/s: heap of the JVM %.1f MB, of the page %.1f MB%n", rate, Heap.used() / 1e6, browser.heapBytes() / 1e6);
+          "%.0f calls/s: heap of the JVM %.1f MB, of the page %.1f MB%n",
+          rate, Heap.used() / 1e6, browser.heapBytes() / 1e6);
     }
   }
 }
