@@ -19,6 +19,6 @@ def leader():
 
 post(f"{leader()}/v3/kv/put", key="b3JkZXI=", value="cGFpZA==")
 killed = post(f"{console}/members/leader/kill")["name"]
-assert post(f"{leader()}/v3/kv/range", key="b3JkZXI=")["kvs"][0]["value"] == "cGFpZA=="
+assert post(f"{leader()}/v3/kv/range", key="b3JkZXI=", serializable=True)["kvs"][0]["value"] == "cGFpZA=="
 post(f"{console}/members/{killed}/restart")
 print(f"the order survived the death of {killed}")

@@ -14,9 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection that does not use its socket while its {@link FaultGate} is shut, except to read
- * ahead. Handlers still write to Netty's buffer, which then fills up as it does for a client that
- * does not read.
+ * A connection that does not use its socket while its {@link FaultGate} is shut, except to read ahead. Handlers still
+ * write to Netty's buffer, which then fills up as it does for a client that does not read.
  *
  * <p>All methods must be called on the event loop.
  */
@@ -34,13 +33,17 @@ final class GatedConnection extends NioSocketChannel {
   }
 
   void hold() {
-    if (!gate.allowsReading(bytesWhileShut)) {
-      clearReadPending();
-    }
+if (!mayRead()) {
+clearReadPending();
+}
+}
+
+private boolean mayRead() {
+return gate.allowsReading(bytesWhileShut);
   }
 
   void release() {
-    bytesWhileShut = 0;
+bytesWhileShut = 0;
     unsafe().forceFlush();
     // The handlers always want to read, but their requests were ignored while the gate was shut.
     read();
@@ -64,9 +67,22 @@ final class GatedConnection extends NioSocketChannel {
 
   @Override
   protected void doBeginRead() throws Exception {
-    if (gate.allowsReading(bytesWhileShut)) {
+    if (mayRead()) {
       super.doBeginRead();
     }
+  }
+
+  @Override
+  protected int doReadBytes(ByteBuf into) throws Exception {
+    if (!mayRead()) {
+      clearReadPending();
+      return 0;
+    }
+    int bytes = super.doReadBytes(into);
+    if (gate.isShut() && bytes > 0) {
+      bytesWhileShut += bytes;
+    }
+    return bytes;
   }
 
   @Override
@@ -79,8 +95,8 @@ final class GatedConnection extends NioSocketChannel {
   }
 
   /**
-   * The handler next to the socket. It registers the connection with the gate, and limits reading
-   * and delays closing while the gate is shut.
+   * The handler next to the socket. It registers the connection with the gate, and delays closing
+   * while the gate is shut.
    */
   private final class GateHandler extends ChannelDuplexHandler {
     private final Queue<Runnable> closing = new ArrayDeque<>();
@@ -89,15 +105,6 @@ final class GatedConnection extends NioSocketChannel {
     public void channelRegistered(ChannelHandlerContext context) {
       gate.enter(GatedConnection.this);
       context.fireChannelRegistered();
-    }
-
-    @Override
-    public void channelRead(ChannelHandlerContext context, Object bytes) {
-      if (gate.isShut()) {
-        bytesWhileShut += ((ByteBuf) bytes).readableBytes();
-        hold();
-      }
-      context.fireChannelRead(bytes);
     }
 
     @Override

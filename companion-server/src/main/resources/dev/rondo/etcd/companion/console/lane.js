@@ -79,7 +79,7 @@ class LaneChart {
     }
     if (pen.measureText(kind).width + 8 < width) {
       this.use('text');
-      pen.fillText(kind, left + 5, {leads: 20, isolated: 32, delayed: 44}[kind] || height - 6);
+      pen.fillText(kind, left + 5, {leads: 28, isolated: 49, delayed: 71}[kind] || height - 6);
     }
     pen.restore();
   }

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.console;
 
+import org.junit.jupiter.api.AfterEach;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
@@ -51,8 +52,14 @@ class ConsolePageTest {
     if (browser == null) { // here, so that each test is reported as skipped
       browser = Chromium.start();
     }
-    browser.open("about:blank");
     browser.screen(1100, 900, "light");
+  }
+
+  @AfterEach
+  void leavePage() {
+    if (browser != null) {
+      browser.open("about:blank");
+    }
   }
 
   @AfterAll
@@ -178,6 +185,7 @@ class ConsolePageTest {
         document.querySelectorAll('*').length
         """;
     awaitText("The companion does not answer");
+    browser.evaluate("stop()"); // or it would try the freed port again
     var elements = browser.evaluate(hours.formatted(1));
     long heap = browser.heapBytes();
 
