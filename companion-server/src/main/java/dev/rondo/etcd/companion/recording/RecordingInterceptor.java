@@ -52,9 +52,9 @@ public final class RecordingInterceptor implements ServerInterceptor {
     if (!recorder.isRecording() && !gate.isShut()) {
       return next.startCall(call, headers);
     }
-    var timed = new TimedCall<>(call, client(headers));
+    var reporting = new ReportingCall<>(call, client(headers));
     return new GatedCallListener<>(
-        gate, next.startCall(timed, headers), timed::begin, () -> recorder.end(timed, unanswered));
+        gate, next.startCall(reporting, headers), reporting::begin, () -> recorder.end(reporting, unanswered));
   }
 
   private <RequestT> ServerCall.Listener<RequestT> countStream(
@@ -107,11 +107,11 @@ public final class RecordingInterceptor implements ServerInterceptor {
     gate.open();
   }
 
-  private final class TimedCall<RequestT, ResponseT>
+  private final class ReportingCall<RequestT, ResponseT>
       extends SimpleForwardingServerCall<RequestT, ResponseT> {
     private final String client;
 
-    TimedCall(ServerCall<RequestT, ResponseT> call, String client) {
+    ReportingCall(ServerCall<RequestT, ResponseT> call, String client) {
       super(call);
       this.client = client;
     }
