@@ -42,7 +42,7 @@ record ActionRequest(String member, MemberAction action, Duration delay) {
     try {
       return URLDecoder.decode(segment.replace("+", "%2B"), UTF_8);
     } catch (IllegalArgumentException malformed) {
-      throw new ConsoleRefusal(HttpResponseStatus.BAD_REQUEST, "the name has a malformed % escape");
+      throw new ConsoleRefusal(HttpResponseStatus.BAD_REQUEST, "the name has a malformed escape");
     }
   }
 

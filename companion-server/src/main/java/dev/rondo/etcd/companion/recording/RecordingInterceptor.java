@@ -54,7 +54,10 @@ public final class RecordingInterceptor implements ServerInterceptor {
     }
     var reporting = new ReportingCall<>(call, client(headers));
     return new GatedCallListener<>(
-        gate, next.startCall(reporting, headers), reporting::begin, () -> recorder.end(reporting, unanswered));
+        gate,
+        next.startCall(reporting, headers),
+        reporting::begin,
+        () -> recorder.end(reporting, unanswered));
   }
 
   private <RequestT> ServerCall.Listener<RequestT> countStream(

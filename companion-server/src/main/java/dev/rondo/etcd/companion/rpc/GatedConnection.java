@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection that does not use its socket while its {@link FaultGate} is shut, except to read ahead. Handlers still
- * write to Netty's buffer, which then fills up as it does for a client that does not read.
+ * A connection that does not use its socket while its {@link FaultGate} is shut, except to read
+ * ahead. Handlers still write to Netty's buffer, which then fills up as it does for a client that
+ * does not read.
  *
  * <p>All methods must be called on the event loop.
  */
@@ -33,17 +34,17 @@ final class GatedConnection extends NioSocketChannel {
   }
 
   void hold() {
-if (!mayRead()) {
-clearReadPending();
-}
-}
+    if (!mayRead()) {
+      clearReadPending();
+    }
+  }
 
-private boolean mayRead() {
-return gate.allowsReading(bytesWhileShut);
+  private boolean mayRead() {
+    return gate.allowsReading(bytesWhileShut);
   }
 
   void release() {
-bytesWhileShut = 0;
+    bytesWhileShut = 0;
     unsafe().forceFlush();
     // The handlers always want to read, but their requests were ignored while the gate was shut.
     read();

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.console;
 
+import java.net.InetAddress;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonObject;
@@ -27,7 +28,7 @@ record ConsoleClient(CompanionCluster cluster) {
     var lines = new ArrayList<>(List.of(request + " HTTP/1.0"));
     lines.addAll(List.of(headers));
     lines.addAll(List.of("Host: localhost:" + port(), "Authorization: Bearer " + TOKEN, "", ""));
-    var socket = new Socket("127.0.0.1", port());
+    var socket = new Socket(InetAddress.getLoopbackAddress(), port());
     socket.setSoTimeout(60_000);
     socket.getOutputStream().write(String.join("\r\n", lines).getBytes(UTF_8));
     return socket;

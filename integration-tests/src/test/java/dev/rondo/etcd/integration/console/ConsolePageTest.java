@@ -1,6 +1,6 @@
 package dev.rondo.etcd.integration.console;
 
-import org.junit.jupiter.api.AfterEach;
+import java.net.InetAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -140,7 +141,7 @@ class ConsolePageTest {
 
   @Test
   void anotherSiteChangesNothingEvenWithTheToken() throws IOException {
-    var site = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    var site = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     site.start(); // its page "not found" is enough
     try (var cluster = CompanionCluster.builder().console(0, TOKEN).start()) {
       var console = cluster.consoleUrl().orElseThrow();
