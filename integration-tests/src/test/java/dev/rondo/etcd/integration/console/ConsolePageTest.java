@@ -1,6 +1,5 @@
 package dev.rondo.etcd.integration.console;
 
-import java.net.InetAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
@@ -13,6 +12,7 @@ import dev.rondo.etcd.companion.CompanionMember;
 import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.testing.browser.Chromium;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -11,7 +11,8 @@ import java.util.stream.IntStream;
 /** Measures what the console costs, with the cluster, its callers and a browser on one machine. */
 public final class ConsoleBenchmark {
   private static final Duration WINDOW = Duration.ofSeconds(30);
-  private static final Duration TURN = Duration.ofSeconds(2);
+  private static final Duration LEAD_IN = Duration.ofMillis(300);
+  private static final Duration TURN = Duration.ofSeconds(1);
 
   /** Gives a page that has just reconnected as much to draw as one that was open all the time. */
   private static final String FILL_WINDOW =
@@ -54,8 +55,8 @@ public final class ConsoleBenchmark {
           int kind = (round + turn) % 3;
           rates[kind][round] =
               switch (kind) {
-                case 0 -> plainCallers.perSecond(StubCall.PUT, TURN);
-                case 1 -> callers.perSecond(StubCall.PUT, TURN);
+                case 0 -> turn(plainCallers);
+                case 1 -> turn(callers);
                 default -> withPage(browser, callers);
               };
         }
@@ -68,11 +69,17 @@ public final class ConsoleBenchmark {
     }
   }
 
+  /** The lead-in lets the previous turn's work end, and the page reach its pace under load. */
+  private static double turn(StubCallers callers) throws Exception {
+    callers.perSecond(StubCall.PUT, LEAD_IN);
+    return callers.perSecond(StubCall.PUT, TURN);
+  }
+
   private static double withPage(Chromium browser, StubCallers callers) throws Exception {
     browser.evaluate("known.frames = []; follow()");
     browser.await("known.frames.length > 0");
     browser.evaluate(FILL_WINDOW);
-    double rate = callers.perSecond(StubCall.PUT, TURN);
+    double rate = turn(callers);
     browser.evaluate("stop()"); // ends the stream of events
     return rate;
   }
