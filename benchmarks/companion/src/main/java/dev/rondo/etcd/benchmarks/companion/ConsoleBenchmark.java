@@ -13,6 +13,7 @@ public final class ConsoleBenchmark {
   private static final Duration WINDOW = Duration.ofSeconds(30);
   private static final Duration LEAD_IN = Duration.ofMillis(300);
   private static final Duration TURN = Duration.ofSeconds(1);
+  private static final Duration SHORT_TURN = Duration.ofMillis(100);
 
   /** Gives a page that has just reconnected as much to draw as one that was open all the time. */
   private static final String FILL_WINDOW =
@@ -23,7 +24,7 @@ public final class ConsoleBenchmark {
 
   private ConsoleBenchmark() {}
 
-  /** The arguments are {@code cost} or {@code memory}, and the number of rounds. */
+  /** The arguments are {@code cost}, {@code idle} or {@code memory}, and the number of rounds. */
   public static void main(String[] arguments) throws Exception {
     int rounds = Integer.parseInt(arguments[1]);
     try (var browser = Chromium.start();
@@ -33,8 +34,10 @@ public final class ConsoleBenchmark {
       browser.open(cluster.consoleUrl().orElseThrow());
       switch (arguments[0]) {
         case "cost" -> cost(browser, callers, rounds);
+        case "idle" -> idle(browser, callers, rounds);
         case "memory" -> memory(browser, callers, rounds);
-        default -> throw new IllegalArgumentException("say cost or memory, not " + arguments[0]);
+        default ->
+            throw new IllegalArgumentException("say cost, idle or memory, not " + arguments[0]);
       }
     }
   }
@@ -82,6 +85,22 @@ public final class ConsoleBenchmark {
     double rate = turn(callers);
     browser.evaluate("stop()"); // ends the stream of events
     return rate;
+  }
+
+  /** Compares a console whose viewer has left with none. Without frames, turns can be short. */
+  private static void idle(Chromium browser, StubCallers callers, int rounds) throws Exception {
+    browser.await("known.frames.length > 0");
+    browser.evaluate("stop()");
+    browser.await("document.body.innerText.includes('and reload')"); // it does not reconnect
+    try (var plain = builder().start();
+        var plainCallers = new StubCallers(plain.endpoints())) {
+      double[][] rates = new double[2][rounds];
+      for (int round = 0; round < rounds; round++) {
+        rates[0][round] = plainCallers.perSecond(StubCall.PUT, SHORT_TURN);
+        rates[1][round] = callers.perSecond(StubCall.PUT, SHORT_TURN);
+      }
+      printRatio("nobody looks / no console", rates[1], rates[0]);
+    }
   }
 
   private static void printRatio(String name, double[] rates, double[] base) {
