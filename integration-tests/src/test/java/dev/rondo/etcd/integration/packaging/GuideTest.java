@@ -18,6 +18,9 @@ import dev.rondo.etcd.cluster.MemberAdded;
 import dev.rondo.etcd.cluster.MembershipEvent.Removed;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionTls;
+import dev.rondo.etcd.companion.activity.CallRecording;
+import dev.rondo.etcd.companion.activity.ClusterEventType;
+import dev.rondo.etcd.companion.activity.RecordedCall;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.PutResult;
@@ -239,6 +242,30 @@ class GuideTest {
             URI.create(cluster.endpoints().get(0) + "/health").toURL().openStream()) {
       assertThat(health).hasContent("{\"health\":\"true\",\"reason\":\"\"}");
     }
+  }
+
+  @Test
+  void console() {
+    try (CompanionCluster cluster = CompanionCluster.builder().console(0, "my-token").start();
+        CallRecording calls = cluster.recordCalls(); // also without a console
+        Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
+      show(cluster.consoleUrl().orElseThrow() + "/#token=my-token");
+      etcd.kv().put("orders/17", "paid");
+      assertThat(calls.takeEnded()).anyMatch(RecordedCall::isOk);
+      calls.waiting().forEach(this::show); // member, client, method, start
+      assertThat(cluster.events().get(0).type()).isEqualTo(ClusterEventType.STARTED);
+    }
+  }
+
+  @Test
+  void drill() {
+    try {
+      etcd.kv().put("orders/20", "paid");
+    } catch (EtcdException e) { // only your program knows that this call has failed for good
+      show(e.code());
+    }
+
+    assertThat(shown).isEmpty();
   }
 
   @Test
