@@ -1,10 +1,13 @@
 package dev.rondo.etcd.companion.program;
 
+import dev.rondo.etcd.companion.program.drill.DrillFault;
+import dev.rondo.etcd.companion.program.drill.DrillSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
@@ -17,6 +20,8 @@ final class Invocation {
   private static final Pattern ONE_DASH = Pattern.compile("-[a-z][a-z].*");
 
   private final ServerFlags flags = new ServerFlags();
+  private final DrillFlags drillFlags = new DrillFlags();
+  private final boolean isDrill;
   private final CommandLine parser =
       new CommandLine(flags)
           .setOverwrittenOptionsAllowed(true)
@@ -24,6 +29,7 @@ final class Invocation {
           .setExpandAtFiles(false)
           .setCaseInsensitiveEnumValuesAllowed(true)
           .registerConverter(boolean.class, GoSyntax::bool)
+          .registerConverter(DrillFault.class, DrillFlags::fault)
           .registerConverter(Duration.class, GoSyntax::duration);
 
   /** Those from variables come first, so that flags override them. */
@@ -33,9 +39,14 @@ final class Invocation {
   private final List<String> warnings = new ArrayList<>();
 
   Invocation(List<String> given, Map<String, String> environment) {
+    isDrill = given.indexOf("drill") == 0;
+    if (isDrill) {
+      parser.addMixin("drill", drillFlags);
+      arguments.add("--members=" + DrillFlags.MIN_MEMBERS);
+    }
     UnsupportedFlags.addTo(parser.getCommandSpec());
     new TreeMap<>(environment).forEach(this::addVariable);
-    for (var argument : given) {
+    for (var argument : given.subList(isDrill ? 1 : 0, given.size())) {
       arguments.add(ONE_DASH.matcher(argument).matches() ? "-" + argument : argument);
     }
   }
@@ -74,6 +85,25 @@ final class Invocation {
     } catch (ParameterException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }
+  }
+
+  /** After {@link #parse}, answers {@code --help} or {@code --version} if one was given. */
+  boolean printHelpIfRequested() {
+    if (isDrill && parser.isUsageHelpRequested()) {
+      CommandLine.usage(new DrillFlags(), System.out);
+      return true;
+    }
+    return flags.printHelpIfRequested();
+  }
+
+  /**
+   * After {@link #parse}, returns the drill's settings if the first argument is {@code drill}.
+   *
+   * @throws IllegalArgumentException if one is invalid
+   */
+  Optional<DrillSettings> drillSettings() {
+    int members = parser.getCommandSpec().findOption("--members").getValue();
+    return isDrill ? Optional.of(drillFlags.settings(members)) : Optional.empty();
   }
 
   /** Returns a sentence for each flag and variable that has no effect. */

@@ -15,6 +15,8 @@ final class ProcessExit {
   private static final int CANNOT_START = 1;
   private static final int BAD_FLAGS = 2;
   private static final int FAILED = 3;
+  private static final int DRILL_FAILED = 4;
+  private static final int DRILL_INCOMPLETE = 5;
   private static final long CLOSE_TIMEOUT_MILLIS = 10_000;
 
   // Prepared now, because nothing can be allocated when they are needed.
@@ -25,6 +27,7 @@ final class ProcessExit {
 
   private final Thread mainThread = Thread.currentThread();
   private volatile @Nullable CompanionCluster cluster; // null while it starts
+  private volatile int codeOnSignal = STOPPED; // the JVM's own would be 128 plus the signal
 
   private ProcessExit() {}
 
@@ -38,6 +41,21 @@ final class ProcessExit {
 
   void closeOnSignal(CompanionCluster started) {
     cluster = started;
+  }
+
+  /** Keeps a drill that a signal ends from looking as if it had passed. */
+  void expectVerdict() {
+    codeOnSignal = DRILL_INCOMPLETE;
+  }
+
+  void endDrill(boolean hasPassed) {
+    closeCluster();
+    halt(hasPassed ? STOPPED : DRILL_FAILED, new byte[0]);
+  }
+
+  void abortDrill(IllegalStateException reason) {
+    closeCluster();
+    halt(DRILL_INCOMPLETE, line(reason.getMessage()));
   }
 
   void refuseFlags(String reason) {
@@ -64,6 +82,11 @@ final class ProcessExit {
   }
 
   private void stop() {
+    closeCluster();
+    halt(codeOnSignal, new byte[0]);
+  }
+
+  private void closeCluster() {
     var started = cluster;
     if (started != null) {
       var closing = new Thread(started::close, "companion-close");
@@ -74,7 +97,6 @@ final class ProcessExit {
         Thread.currentThread().interrupt();
       }
     }
-    halt(STOPPED, new byte[0]); // the JVM's own code would be 128 plus the signal
   }
 
   /** Synchronized, so that only the first of several failures is printed. */

@@ -4,9 +4,11 @@ import dev.rondo.etcd.benchmarks.Child;
 import dev.rondo.etcd.benchmarks.Contestant;
 import dev.rondo.etcd.benchmarks.faults.TimedCall;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,11 +28,10 @@ final class ClientProcess implements AutoCloseable {
   }
 
   /** Starts the process. It accepts commands only after {@link #awaitReady}. */
-  static ClientProcess start(Contestant contestant, Scene scene) throws IOException {
-    String endpoints = String.join(",", scene.endpoints());
+  static ClientProcess start(Contestant contestant, List<String> members, Optional<Path> ca) throws IOException {
+    String endpoints = String.join(",", members);
     String[] arguments =
-        scene
-            .ca()
+        ca
             .map(file -> new String[] {endpoints, file.toString()})
             .orElseGet(() -> new String[] {endpoints});
     return new ClientProcess(Child.start(contestant, FLAGS, arguments));
@@ -57,20 +58,21 @@ final class ClientProcess implements AutoCloseable {
 
   /** Starts the readers and writers. They call until {@link #stop}. */
   void begin(FailoverSettings failoverSettings) throws IOException {
-    begin(failoverSettings.readers(), failoverSettings.writers(), failoverSettings);
+    begin(failoverSettings.readers(), failoverSettings.writers(), failoverSettings.pause());
   }
 
   /** Starts one reader, which calls until {@link #stop}. */
   void beginReading(FailoverSettings failoverSettings) throws IOException {
-    begin(1, 0, failoverSettings);
+    begin(1, 0, failoverSettings.pause());
   }
 
-  private void begin(int readers, int writers, FailoverSettings failoverSettings)
+  /** Starts callers that wait for {@code pause} after each call. */
+  void begin(int readers, int writers, Duration pause)
       throws IOException {
     var unused =
         child.ask(
             "start %s %d %d %d"
-                .formatted(prefix(), readers, writers, failoverSettings.pause().toMillis()));
+                .formatted(prefix(), readers, writers, pause.toMillis()));
   }
 
   /**

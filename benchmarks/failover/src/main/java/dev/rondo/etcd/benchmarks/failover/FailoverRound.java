@@ -40,7 +40,7 @@ final class FailoverRound {
     try (Scene scene = Scene.start(backend, failoverRow, failoverSettings.distance())) {
       try {
         for (Contestant contestant : contestants) {
-          clients.add(ClientProcess.start(contestant, scene));
+          clients.add(ClientProcess.start(contestant, scene.endpoints(), scene.ca()));
         }
         for (ClientProcess clientProcess : clients) {
           clientProcess.awaitReady();

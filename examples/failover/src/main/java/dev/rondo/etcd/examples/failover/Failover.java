@@ -6,27 +6,38 @@ import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionMember;
 import dev.rondo.etcd.lease.KeptLease;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
 
 /**
  * Starts a cluster of three members in this JVM, calls it, kills the member that responded last,
- * and prints what the client notices. Needs no installed etcd.
+ * and prints what the client notices. A page shows the calls, and has buttons for more faults. Needs no installed etcd.
  */
 public final class Failover {
   private static final Duration DOWN = Duration.ofSeconds(2);
 
   private Failover() {}
 
-  /** Runs for about ten seconds. */
-  public static void main(String[] arguments) throws InterruptedException {
+  /** Runs for about ten seconds. In a terminal or with {@code --stay}, it goes on until Enter. */
+  public static void main(String[] arguments) throws IOException, InterruptedException {
     Story story = new Story();
     story.tell("starting three members in this JVM");
-    try (CompanionCluster cluster = CompanionCluster.builder().members(3).start();
+    String token = UUID.randomUUID().toString();
+    try (CompanionCluster cluster = CompanionCluster.builder().members(3).autoCompactKeeping(10_000).console(0, token).start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).listener(story::tell).build()) {
       story.tell("they serve at " + cluster.endpoints());
+      String page = cluster.consoleUrl().orElseThrow() + "/#token=" + token;
+      story.tell("see the calls at " + page);
       etcd.connection().awaitReady(Duration.ofSeconds(10));
       use(etcd, story);
       survive(cluster, etcd, story);
+      if (System.console() != null || List.of(arguments).contains("--stay")) {
+        stay(etcd, page, story);
+      } else {
+        story.tell("--stay would keep the page open");
+      }
     }
     story.tell("the end");
   }
@@ -67,6 +78,16 @@ public final class Failover {
       story.tell("reads: " + traffic.reads());
       story.tell("writes: " + traffic.writes());
     }
+  }
+
+  private static void stay(Etcd etcd, String page, Story story) throws IOException {
+    Traffic traffic = Traffic.start(etcd.kv(), Duration.ofMillis(20));
+    story.tell("your turn: kill or freeze a member at " + page);
+    story.tell("the client keeps calling until you press Enter");
+    System.in.read();
+    traffic.stop();
+    story.tell("reads: " + traffic.reads());
+    story.tell("writes: " + traffic.writes());
   }
 
   private static CompanionMember lastToAnswer(CompanionCluster cluster, Etcd etcd) {

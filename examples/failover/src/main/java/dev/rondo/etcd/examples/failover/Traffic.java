@@ -5,8 +5,9 @@ import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.kv.KvClient;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.concurrent.locks.LockSupport;
 
-/** Runs one reader and one writer without pauses until they are stopped. */
+/** Runs one reader and one writer until they are stopped. */
 public final class Traffic {
   /**
    * What happened to the calls of one thread.
@@ -55,6 +56,7 @@ public final class Traffic {
         } catch (EtcdException e) {
           failed++;
         }
+        LockSupport.parkNanos(interval.toNanos());
       }
       pauseEnds();
     }
@@ -72,16 +74,23 @@ public final class Traffic {
 
   private final Caller reader;
   private final Caller writer;
+  private final Duration interval;
   private volatile boolean stopped;
 
-  private Traffic(KvClient kv) {
+  private Traffic(KvClient kv, Duration interval) {
+    this.interval = interval;
     reader = new Caller("reader", () -> kv.get("orders/17"));
     writer = new Caller("writer", () -> kv.put("orders/17", "paid"));
   }
 
-  /** Starts both threads. */
+  /** Starts both threads, which call as fast as they can. */
   public static Traffic start(KvClient kv) {
-    Traffic traffic = new Traffic(kv);
+    return start(kv, Duration.ZERO);
+  }
+
+  /** Starts both threads, which wait for {@code interval} after each call. */
+  static Traffic start(KvClient kv, Duration interval) {
+    Traffic traffic = new Traffic(kv, interval);
     traffic.reader.start();
     traffic.writer.start();
     return traffic;

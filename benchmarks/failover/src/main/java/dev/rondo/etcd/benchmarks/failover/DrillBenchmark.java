@@ -1,0 +1,123 @@
+package dev.rondo.etcd.benchmarks.failover;
+
+import dev.rondo.etcd.benchmarks.Child;
+import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.faults.TimedCall;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Runs all clients in one drill of the companion's program, and prints its verdicts as a table. */
+public final class DrillBenchmark {
+  private static final int CALLERS = 2; // readers, and as many writers
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  /** Leaves out the calls that fail because the drill's process ends. */
+  private static final Duration LAST_MOMENTS = Duration.ofMillis(500);
+
+  private final Child drill;
+  private final List<ClientProcess> clients = new ArrayList<>();
+  private final Map<String, List<String>> rows = new LinkedHashMap<>();
+
+  private DrillBenchmark(Child drill) {
+    this.drill = drill;
+  }
+
+  /** Takes the directory of the benchmarks. */
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    Path folder = Path.of(arguments[0]);
+    List<Contestant> contestants = contestants(folder);
+    Contestant program =
+        Contestant.java(
+            "the drill",
+            "dev.rondo.etcd.companion.program.CompanionMain",
+            folder.resolve("../companion-program/target/rondo-companion-server.jar").toString());
+    try (Child drill =
+        Child.start(program, List.of("-XX:TieredStopAtLevel=1"), "drill", "--listen-client-urls=http://127.0.0.1:0", "--wait=1m", "--clients=" + contestants.size())) {
+      new DrillBenchmark(drill).run(contestants);
+    }
+  }
+
+  private static List<Contestant> contestants(Path folder) throws IOException {
+    return Contestant.withGo(
+        folder,
+        "faults",
+        Contestant.built(folder, Contestant.RONDO, "rondo-and-stub", "rondo.RondoUnderFaults"),
+        Contestant.built(folder, Contestant.JETCD, "peers/jetcd", "jetcd.JetcdUnderFaults"),
+        Contestant.built(folder, Contestant.IBM, "peers/ibm", "ibm.IbmUnderFaults"),
+        new Contestant("Python etcd3", folder.resolve("peers/python/faults.py"), List.of(), false));
+  }
+
+  private void run(List<Contestant> contestants) throws IOException, InterruptedException {
+    List<String> endpoints = List.of(skipTo("endpoints")[1].split(",", -1));
+    try {
+      // One by one, because the drill numbers its clients in the order of their first calls.
+      for (Contestant contestant : contestants) {
+        ClientProcess client = ClientProcess.start(contestant, endpoints, Optional.empty());
+        clients.add(client);
+        client.awaitReady();
+        client.begin(CALLERS, CALLERS, PAUSE);
+        client.awaitAnswer();
+      }
+      readVerdicts();
+      countErrors(System.nanoTime() - LAST_MOMENTS.toNanos());
+    } finally {
+      clients.forEach(ClientProcess::close);
+    }
+    printRow("fault", clients.stream().map(ClientProcess::name).toList());
+    printRow("---", Collections.nCopies(clients.size(), "---"));
+    rows.forEach(DrillBenchmark::printRow);
+  }
+
+  private void readVerdicts() throws IOException {
+    List<String> header = List.of(skipTo("fault"));
+    for (String[] row = nextRow(); row.length == header.size(); row = nextRow()) {
+      addCell(
+          row[0],
+          "%s %s / %s / %s"
+              .formatted(
+                  row[header.indexOf("verdict")].replace("FAIL", "**FAIL**"),
+                  row[header.indexOf("no success")].replace(" s", ""),
+                  row[header.indexOf("longest call")].replace(" s", ""),
+                  row[header.indexOf("failed")]));
+    }
+  }
+
+  /** Adds what no server can see. */
+  private void countErrors(long until) throws IOException {
+    clients.forEach(ClientProcess::stop);
+    for (ClientProcess client : clients) {
+      List<TimedCall> calls = client.calls().stream().filter(call -> call.end() < until).toList();
+      long errors = calls.stream().filter(call -> !call.hasSucceeded()).count();
+      addCell("errors in the program", errors + " of " + calls.size() + " calls");
+    }
+  }
+
+  private String[] skipTo(String firstCell) throws IOException {
+    String[] row = nextRow();
+    while (!row[0].equals(firstCell)) {
+      row = nextRow();
+    }
+    return row;
+  }
+
+  private String[] nextRow() throws IOException {
+    String line = drill.answer();
+    System.err.println(line);
+    return line.strip().split(" {2,}", -1);
+  }
+
+  private void addCell(String row, String cell) {
+    rows.computeIfAbsent(row, unused -> new ArrayList<>()).add(cell);
+  }
+
+  private static void printRow(String title, List<String> cells) {
+    System.out.println("| " + title + " | " + String.join(" | ", cells) + " |");
+  }
+}

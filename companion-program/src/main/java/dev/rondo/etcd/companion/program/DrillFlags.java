@@ -1,0 +1,90 @@
+package dev.rondo.etcd.companion.program;
+
+import dev.rondo.etcd.companion.program.drill.DrillFault;
+import dev.rondo.etcd.companion.program.drill.DrillSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** The flags that {@code drill} takes beside those of the server. */
+@Command(
+    customSynopsis = "rondo-companion-server drill [flags]",
+    description = {
+      "Starts three members, waits for your program, runs faults and prints a verdict for each.",
+      ""
+    },
+    footer = {
+      "",
+      "The server's flags work too, such as --listen-client-urls and --console-port.",
+      "Exit codes: 0 passed, 4 failed, 5 not completed."
+    },
+    sortOptions = false,
+    usageHelpWidth = 100)
+final class DrillFlags {
+  /** Fewer members have no quorum during a fault. */
+  static final int MIN_MEMBERS = 3;
+
+  @Option(
+      names = "--faults",
+      paramLabel = "FAULT",
+      split = ",",
+      description = "Which to run, in order. Default: ${COMPLETION-CANDIDATES}.")
+  private List<DrillFault> faults = new ArrayList<>(List.of(DrillFault.values()));
+
+  @Option(names = "--length", paramLabel = "TIME", description = "How long a fault lasts. Default: 8s.")
+  private Duration length = Duration.ofSeconds(8);
+
+  @Option(
+      names = "--limit",
+      paramLabel = "TIME",
+      description = "Longest time without a success, and longest call, that pass. Default: 5s.")
+  private Duration limit = Duration.ofSeconds(5);
+
+  @Option(
+      names = "--max-failed",
+      paramLabel = "N",
+      description = "Failed attempts of a client in one fault that pass. Default: any number.")
+  private long maxFailed = Long.MAX_VALUE;
+
+  @Option(
+      names = "--clients",
+      paramLabel = "N",
+      description = "How many clients with different user agents to wait for. Default: 1.")
+  private int clients = 1;
+
+  @Option(names = "--wait", paramLabel = "TIME", description = "How long to wait for them. Default: 5m.")
+  private Duration startTimeout = Duration.ofMinutes(5);
+
+  static DrillFault fault(String name) {
+    var all = List.of(DrillFault.values());
+    return all.stream()
+        .filter(fault -> fault.toString().equals(name))
+        .findAny()
+        .orElseThrow(() -> new TypeConversionException("must be one of " + all + ", was " + name));
+  }
+
+  /**
+   * Returns the settings for a cluster of this size.
+   *
+   * @throws IllegalArgumentException if a value is invalid
+   */
+  DrillSettings settings(int members) {
+    require(members >= MIN_MEMBERS, "a drill needs at least " + MIN_MEMBERS + " members, was " + members);
+    require(!faults.isEmpty(), "--faults must name a fault");
+    require(!length.isZero(), "--length must be positive");
+    require(!limit.isZero(), "--limit must be positive");
+    require(!startTimeout.isZero(), "--wait must be positive");
+    require(maxFailed >= 0, "--max-failed must be at least 0, was " + maxFailed);
+    require(clients >= 1, "--clients must be at least 1, was " + clients);
+    return new DrillSettings(faults, length, limit, maxFailed, clients, startTimeout);
+  }
+
+  private static void require(boolean condition, String refusal) {
+    if (!condition) {
+      throw new IllegalArgumentException(refusal);
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package dev.rondo.etcd.companion.program.drill;
+
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/** Prints the verdicts of a drill as they come. */
+final class DrillReport {
+  private static final String ROW = "%-17s  %8s  %6s  %-7s  %10s  %12s  %7s  %6s  %s%n";
+
+  private final DrillSettings settings;
+  private final PrintStream out;
+  private final Set<DrillFault> failedFaults = new LinkedHashSet<>();
+
+  DrillReport(DrillSettings settings, PrintStream out) {
+    this.settings = settings;
+    this.out = out;
+  }
+
+  void printInvitation() {
+    out.println();
+    out.println("The drill waits for your program. Let it read or write several times a second.");
+  }
+
+  void printHeader(List<String> clients) {
+    for (int i = 0; i < clients.size(); i++) {
+      out.printf("  client %s   %s%n", i + 1, printable(clients.get(i)));
+    }
+    out.printf(
+        "A fault lasts %s. The limit is %s without a success, or for one call.%n",
+        seconds(settings.length()), seconds(settings.limit()));
+    if (settings.length().compareTo(settings.limit()) <= 0) {
+      out.println("With this limit, a client may pass by waiting until a fault is over.");
+    }
+    out.println();
+    out.printf(ROW, "fault", "election", "client", "verdict", "no success", "longest call", "ok", "failed", "still waiting");
+  }
+
+  /** Takes the tallies in the order of the header's clients. */
+  void printVerdicts(DrillFault fault, Duration election, List<ClientTally> tallies) {
+    for (int i = 0; i < tallies.size(); i++) {
+      var tally = tallies.get(i);
+      boolean passes = tally.passes(settings);
+      if (!passes) {
+        failedFaults.add(fault);
+      }
+      var waiting = tally.stillWaiting();
+      out.printf(
+          ROW,
+          fault,
+          seconds(election),
+          i + 1,
+          passes ? "pass" : "FAIL",
+          seconds(tally.longestGap()),
+          seconds(tally.longestCall()),
+          tally.succeeded(),
+          tally.failed(),
+          waiting.isEmpty() ? "-" : String.join(", ", waiting));
+    }
+  }
+
+  void printSummary() {
+    out.println();
+    out.println("The server sees attempts. Your client may have retried one that failed, and may have");
+    out.println("failed calls that reached no member. Watches and lease renewals are not judged.");
+    var names = failedFaults.stream().map(DrillFault::toString).toList();
+    out.println(hasPassed() ? "PASSED" : "FAILED: " + String.join(",", names));
+  }
+
+  boolean hasPassed() {
+    return failedFaults.isEmpty();
+  }
+
+  /** Keeps control characters away from the terminal. */
+  private static String printable(String userAgent) {
+    return userAgent.isEmpty() ? "(no user agent)" : userAgent.replaceAll("\\P{Print}", "?");
+  }
+
+  private static String seconds(Duration time) {
+    return String.format(Locale.ROOT, "%.2f s", time.toNanos() / 1e9);
+  }
+}

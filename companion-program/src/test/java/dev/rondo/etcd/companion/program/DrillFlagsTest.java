@@ -1,0 +1,48 @@
+package dev.rondo.etcd.companion.program;
+
+import dev.rondo.etcd.companion.program.drill.DrillFault;
+import dev.rondo.etcd.companion.program.drill.DrillSettings;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class DrillFlagsTest {
+  @Test
+  void faultsRunAsGivenOrElseAll() {
+    assertThat(parse("drill").faults()).containsExactly(DrillFault.values());
+    assertThat(parse("drill --faults=rolling-restart,leader-killed").faults())
+        .containsExactly(DrillFault.ROLLING_RESTART, DrillFault.LEADER_KILLED);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      drill --faults=fire   | must be one of [follower-killed, leader-killed,
+      drill --faults=,      | --faults
+      drill --members=2     | a drill needs at least 3 members, was 2
+      drill --length=0s     | --length must be positive
+      drill --limit=0s      | --limit must be positive
+      drill --wait=0s       | --wait must be positive
+      drill --limit=5       | must be a duration such as 5s
+      drill --max-failed=-1 | --max-failed must be at least 0, was -1
+      drill --clients=0     | --clients must be at least 1, was 0
+      --limit=5s            | unknown flag --limit
+      """)
+  void badFlagsAreRefused(String arguments, String reason) {
+    assertThatThrownBy(() -> parse(arguments))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining(reason);
+  }
+
+  private static DrillSettings parse(String arguments) {
+    var invocation = new Invocation(List.of(arguments.split(" ", -1)), Map.of());
+    invocation.parse();
+    return invocation.drillSettings().orElseThrow();
+  }
+}
