@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class DrillTest {
   /** The limit is high because this test is not about the speed of the machine. */
   @Test
-  void rondoPassesEveryFault() throws Exception {
+  void aClientThatRecoversWithinTheLimitPassesEveryFault() throws Exception {
     var length = "--length=" + Lengths.of(400, 4000) + "ms";
     try (var drill = ServerProcess.start("drill", length, "--limit=1m");
         var etcd = Etcd.builder().endpoints(drill.endpoints()).build();
