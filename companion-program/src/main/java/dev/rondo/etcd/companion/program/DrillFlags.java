@@ -34,7 +34,10 @@ final class DrillFlags {
       description = "Which to run, in order. Default: ${COMPLETION-CANDIDATES}.")
   private List<DrillFault> faults = new ArrayList<>(List.of(DrillFault.values()));
 
-  @Option(names = "--length", paramLabel = "TIME", description = "How long a fault lasts. Default: 8s.")
+  @Option(
+      names = "--length",
+      paramLabel = "TIME",
+      description = "How long a fault lasts. Default: 8s.")
   private Duration length = Duration.ofSeconds(8);
 
   @Option(
@@ -55,7 +58,10 @@ final class DrillFlags {
       description = "How many clients with different user agents to wait for. Default: 1.")
   private int clients = 1;
 
-  @Option(names = "--wait", paramLabel = "TIME", description = "How long to wait for them. Default: 5m.")
+  @Option(
+      names = "--wait",
+      paramLabel = "TIME",
+      description = "How long to wait for them. Default: 5m.")
   private Duration startTimeout = Duration.ofMinutes(5);
 
   static DrillFault fault(String name) {
@@ -72,7 +78,9 @@ final class DrillFlags {
    * @throws IllegalArgumentException if a value is invalid
    */
   DrillSettings settings(int members) {
-    require(members >= MIN_MEMBERS, "a drill needs at least " + MIN_MEMBERS + " members, was " + members);
+    require(
+        members >= MIN_MEMBERS,
+        "a drill needs at least " + MIN_MEMBERS + " members, was " + members);
     require(!faults.isEmpty(), "--faults must name a fault");
     require(!length.isZero(), "--length must be positive");
     require(!limit.isZero(), "--limit must be positive");

@@ -1,5 +1,8 @@
 package dev.rondo.etcd.companion.program;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.rondo.etcd.companion.program.drill.DrillFault;
 import dev.rondo.etcd.companion.program.drill.DrillSettings;
 import java.util.List;
@@ -7,8 +10,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class DrillFlagsTest {
   @Test

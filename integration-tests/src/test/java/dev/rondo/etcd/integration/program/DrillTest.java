@@ -1,19 +1,20 @@
 package dev.rondo.etcd.integration.program;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.integration.BackgroundLoad;
 import dev.rondo.etcd.integration.Lengths;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Tests the verdicts and exit codes of the program's drill. */
 @Timeout(400)
@@ -24,7 +25,9 @@ class DrillTest {
     var length = "--length=" + Lengths.of(400, 4000) + "ms";
     try (var drill = ServerProcess.start("drill", length, "--limit=1m");
         var etcd = Etcd.builder().endpoints(drill.endpoints()).build();
-        var load = BackgroundLoad.start(etcd.kv().with(call -> call.timeout(Duration.ofSeconds(2))), "drill/", 1, 1)) {
+        var load =
+            BackgroundLoad.start(
+                etcd.kv().with(call -> call.timeout(Duration.ofSeconds(2))), "drill/", 1, 1)) {
       assertThat(drill.exitCode()).as(drill.output()).isZero();
 
       assertThat(load.successes()).isPositive();
@@ -37,7 +40,8 @@ class DrillTest {
 
   @Test
   void aClientThatStaysWithAFrozenMemberFails() throws Exception {
-    try (var drill = ServerProcess.start("drill", "--faults=leader-frozen", "--length=4s", "--limit=2s")) {
+    try (var drill =
+        ServerProcess.start("drill", "--faults=leader-frozen", "--length=4s", "--limit=2s")) {
       putUntilTheEnd(drill.endpoints().get(2));
 
       assertThat(drill.exitCode()).as(drill.output()).isEqualTo(4);

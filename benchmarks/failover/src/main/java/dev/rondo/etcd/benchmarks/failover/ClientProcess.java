@@ -28,11 +28,11 @@ final class ClientProcess implements AutoCloseable {
   }
 
   /** Starts the process. It accepts commands only after {@link #awaitReady}. */
-  static ClientProcess start(Contestant contestant, List<String> members, Optional<Path> ca) throws IOException {
+  static ClientProcess start(Contestant contestant, List<String> members, Optional<Path> ca)
+      throws IOException {
     String endpoints = String.join(",", members);
     String[] arguments =
-        ca
-            .map(file -> new String[] {endpoints, file.toString()})
+        ca.map(file -> new String[] {endpoints, file.toString()})
             .orElseGet(() -> new String[] {endpoints});
     return new ClientProcess(Child.start(contestant, FLAGS, arguments));
   }
@@ -67,12 +67,9 @@ final class ClientProcess implements AutoCloseable {
   }
 
   /** Starts callers that wait for {@code pause} after each call. */
-  void begin(int readers, int writers, Duration pause)
-      throws IOException {
+  void begin(int readers, int writers, Duration pause) throws IOException {
     var unused =
-        child.ask(
-            "start %s %d %d %d"
-                .formatted(prefix(), readers, writers, pause.toMillis()));
+        child.ask("start %s %d %d %d".formatted(prefix(), readers, writers, pause.toMillis()));
   }
 
   /**

@@ -39,7 +39,13 @@ public final class DrillBenchmark {
             "dev.rondo.etcd.companion.program.CompanionMain",
             folder.resolve("../companion-program/target/rondo-companion-server.jar").toString());
     try (Child drill =
-        Child.start(program, List.of("-XX:TieredStopAtLevel=1"), "drill", "--listen-client-urls=http://127.0.0.1:0", "--wait=1m", "--clients=" + contestants.size())) {
+        Child.start(
+            program,
+            List.of("-XX:TieredStopAtLevel=1"),
+            "drill",
+            "--listen-client-urls=http://127.0.0.1:0",
+            "--wait=1m",
+            "--clients=" + contestants.size())) {
       new DrillBenchmark(drill).run(contestants);
     }
   }

@@ -26,7 +26,8 @@ public final class FrozenLeaderPicture {
     List<ClientProcess> clients = new ArrayList<>();
     try (EtcdCluster cluster = EtcdBackend.any().cluster().members(3).start()) {
       for (Contestant contestant : contestants(Path.of(arguments[0]))) {
-        ClientProcess client = ClientProcess.start(contestant, cluster.endpoints(), Optional.empty());
+        ClientProcess client =
+            ClientProcess.start(contestant, cluster.endpoints(), Optional.empty());
         clients.add(client);
         client.awaitReady();
         client.begin(CALLERS, CALLERS, PAUSE);

@@ -36,7 +36,17 @@ final class DrillReport {
       out.println("With this limit, a client may pass by waiting until a fault is over.");
     }
     out.println();
-    out.printf(ROW, "fault", "election", "client", "verdict", "no success", "longest call", "ok", "failed", "still waiting");
+    out.printf(
+        ROW,
+        "fault",
+        "election",
+        "client",
+        "verdict",
+        "no success",
+        "longest call",
+        "ok",
+        "failed",
+        "still waiting");
   }
 
   /** Takes the tallies in the order of the header's clients. */
@@ -64,7 +74,8 @@ final class DrillReport {
 
   void printSummary() {
     out.println();
-    out.println("The server sees attempts. Your client may have retried one that failed, and may have");
+    out.println(
+        "The server sees attempts. Your client may have retried one that failed, and may have");
     out.println("failed calls that reached no member. Watches and lease renewals are not judged.");
     var names = failedFaults.stream().map(DrillFault::toString).toList();
     out.println(hasPassed() ? "PASSED" : "FAILED: " + String.join(",", names));

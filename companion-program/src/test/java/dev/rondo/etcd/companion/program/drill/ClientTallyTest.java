@@ -1,11 +1,12 @@
 package dev.rondo.etcd.companion.program.drill;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.rondo.etcd.companion.activity.RecordedCall;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class ClientTallyTest {
   private static final Duration LIMIT = Duration.ofSeconds(5);
@@ -59,6 +60,12 @@ class ClientTallyTest {
   }
 
   private static RecordedCall call(int startSecond, int endSecond, String status) {
-    return new RecordedCall("m0", "", "Put", TimeUnit.SECONDS.toNanos(startSecond), TimeUnit.SECONDS.toNanos(endSecond), status);
+    return new RecordedCall(
+        "m0",
+        "",
+        "Put",
+        TimeUnit.SECONDS.toNanos(startSecond),
+        TimeUnit.SECONDS.toNanos(endSecond),
+        status);
   }
 }

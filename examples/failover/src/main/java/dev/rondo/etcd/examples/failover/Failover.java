@@ -13,19 +13,25 @@ import java.util.UUID;
 
 /**
  * Starts a cluster of three members in this JVM, calls it, kills the member that responded last,
- * and prints what the client notices. A page shows the calls, and has buttons for more faults. Needs no installed etcd.
+ * and prints what the client notices. A page shows the calls, and has buttons for more faults.
+ * Needs no installed etcd.
  */
 public final class Failover {
   private static final Duration DOWN = Duration.ofSeconds(2);
 
   private Failover() {}
 
-  /** Runs for about ten seconds. In a terminal or with {@code --stay}, it goes on until Enter. */
+  /** Runs for about ten seconds. With {@code --stay}, it goes on until Enter. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     Story story = new Story();
     story.tell("starting three members in this JVM");
     String token = UUID.randomUUID().toString();
-    try (CompanionCluster cluster = CompanionCluster.builder().members(3).autoCompactKeeping(10_000).console(0, token).start();
+    try (CompanionCluster cluster =
+            CompanionCluster.builder()
+                .members(3)
+                .autoCompactKeeping(10_000)
+                .console(0, token)
+                .start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).listener(story::tell).build()) {
       story.tell("they serve at " + cluster.endpoints());
       String page = cluster.consoleUrl().orElseThrow() + "/#token=" + token;
@@ -33,7 +39,7 @@ public final class Failover {
       etcd.connection().awaitReady(Duration.ofSeconds(10));
       use(etcd, story);
       survive(cluster, etcd, story);
-      if (System.console() != null || List.of(arguments).contains("--stay")) {
+      if (List.of(arguments).contains("--stay")) {
         stay(etcd, page, story);
       } else {
         story.tell("--stay would keep the page open");
