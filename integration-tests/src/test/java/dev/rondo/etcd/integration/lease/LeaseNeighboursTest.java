@@ -16,6 +16,7 @@ import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.Pause;
+import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseGrant;
 import dev.rondo.etcd.lease.LeaseState;
@@ -155,6 +156,8 @@ class LeaseNeighboursTest {
     return granted;
   }
 
+  /** The proxy's delay leaves a lease of 3 s only 250 ms before it is at risk. */
+  @QuietMachine
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
   void noLeaseIsAtRiskThroughAProxyThatAnswersLate(EtcdBackend backend) {
