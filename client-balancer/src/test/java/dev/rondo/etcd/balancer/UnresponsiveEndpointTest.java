@@ -269,9 +269,38 @@ class UnresponsiveEndpointTest {
   }
 
   @Test
-  void theOnlyEndpointIsGivenLonger() {
-    Calls calls = connect(first);
+  void aWriteAtTheOnlyEndpointOutlastsItsDisconnect() {
+    Calls calls = connect(Connection.builder().calls(call -> call.timeout(Duration.ofMinutes(1))), first);
+    first.on(KVGrpc.getPutMethod(), (request, call) -> {});
     first.proxy().blackhole();
+    CompletableFuture<PutResponse> write = put(calls);
+    await().atMost(Duration.ofSeconds(30)).until(() -> first.proxy().accepted() > 2);
+
+    first.proxy().heal();
+    first.awaitReceived(KVGrpc.getPutMethod(), 1);
+    int asked = first.received(MaintenanceGrpc.getStatusMethod()).size();
+    first.awaitReceived(MaintenanceGrpc.getStatusMethod(), asked + 12); // it is slow, but alive
+    first.calls(KVGrpc.getPutMethod()).get(0).reply(PutResponse.getDefaultInstance());
+
+    Blocking.await(write);
+    await().atMost(Duration.ofSeconds(30)).until(() -> first.proxy().connections() == 1);
+  }
+
+  @Test
+  void aWriteAtAnEndpointThatNeverRespondsEndsAtItsDeadline() {
+    Calls calls = connect(Connection.builder().calls(call -> call.timeout(Duration.ofSeconds(5))), first);
+    first.proxy().blackhole();
+
+    var thrown =
+        catchThrowableOfType(OutcomeUnknownException.class, () -> Blocking.await(put(calls)));
+
+    assertThat(thrown.code()).isEqualTo(Code.DEADLINE_EXCEEDED);
+  }
+
+  @Test
+  void aWriteOnADeadConnectionEndsOnceANewOneResponds() {
+    Calls calls = connect(first);
+    first.proxy().forget();
 
     long start = System.nanoTime();
     var thrown =

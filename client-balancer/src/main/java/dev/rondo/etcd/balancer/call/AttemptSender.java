@@ -71,7 +71,8 @@ final class AttemptSender<Q, R> {
               case BLOCKING -> CallAttempt.Kind.BLOCKING;
               case WRITE -> CallAttempt.Kind.WRITE;
             },
-            pendingWrite());
+            pendingWrite(),
+ null);
     attempts = earlier + 1;
     currentAttempt = attempt;
     if (isGivenUp()) { // the caller may have been told that nothing was sent

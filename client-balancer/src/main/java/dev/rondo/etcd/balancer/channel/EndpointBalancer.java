@@ -394,7 +394,7 @@ final class EndpointBalancer extends LoadBalancer {
     public void probe(EndpointConnection connection) {
       EndpointConnector connector = connectors.get(connection.endpoint());
       if (connector != null) {
-        connector.probe();
+        connector.probe(connection);
       }
     }
 

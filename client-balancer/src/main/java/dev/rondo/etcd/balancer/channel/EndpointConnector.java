@@ -246,6 +246,8 @@ final class EndpointConnector {
     if (gone == connection) {
       disconnect(AddressAttempt.CONNECTION_LOST);
       gone.drain(AddressAttempt.CONNECTION_LOST);
+    } else {
+      gone.close();
     }
   }
 
@@ -318,8 +320,14 @@ final class EndpointConnector {
 
   /** Requests the status of the member, unless such a probe is in flight. */
   void probe() {
-    EndpointConnection asked = connection;
-    if (asked != null && asked.tryStartProbe()) {
+    if (connection != null) {
+      probe(connection);
+    }
+  }
+
+  /** Likewise, over the current connection or an earlier one. */
+  void probe(EndpointConnection asked) {
+    if (asked.tryStartProbe()) {
       long start = System.nanoTime();
       context
           .probes()

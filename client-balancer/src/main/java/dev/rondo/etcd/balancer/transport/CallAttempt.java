@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer.transport;
 
+import java.time.Duration;
+
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import io.grpc.CallOptions;
 import io.grpc.ClientStreamTracer;
@@ -38,6 +40,7 @@ public final class CallAttempt extends ClientStreamTracer {
   private final PickRequest request;
   private final Kind kind;
   private final @Nullable PendingWrite write;
+  private final @Nullable Duration patience;
   private @Nullable GuardedCall<?, ?> call; // set before the attempt starts
   private @Nullable Runnable onEventLoopEnded; // set with the call
   private volatile @Nullable EndpointConnection connection;
@@ -59,7 +62,7 @@ public final class CallAttempt extends ClientStreamTracer {
 
   /** Creates an attempt that is never taken for a lost write. */
   public CallAttempt(PickRequest request, Kind kind) {
-    this(request, kind, null);
+    this(request, kind, null, null);
   }
 
   /**
@@ -68,8 +71,11 @@ public final class CallAttempt extends ClientStreamTracer {
    * @param request which endpoints may be used
    * @param kind the behaviour of the attempt
    * @param write says when the attempt counts as lost; null for never
+   * @param patience how long it {@linkplain #waitsForResponse waits} at a silent member; null for
+   *     as long as no other one responds
    */
-  public CallAttempt(PickRequest request, Kind kind, @Nullable PendingWrite write) {
+  public CallAttempt(PickRequest request, Kind kind, @Nullable PendingWrite write, @Nullable Duration patience) {
+    this.patience = patience;
     this.request = request;
     this.kind = kind;
     this.write = write;
@@ -204,6 +210,17 @@ public final class CallAttempt extends ClientStreamTracer {
 
   Kind kind() {
     return kind;
+  }
+
+  /** Returns whether the attempt outlasts a disconnect, because no retry can take its place. */
+  boolean waitsForResponse() {
+    return kind == Kind.WRITE
+        || kind == Kind.DOWNLOAD
+        || (kind == Kind.READ && patience != null && request.pinned() != null);
+  }
+
+  @Nullable Duration patience() {
+    return patience;
   }
 
   /** Returns the number of ticks since the attempt was handed to its endpoint. */

@@ -44,7 +44,8 @@ public final class EndpointConnection {
   private volatile boolean isResponseDue; // to a message that a stream has sent
 
   private volatile @Nullable Status end; // why the connection has ended; null before
-  private boolean isForAll; // whether the end evicts all attempts, not only streams
+  private volatile boolean isOpen = true; // until the subchannel is shut down
+  private boolean isUnresponsive; // whether the end evicts all attempts, not only streams
   private boolean isReady;
   private boolean isSuspect;
   private boolean isProbeInFlight;
@@ -111,8 +112,8 @@ public final class EndpointConnection {
 
   /** Returns the pick result for probes of this connection. */
   public PickResult pickForProbe() {
-    Status why = end; // after the end, a pick would make gRPC connect again
-    return why == null ? pick : PickResult.withDrop(why);
+    Status why = end; // once it is closed, a pick would make gRPC connect again
+    return why == null || isOpen ? pick : PickResult.withDrop(why);
   }
 
   LivenessState liveness() {
@@ -157,7 +158,7 @@ public final class EndpointConnection {
 
   /** Returns whether there is nothing to monitor. */
   boolean isIdle() {
-    return attempts.isEmpty() && !(isReady && liveness.isProbing());
+    return attempts.isEmpty() && !(isReady && liveness.isProbing()) && !(isEnded() && isOpen);
   }
 
   /** Returns whether a blocking request may keep the member from responding to others. */
@@ -258,10 +259,10 @@ public final class EndpointConnection {
     liveness.observeRoundTrip(roundTrip);
   }
 
-  /** Returns whether the caller may send a status probe, which is so unless one is in flight. */
+  /** Returns whether the caller may send a status probe. Only one is in flight at a time. */
   public boolean tryStartProbe() {
-    boolean may = !isProbeInFlight;
-    isProbeInFlight = true;
+    boolean may = isOpen && !isProbeInFlight;
+    isProbeInFlight |= may;
     return may;
   }
 
@@ -287,19 +288,40 @@ public final class EndpointConnection {
   }
 
   /**
-   * Accepts no more attempts, and evicts all. While a blocking request keeps the member from
+   * Accepts no more attempts, and evicts all; those that {@linkplain CallAttempt#waitsForResponse
+   * wait for their response} may stay for a while. While a blocking request keeps the member from
    * responding, it evicts streams only: calls complete after that request.
    */
   public void evictAll(Status why) {
     end(why, !isBlocked());
   }
 
-  private void end(Status why, boolean isForAll) {
+  private void end(Status why, boolean isUnresponsive) {
     this.isReady = false;
     this.end = why;
-    subchannel.shutdown();
-    this.isForAll = isForAll;
+    this.isUnresponsive = isUnresponsive;
+    if (attempts.stream().noneMatch(this::isAwaiting)) {
+      close();
+    }
     evictAttempts();
+  }
+
+  /** Allows no more probes. gRPC closes the socket once the attempts in flight have ended. */
+  public void close() {
+    if (isOpen) {
+      isOpen = false;
+      subchannel.shutdown();
+    }
+  }
+
+  /** Returns whether the member can be probed. After the end that is so while attempts await it. */
+  boolean isOpen() {
+    return isOpen;
+  }
+
+  /** Returns whether the connection was ended because the member did not respond. */
+  boolean isUnresponsive() {
+    return isUnresponsive;
   }
 
   boolean isEnded() {
@@ -316,12 +338,27 @@ public final class EndpointConnection {
     if (why == null) {
       return;
     }
+    boolean isAwaited = false;
     for (CallAttempt attempt : attempts) {
-      if (attempt.kind() == CallAttempt.Kind.STREAM
-          || (isForAll && attempt.kind() != CallAttempt.Kind.BLOCKING)) {
+      if (isAwaiting(attempt)) {
+        isAwaited = true;
+      } else if (attempt.kind() == CallAttempt.Kind.STREAM
+          || (isUnresponsive && attempt.kind() != CallAttempt.Kind.BLOCKING)) {
         attempt.evict(why);
       }
     }
+    if (!isAwaited) {
+      close();
+    }
+  }
+
+  /** Returns whether an attempt still waits for this member, although that is unresponsive. */
+  private boolean isAwaiting(CallAttempt attempt) {
+    if (!isUnresponsive || !attempt.waitsForResponse() || attempt.evictionReason() != null) {
+      return false;
+    }
+    Duration patience = attempt.patience();
+    return patience == null ? !liveness.isOvertaken() : !liveness.isSilentFor(patience);
   }
 
   /** Ends all attempts without gRPC. */

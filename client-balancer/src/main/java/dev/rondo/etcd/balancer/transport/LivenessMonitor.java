@@ -104,6 +104,7 @@ public final class LivenessMonitor {
   public void stop() {
     context.clock().stop();
     ContextTimers.cancel(warmTimer);
+    connections.forEach(EndpointConnection::close);
   }
 
   /** Ends all remaining attempts without gRPC. */
@@ -121,7 +122,9 @@ public final class LivenessMonitor {
     }
     RequestThroughput throughput = context.throughput();
     throughput.setBytesInFlight(
-        connections.stream().mapToLong(EndpointConnection::requestBytes).sum());
+        connections.stream()
+            .filter(connection -> !connection.isUnresponsive())
+            .mapToLong(EndpointConnection::requestBytes).sum());
     boolean isSlow = connections.stream().anyMatch(connection -> connection.isSaturated(tick));
     List<EndpointConnection> unresponsive = new ArrayList<>();
     for (EndpointConnection connection : connections) {
@@ -138,16 +141,20 @@ public final class LivenessMonitor {
     }
     updateSuspicion(tick);
     for (EndpointConnection connection : unresponsive) {
-      connection.attempts().forEach(attempt -> throughput.requestLost(attempt.requestBytes()));
-      connection.unresponsive();
+      if (connection.isUnresponsive()) {
+        actions.probe(connection); // probes time out, and one must be there when it continues
+      } else {
+        connection.attempts().forEach(attempt -> throughput.requestLost(attempt.requestBytes()));
+        connection.unresponsive();
+      }
     }
     removeEnded();
   }
 
   /** Gives a probe more time while the event loop of its connection does not keep up. */
   private static void checkEventLoop(EndpointConnection connection) {
-    if (connection.liveness().isProbing() && connection.pulse().pollStalled()) {
-      connection.liveness().eventLoopStalled();
+    if (connection.liveness().isProbing()) {
+      connection.liveness().observeEventLoop(connection.pulse().pollStalled());
     }
   }
 
@@ -169,9 +176,8 @@ public final class LivenessMonitor {
       hasStreams |= attempt.kind() == CallAttempt.Kind.STREAM;
     }
     boolean isDataReceived = responsive.contains(connection);
-    // an ended connection cannot be probed, so responses from other endpoints prove nothing
-    boolean isDataReceivedElsewhere =
-        !isSlow && !connection.isEnded() && responsive.size() > (isDataReceived ? 1 : 0);
+    boolean isDataReceivedElsewhere = responsive.size() > (isDataReceived ? 1 : 0);
+    boolean isComparable = !isSlow && connection.isOpen(); // or else it cannot be probed
     return connection
         .liveness()
         .tick(
@@ -179,6 +185,7 @@ public final class LivenessMonitor {
             hasCalls,
             hasStreams,
             isDataReceivedElsewhere,
+            isComparable,
             context.throughput().ticksInFlight());
   }
 

@@ -30,8 +30,10 @@ final class LivenessState {
   private int quietTicks; // ticks with calls in flight and no data
   private int quietStreamTicks; // ticks with calls or streams in flight and no data
   private int ticksSinceProbe = -1; // -1 while no probe is in flight
-  private boolean areOthersResponsive; // since the probe
+  private boolean areOthersResponsive; // since the probe, and under the same conditions
+  private int othersRespondedAt = -1; // in ticks since the probe; -1 until one has
   private int stalledTicks; // since the probe; the event loop did not keep up in them
+  private int stalledTicksInARow;
   private int maxSendTicks; // how long requests may take to arrive; the maximum since the probe
 
   LivenessState(LivenessSettings limits) {
@@ -63,6 +65,7 @@ final class LivenessState {
    * @param hasStreams whether a stream is in flight
    * @param isDataReceivedElsewhere whether data has arrived from another endpoint since the last
    *     tick, which proves that this machine and its network work
+   * @param isComparable whether this endpoint could have responded as fast as others
    * @param sendTicks how long the requests in flight may take to arrive
    */
   LivenessAction tick(
@@ -70,6 +73,7 @@ final class LivenessState {
       boolean hasCalls,
       boolean hasStreams,
       boolean isDataReceivedElsewhere,
+      boolean isComparable,
       int sendTicks) {
     if (isDataReceived) {
       quietTicks = 0;
@@ -79,7 +83,10 @@ final class LivenessState {
     }
     if (isProbing()) { // continues even if the waiting calls were moved to another endpoint
       ticksSinceProbe++;
-      areOthersResponsive |= isDataReceivedElsewhere;
+      areOthersResponsive |= isDataReceivedElsewhere && isComparable;
+      if (isDataReceivedElsewhere && othersRespondedAt < 0) {
+        othersRespondedAt = ticksSinceProbe;
+      }
       maxSendTicks = Math.max(maxSendTicks, sendTicks);
       int limit = limits.loneProbeTimeoutTicks();
       if (areOthersResponsive) {
@@ -107,23 +114,44 @@ final class LivenessState {
     return areOthersResponsive && ticksSinceProbe >= within(SUSPICION, 3) + maxSendTicks;
   }
 
+  /**
+   * Returns whether there is somewhere else to go: another connection has responded, and this one
+   * has not done so in its time after that. If a stall of all members ends, one of them is first.
+   *
+   * <p>Another event loop is somewhere else too, if that of this connection no longer runs.
+   */
+  boolean isOvertaken() {
+    int late = Math.max(0, othersRespondedAt - within(SUSPICION, 3));
+    return isProbing()
+        && (stalledTicksInARow >= limits.loneProbeTimeoutTicks()
+            || (othersRespondedAt >= 0 && ticksSinceProbe >= late + limits.probeTimeoutTicks()));
+  }
+
+  /** Returns whether a probe has waited for this long. */
+  boolean isSilentFor(Duration time) {
+    return ticksSinceProbe >= LivenessSettings.ticks(time);
+  }
+
   /** Records that a probe was sent. */
   void probeStarted() {
     if (!isProbing()) {
       ticksSinceProbe = 0;
       areOthersResponsive = false;
+      othersRespondedAt = -1;
       stalledTicks = 0;
+      stalledTicksInARow = 0;
       maxSendTicks = 0;
     }
   }
 
   /**
-   * Records a tick in which the event loop of the connection did not keep up. It puts off the
+   * Records whether the event loop of the connection has kept up in a tick. If not, that puts off the
    * disconnect, up to the limit for a lone endpoint. The suspicion comes as usual, because another
    * event loop may serve the reads.
    */
-  void eventLoopStalled() {
-    stalledTicks++;
+  void observeEventLoop(boolean isStalled) {
+    stalledTicks += isStalled ? 1 : 0;
+    stalledTicksInARow = isStalled ? stalledTicksInARow + 1 : 0;
   }
 
   /** Returns whether a probe is in flight. */

@@ -15,11 +15,11 @@ class LivenessStateTest {
       new LivenessState(new LivenessSettings(Duration.ofMillis(250), Duration.ofMillis(150)));
 
   private LivenessState.LivenessAction silentWithCalls(boolean isDataReceivedElsewhere) {
-    return liveness.tick(false, true, false, isDataReceivedElsewhere, 0);
+    return liveness.tick(false, true, false, isDataReceivedElsewhere, true, 0);
   }
 
   private LivenessState.LivenessAction silentWithStreams() {
-    return liveness.tick(false, false, true, true, 0);
+    return liveness.tick(false, false, true, true, true, 0);
   }
 
   private void untilProbed() {
@@ -56,7 +56,7 @@ class LivenessStateTest {
     assertThat(silentWithCalls(true)).isEqualTo(PROBE_OTHERS);
 
     for (int i = 0; i < 20; i++) {
-      liveness.eventLoopStalled();
+      liveness.observeEventLoop(true);
       assertThat(silentWithCalls(true)).isEqualTo(NONE);
     }
 
@@ -71,12 +71,41 @@ class LivenessStateTest {
     assertThat(silentWithCalls(true)).isEqualTo(PROBE_OTHERS);
 
     for (int i = 0; i < 58; i++) {
-      liveness.eventLoopStalled();
+      liveness.observeEventLoop(true);
       assertThat(silentWithCalls(true)).isEqualTo(NONE);
     }
 
-    liveness.eventLoopStalled();
+    liveness.observeEventLoop(true);
     assertThat(silentWithCalls(true)).isEqualTo(DISCONNECT);
+  }
+
+  @Test
+  void isOvertakenAtTheDisconnectWhereOthersAnswer() {
+    untilProbed();
+    silentWithCalls(true);
+    silentWithCalls(false);
+    assertThat(liveness.isOvertaken()).isFalse();
+
+    assertThat(silentWithCalls(false)).isEqualTo(DISCONNECT);
+
+    assertThat(liveness.isOvertaken()).isTrue();
+  }
+
+  @Test
+  void getsItsTimeAgainIfAnotherMemberIsFirstAfterAStall() {
+    LivenessState stalled = new LivenessState(LivenessSettings.DEFAULT);
+    stalled.probeStarted();
+    for (int i = 0; i < 200; i++) {
+      stalled.tick(false, true, false, false, true, 0);
+    }
+
+    for (int i = 0; i < 8; i++) {
+      stalled.tick(false, true, false, true, true, 0);
+      assertThat(stalled.isOvertaken()).isFalse();
+    }
+    stalled.tick(false, true, false, true, true, 0);
+
+    assertThat(stalled.isOvertaken()).isTrue();
   }
 
   @Test
@@ -98,7 +127,7 @@ class LivenessStateTest {
     untilProbed();
     silentWithCalls(true);
 
-    assertThat(liveness.tick(true, true, false, true, 0)).isEqualTo(NONE);
+    assertThat(liveness.tick(true, true, false, true, true, 0)).isEqualTo(NONE);
 
     untilProbed();
   }
@@ -106,10 +135,10 @@ class LivenessStateTest {
   @Test
   void waitsForTheAnswerEvenIfThoseWhoWaitedWentElsewhere() {
     untilProbed();
-    liveness.tick(false, false, false, true, 0);
-    liveness.tick(false, false, false, true, 0);
+    liveness.tick(false, false, false, true, true, 0);
+    liveness.tick(false, false, false, true, true, 0);
 
-    assertThat(liveness.tick(false, false, false, true, 0)).isEqualTo(DISCONNECT);
+    assertThat(liveness.tick(false, false, false, true, true, 0)).isEqualTo(DISCONNECT);
   }
 
   @Test
@@ -117,7 +146,7 @@ class LivenessStateTest {
     for (int i = 0; i < 4; i++) {
       silentWithCalls(true);
     }
-    liveness.tick(false, false, false, true, 0);
+    liveness.tick(false, false, false, true, true, 0);
 
     untilProbed();
   }
@@ -159,7 +188,7 @@ class LivenessStateTest {
     assertThat(liveness.isSuspect()).isFalse();
     silentWithCalls(false);
     assertThat(liveness.isSuspect()).isTrue();
-    liveness.tick(true, true, false, true, 0);
+    liveness.tick(true, true, false, true, true, 0);
     assertThat(liveness.isSuspect()).isFalse();
   }
 
@@ -182,17 +211,17 @@ class LivenessStateTest {
     distant.probeStarted();
 
     for (int i = 0; i < 5; i++) {
-      distant.tick(false, true, false, true, 0);
+      distant.tick(false, true, false, true, true, 0);
       assertThat(distant.isSuspect()).isFalse();
     }
-    distant.tick(false, true, false, true, 0);
+    distant.tick(false, true, false, true, true, 0);
     assertThat(distant.isSuspect()).isTrue();
   }
 
   @Test
   void waitsLongerWhileALargeRequestIsOnItsWay() {
     untilProbed();
-    liveness.tick(false, true, false, true, 20);
+    liveness.tick(false, true, false, true, true, 20);
 
     for (int i = 0; i < 21; i++) { // even after the request was cancelled
       assertThat(silentWithCalls(true)).isEqualTo(NONE);

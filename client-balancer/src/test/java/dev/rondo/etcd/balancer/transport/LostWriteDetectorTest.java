@@ -65,7 +65,7 @@ class LostWriteDetectorTest {
 
   private CallAttempt send(PendingWrite pending) {
     var request = new PickRequest(RequiredMember.LEADER, 0, Set.of(), null, true);
-    var attempt = new CallAttempt(request, CallAttempt.Kind.READ, pending);
+    var attempt = new CallAttempt(request, CallAttempt.Kind.READ, pending, null);
     attempt.startedOn(connection, connection.now());
     attempt.outboundWireSize(100);
     return attempt;
