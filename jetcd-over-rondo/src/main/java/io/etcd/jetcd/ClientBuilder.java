@@ -148,7 +148,10 @@ public final class ClientBuilder implements Cloneable {
     return executorService;
   }
 
-  /** Sets the name that the certificates of all members must have. */
+  /**
+   * Sets the authority of all requests. With TLS, the certificates of all members must have its
+   * host.
+   */
   public ClientBuilder authority(String value) {
     authority = value;
     return this;
@@ -195,14 +198,14 @@ public final class ClientBuilder implements Cloneable {
     return waitForReady;
   }
 
-  /** Sets the timeout of a call with all its retries: at least one second, and ten by default. */
+  /** Ends the retries of a call this long after its first failure. Never ends an attempt. */
   public ClientBuilder retryMaxDuration(Duration value) {
     retryMaxDuration = value;
     return this;
   }
 
   /**
-   * Sets the timeout of a call as text, such as {@code PT30S}.
+   * Limits retries to a time given as text, such as {@code PT30S}.
    *
    * @deprecated of jetcd 0.5; use {@link #retryMaxDuration(Duration)}
    */
@@ -226,7 +229,7 @@ public final class ClientBuilder implements Cloneable {
     return loadBalancerPolicy;
   }
 
-  /** Has no effect, which is logged: calls are retried until their timeout. */
+  /** Has no effect, which is logged: calls are retried sooner. */
   public ClientBuilder retryDelay(long value) {
     retryDelay = value;
     return this;
@@ -236,7 +239,7 @@ public final class ClientBuilder implements Cloneable {
     return retryDelay;
   }
 
-  /** Has no effect, which is logged: calls are retried until their timeout. */
+  /** Lets retries go on for twice this time for each of the {@link #retryMaxAttempts}. */
   public ClientBuilder retryMaxDelay(long value) {
     retryMaxDelay = value;
     return this;
@@ -246,7 +249,7 @@ public final class ClientBuilder implements Cloneable {
     return retryMaxDelay;
   }
 
-  /** Has no effect, which is logged: calls are retried until their timeout. */
+  /** Sets how often a call is retried at least; 0 for never, and -1 for no limit. */
   public ClientBuilder retryMaxAttempts(int value) {
     retryMaxAttempts = value;
     return this;
@@ -256,7 +259,7 @@ public final class ClientBuilder implements Cloneable {
     return retryMaxAttempts;
   }
 
-  /** Has no effect, which is logged: calls are retried until their timeout. */
+  /** Sets the unit of {@link #retryMaxDelay}. */
   public ClientBuilder retryChronoUnit(ChronoUnit value) {
     retryChronoUnit = value;
     return this;
@@ -266,7 +269,10 @@ public final class ClientBuilder implements Cloneable {
     return retryChronoUnit;
   }
 
-  /** Has no effect, which is logged: Rondo probes endpoints that do not respond. */
+  /**
+   * Sets how long a write waits at a silent member: this time, but at least ten seconds, and the
+   * {@link #keepaliveTimeout}. With null it waits without a limit.
+   */
   public ClientBuilder keepaliveTime(Duration value) {
     keepaliveTime = value;
     return this;
@@ -276,7 +282,7 @@ public final class ClientBuilder implements Cloneable {
     return keepaliveTime;
   }
 
-  /** Has no effect, which is logged: Rondo probes endpoints that do not respond. */
+  /** Adds to the {@link #keepaliveTime}. */
   public ClientBuilder keepaliveTimeout(Duration value) {
     keepaliveTimeout = value;
     return this;
@@ -286,7 +292,10 @@ public final class ClientBuilder implements Cloneable {
     return keepaliveTimeout;
   }
 
-  /** Has no effect, which is logged: Rondo probes endpoints that do not respond. */
+  /**
+   * Sets whether unused connections are probed after each {@link #keepaliveTime}. They are probed
+   * once a minute in any case.
+   */
   public ClientBuilder keepaliveWithoutCalls(Boolean value) {
     keepaliveWithoutCalls = value;
     return this;

@@ -29,10 +29,10 @@ public interface Lease extends CloseableClient, LegacyLease {
   CompletableFuture<LeaseKeepAliveResponse> keepAliveOnce(long leaseId);
 
   /**
-   * Renews a lease now and after each half of its time to live, until the result is closed. The
+   * Renews a lease now and after each third of its time to live, until the result is closed. The
    * observer gets {@code onNext} for each renewal. Renewals end with {@code onError} if the lease
-   * is gone or the client is closed, and with {@code onCompleted} if the time to live has passed
-   * without a response.
+   * is gone or the client is closed, and with {@code onError} and then {@code onCompleted} if the
+   * time to live has passed without a response.
    */
   @Override
   CloseableClient keepAlive(long leaseId, StreamObserver<LeaseKeepAliveResponse> observer);

@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 /** Watches keys. A watch resumes at another endpoint by itself, and delivers each change once. */
 public interface Watch extends CloseableClient {
   /**
-   * Watches a key or a range. Without a start revision, this waits until a server has created the
-   * watch, so that it sees all later changes: for five seconds at most, and not while the cluster
-   * is known to be unreachable.
+   * Watches a key or a range. Never blocks. Without a start revision, later calls of this client
+   * wait until a server has created the watch, so that it sees what they write: for five seconds at
+   * most while an endpoint is connected.
    */
   Watcher watch(ByteSequence key, WatchOption option, Listener listener);
 

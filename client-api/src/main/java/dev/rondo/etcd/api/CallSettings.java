@@ -1,5 +1,6 @@
 package dev.rondo.etcd.api;
 
+import dev.rondo.etcd.api.internal.Internal;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -25,6 +26,7 @@ public final class CallSettings {
   private final boolean idempotent;
   private final boolean exactlyOnce;
   private final boolean waitForReady;
+  private final boolean dropIn;
   private final @Nullable Executor executor;
 
   private CallSettings(Builder builder) {
@@ -32,6 +34,7 @@ public final class CallSettings {
     this.idempotent = builder.idempotent;
     this.exactlyOnce = builder.exactlyOnce;
     this.waitForReady = builder.waitForReady;
+    this.dropIn = builder.dropIn;
     this.executor = builder.executor;
   }
 
@@ -47,6 +50,7 @@ public final class CallSettings {
     builder.idempotent = idempotent;
     builder.exactlyOnce = exactlyOnce;
     builder.waitForReady = waitForReady;
+    builder.dropIn = dropIn;
     builder.executor = executor;
     changes.accept(builder);
     return builder.build();
@@ -72,6 +76,18 @@ public final class CallSettings {
     return waitForReady;
   }
 
+  /**
+   * Returns whether calls stand in for those of another client library. They then follow the
+   * connection's settings for that, and leases are renewed after a third of their time to live.
+   *
+   * @hidden
+   */
+  @Internal
+  @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
+  public boolean isDropIn() {
+    return dropIn;
+  }
+
   /** Returns the executor for callbacks; empty for that of the connection. */
   public Optional<Executor> executor() {
     return Optional.ofNullable(executor);
@@ -95,6 +111,7 @@ public final class CallSettings {
     private boolean idempotent;
     private boolean exactlyOnce;
     private boolean waitForReady = true;
+    private boolean dropIn;
     private @Nullable Executor executor;
 
     private Builder() {}
@@ -157,6 +174,18 @@ public final class CallSettings {
      */
     public Builder executor(@Nullable Executor executor) {
       this.executor = executor;
+      return this;
+    }
+
+    /**
+     * See {@link CallSettings#isDropIn}.
+     *
+     * @hidden
+     */
+    @Internal
+    @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
+    public Builder dropIn(boolean dropIn) {
+      this.dropIn = dropIn;
       return this;
     }
 

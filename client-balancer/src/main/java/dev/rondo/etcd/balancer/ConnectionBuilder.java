@@ -4,12 +4,14 @@ import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.internal.Internal;
 import dev.rondo.etcd.balancer.channel.ConnectionSettings;
 import dev.rondo.etcd.balancer.channel.HttpProxy;
 import dev.rondo.etcd.balancer.discovery.EndpointSource;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.WriteSettings;
 import dev.rondo.etcd.balancer.login.UserCredentials;
 import dev.rondo.etcd.balancer.transport.LivenessSettings;
@@ -51,6 +53,7 @@ public final class ConnectionBuilder<T> {
   private @Nullable UserCredentials userCredentials;
   private @Nullable HttpProxy proxy;
   private String userAgent = UserAgent.RONDO;
+  private @Nullable DropInSettings dropIn;
 
   ConnectionBuilder(Function<Connection, T> client) {
     this.client = client;
@@ -385,7 +388,8 @@ public final class ConnectionBuilder<T> {
    * <p>If no data arrives from an endpoint for {@code threshold} while a call waits there, the
    * endpoint is probed. If it is slow to respond while another endpoint responds, reads and new
    * calls go elsewhere. If it does not respond within {@code probe}, it is disconnected: calls in
-   * flight there fail or are retried by the usual rules.
+   * flight there fail or are retried by the usual rules. But as long as no other connection
+   * responds, writes keep waiting there.
    *
    * <p>An endpoint gets more time if it is distant, has only quiet streams or transfers large
    * messages, if no other endpoint responds either, and while this process gets no CPU time. The
@@ -431,6 +435,18 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
+   * Lets the connection take the place of another client library.
+   *
+   * @hidden
+   */
+  @Internal
+  @SuppressWarnings({"InvalidBlockTag", "exports"}) // for the modules that can name the type
+  public ConnectionBuilder<T> dropIn(DropInSettings settings) {
+    dropIn = settings;
+    return this;
+  }
+
+  /**
    * Returns the connection, or the client that owns it. Never blocks: the endpoints are connected
    * in the background.
    *
@@ -451,7 +467,8 @@ public final class ConnectionBuilder<T> {
             userCredentials,
             proxy,
             dnsServers,
-            userAgent);
+            userAgent,
+            dropIn);
     return client.apply(ConnectionFactory.open(settings, source(), tls, listener));
   }
 

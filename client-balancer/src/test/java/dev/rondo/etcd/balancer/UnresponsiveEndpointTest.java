@@ -270,7 +270,8 @@ class UnresponsiveEndpointTest {
 
   @Test
   void aWriteAtTheOnlyEndpointOutlastsItsDisconnect() {
-    Calls calls = connect(Connection.builder().calls(call -> call.timeout(Duration.ofMinutes(1))), first);
+    Calls calls =
+        connect(Connection.builder().calls(call -> call.timeout(Duration.ofMinutes(1))), first);
     first.on(KVGrpc.getPutMethod(), (request, call) -> {});
     first.proxy().blackhole();
     CompletableFuture<PutResponse> write = put(calls);
@@ -288,7 +289,8 @@ class UnresponsiveEndpointTest {
 
   @Test
   void aWriteAtAnEndpointThatNeverRespondsEndsAtItsDeadline() {
-    Calls calls = connect(Connection.builder().calls(call -> call.timeout(Duration.ofSeconds(5))), first);
+    Calls calls =
+        connect(Connection.builder().calls(call -> call.timeout(Duration.ofSeconds(5))), first);
     first.proxy().blackhole();
 
     var thrown =

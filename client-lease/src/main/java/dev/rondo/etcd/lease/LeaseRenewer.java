@@ -86,6 +86,13 @@ final class LeaseRenewer implements AutoCloseable {
   }
 
   /**
+   * Returns whether leases are renewed as early as other clients do, to outlast the same stalls.
+   */
+  boolean isEager() {
+    return calls.settings().isDropIn();
+  }
+
+  /**
    * Adds up to a tenth to a delay, so that renewals of leases that were granted together spread.
    *
    * @param limit the delay beyond which nothing is added

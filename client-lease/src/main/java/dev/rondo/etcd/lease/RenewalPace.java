@@ -72,6 +72,11 @@ final class RenewalPace {
     return ttl / 2 < latest ? ttl / 2 : Math.max(ttl / 4, latest / 11 * 10);
   }
 
+  /** As {@link #afterRenewal}, but within a third of the time to live, including the spread. */
+  static long afterRenewalIfEager(long ttl) {
+    return Math.min(afterRenewal(ttl), ttl / 10 * 3);
+  }
+
   /** Returns how long after the last renewal the next one still has its time for a response. */
   static long latest(long ttl) {
     return ttl / 3 * 2 - TIME_TO_ANSWER;

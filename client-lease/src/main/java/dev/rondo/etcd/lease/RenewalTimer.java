@@ -45,10 +45,14 @@ final class RenewalTimer {
     isDue = false;
     long passed = renewer.now() - confirmedAt;
     long latest = RenewalPace.latest(ttl());
+    long usual =
+        renewer.isEager()
+            ? RenewalPace.afterRenewalIfEager(ttl())
+            : RenewalPace.afterRenewal(ttl());
     set(
         pace.isHurried()
             ? renewer.spread(RenewalPace.afterAnswer(ttl()), latest - passed)
-            : renewer.spread(RenewalPace.afterRenewal(ttl()), latest) - passed,
+            : renewer.spread(usual, latest) - passed,
         this::renew);
   }
 

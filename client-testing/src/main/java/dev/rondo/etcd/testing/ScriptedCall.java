@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One call that a {@link ScriptedServer} has received. Scripts use it to respond, immediately or
@@ -41,6 +42,11 @@ public final class ScriptedCall<RequestT, ResponseT> {
   /** Returns the headers that the client sent. */
   public Metadata headers() {
     return headers;
+  }
+
+  /** Returns the authority that the client sent. */
+  public @Nullable String authority() {
+    return call.getAuthority();
   }
 
   /** Returns the certificate of the client, if it sent one. */

@@ -15,8 +15,13 @@ import java.util.function.Predicate;
  * Ends calls that a server has applied as if the connection had broken before the response.
  *
  * @param isLost gets the name of each call's method, such as {@code Put}
+ * @param as the status with which they end
  */
-public record LostResponses(Predicate<String> isLost) implements ClientInterceptor {
+public record LostResponses(Predicate<String> isLost, Status as) implements ClientInterceptor {
+  public LostResponses(Predicate<String> isLost) {
+    this(isLost, Status.UNAVAILABLE);
+  }
+
   @Override
   public <Q, R> ClientCall<Q, R> interceptCall(
       MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
@@ -32,15 +37,14 @@ public record LostResponses(Predicate<String> isLost) implements ClientIntercept
     };
   }
 
-  private static <R> ClientCall.Listener<R> losing(ClientCall.Listener<R> listener) {
+  private <R> ClientCall.Listener<R> losing(ClientCall.Listener<R> listener) {
     return new SimpleForwardingClientCallListener<>(listener) {
       @Override
       public void onMessage(R response) {}
 
       @Override
       public void onClose(Status status, Metadata trailers) {
-        super.onClose(
-            status.isOk() ? Status.UNAVAILABLE.withDescription("lost") : status, trailers);
+        super.onClose(status.isOk() ? as.withDescription("lost") : status, trailers);
       }
     };
   }

@@ -3,7 +3,6 @@ package dev.rondo.etcd.balancer.call;
 import com.google.protobuf.MessageLite;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.internal.MessageCopies;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
@@ -42,11 +41,9 @@ final class AmbiguousErrors {
   static boolean mayBeAboutGet(Code code, Object request) {
     return switch (code) {
       case COMPACTED, FUTURE_REVISION ->
-          MessageCopies.ours(request) instanceof TxnRequest txn
-              && gets(txn).anyMatch(get -> get.getRevision() != 0);
+          request instanceof TxnRequest txn && gets(txn).anyMatch(get -> get.getRevision() != 0);
       case PERMISSION_DENIED ->
-          MessageCopies.ours(request) instanceof TxnRequest txn
-              && gets(txn).anyMatch(get -> !isCompared(get, txn));
+          request instanceof TxnRequest txn && gets(txn).anyMatch(get -> !isCompared(get, txn));
       default -> false;
     };
   }

@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Advice;
+import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
@@ -18,9 +19,11 @@ import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +44,8 @@ final class AttemptSender<Q, R> {
   private volatile int attempts;
   private volatile int losses; // attempts that were taken for lost
   private volatile FailedAttempts failures = FailedAttempts.NONE;
+  private volatile @Nullable Predicate<Code> retryLimit; // null until a failure has counted
+  private volatile boolean isRetryLimitReached;
 
   /**
    * Starts the deadline of a call.
@@ -72,7 +77,7 @@ final class AttemptSender<Q, R> {
               case WRITE -> CallAttempt.Kind.WRITE;
             },
             pendingWrite(),
- null);
+            calls.patience());
     attempts = earlier + 1;
     currentAttempt = attempt;
     if (isGivenUp()) { // the caller may have been told that nothing was sent
@@ -116,7 +121,8 @@ final class AttemptSender<Q, R> {
       case REPEATABLE ->
           isTxn() ? PendingWrite.lostAtAnyTime(losses) : PendingWrite.lostWithLeaderOnly(losses);
       // other writes, such as a compaction, may take long while their member serves reads
-      case WRITE -> writesKeys() ? PendingWrite.lostWithLeaderOnly(losses) : null;
+      case WRITE ->
+          writesKeys() && calls.patience() == null ? PendingWrite.lostWithLeaderOnly(losses) : null;
     };
   }
 
@@ -138,7 +144,23 @@ final class AttemptSender<Q, R> {
       refused(failure.endpoint(), failure.code());
     }
     boolean isRead = rpc.kind() == Rpc.Idempotency.READ;
-    ended(failure, isRead ? WriteOutcome.NOT_APPLIED : failure.outcome(request));
+    ended(failure, isRead ? WriteOutcome.NOT_APPLIED : failure.outcome(examined()));
+  }
+
+  private Object examined() {
+    return rpc.inWireClass().apply(request);
+  }
+
+  /** Counts a failure towards the call's limit, unless this client has brought it about itself. */
+  private AttemptFailure counted(AttemptFailure failure, CallAttempt attempt) {
+    DropInSettings dropIn = calls.dropIn();
+    boolean isUnsent = failure.isUnprocessed() && failure.endpoint() != null;
+    if (dropIn != null && attempt.evictionReason() == null && !isUnsent) {
+      Predicate<Code> limit = Objects.requireNonNullElseGet(retryLimit, dropIn.retryLimit());
+      retryLimit = limit;
+      isRetryLimitReached = !limit.test(failure.code());
+    }
+    return failure;
   }
 
   /** Records that the attempt in flight has ended with this outcome. */
@@ -198,9 +220,12 @@ final class AttemptSender<Q, R> {
     }
   }
 
-  /** Returns whether the caller, the deadline and the connection allow another attempt. */
+  /** Returns whether the caller, its limits and the connection allow another attempt. */
   boolean mayContinue() {
-    return !isGivenUp() && !deadline.isExpired() && !calls.context().inFlight().isClosed();
+    return !isGivenUp()
+        && !deadline.isExpired()
+        && !isRetryLimitReached
+        && !calls.context().inFlight().isClosed();
   }
 
   boolean isGivenUp() {
@@ -221,7 +246,7 @@ final class AttemptSender<Q, R> {
 
   /** Returns what the caller is told if the call fails now. */
   CallFailure report() {
-    return new CallFailure(calls, rpc.operation(), request, attempts, failures, unknownAdvice());
+    return new CallFailure(calls, rpc.operation(), examined(), attempts, failures, unknownAdvice());
   }
 
   private Advice.UnknownOutcome unknownAdvice() {
@@ -260,7 +285,7 @@ final class AttemptSender<Q, R> {
         losses = before + 1;
       }
       if (!status.isOk() && (response == null || endOfStream == null)) {
-        callback.ended(null, AttemptFailure.of(status, attempt, request));
+        callback.ended(null, counted(AttemptFailure.of(status, attempt, request), attempt));
       } else if (response == null) {
         Status empty =
             Status.INTERNAL.withDescription("the server ended the call without an answer");

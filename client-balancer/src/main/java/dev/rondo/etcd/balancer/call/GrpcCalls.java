@@ -7,6 +7,7 @@ import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
@@ -208,6 +209,11 @@ public record GrpcCalls(
     return refusedLogin().map(AttemptFailure::detail);
   }
 
+  @Override
+  public boolean isLeaderless() {
+    return context.reachability().isLeaderless();
+  }
+
   private Optional<AttemptFailure> refusedLogin() {
     return Optional.ofNullable(tokens)
         .flatMap(TokenSource::refusal)
@@ -217,6 +223,17 @@ public record GrpcCalls(
   @Override
   public boolean mayHaveDiverged(Object request, EtcdException failure) {
     return AmbiguousErrors.mayBeAboutGet(failure.code(), request);
+  }
+
+  /** Returns the connection's settings for calls that stand in for others; null if these do not. */
+  @Nullable DropInSettings dropIn() {
+    return settings.isDropIn() ? context.channel().settings().dropIn() : null;
+  }
+
+  /** See {@link DropInSettings#patience}; null unless these calls stand in for others. */
+  @Nullable Duration patience() {
+    DropInSettings dropIn = dropIn();
+    return dropIn == null ? null : dropIn.patience();
   }
 
   long timeoutNanos() {

@@ -61,7 +61,9 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R> implements RpcStream
             new PickRequest(requiredMember(), 0, calls.avoided(), calls.pinned(), true),
             rpc.method().getType() == MethodType.SERVER_STREAMING
                 ? CallAttempt.Kind.DOWNLOAD
-                : CallAttempt.Kind.STREAM);
+                : CallAttempt.Kind.STREAM,
+            null,
+            calls.patience());
   }
 
   /**

@@ -2,7 +2,6 @@ package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.internal.KeyText;
-import dev.rondo.etcd.balancer.internal.MessageCopies;
 import dev.rondo.etcd.balancer.login.TokenSource;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseLeasesRequest;
@@ -25,7 +24,7 @@ final class PermissionAdvice {
    * @param tokens null if the client does not log in
    */
   static String addTo(String reason, Object request, @Nullable TokenSource tokens) {
-    return reason + ". " + user(tokens) + " needs " + needs(MessageCopies.ours(request));
+    return reason + ". " + user(tokens) + " needs " + needs(request);
   }
 
   private static String user(@Nullable TokenSource tokens) {

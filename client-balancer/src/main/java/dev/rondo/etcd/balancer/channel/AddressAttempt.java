@@ -71,7 +71,7 @@ final class AddressAttempt {
             .set(ProxyHandshake.TARGET, endpoint)
             .set(
                 EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE,
-                context.channel().credentials().get().authority(endpoint))
+                context.channel().authority(endpoint))
             .build();
     return context
         .helper()

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.channel;
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.dns.HostLookup;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.DropInSettings;
 import io.grpc.Metadata;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -35,5 +36,12 @@ public record ChannelContext(
   public ChannelContext {
     Executor given = blockingExecutor;
     blockingExecutor = task -> given.execute(() -> ContextClassLoaderGuard.start(task));
+  }
+
+  /** Returns the authority of requests to {@code endpoint}. */
+  String authority(Endpoint endpoint) {
+    DropInSettings dropIn = settings.dropIn();
+    String given = dropIn == null ? null : dropIn.authority();
+    return given == null ? credentials.get().authority(endpoint) : given;
   }
 }

@@ -39,6 +39,7 @@ final class ClusterAdmission {
   private final KnownCluster cluster;
   private final ContextTimers timers;
   private final boolean allowsNewCluster;
+  private final boolean followsFirst;
   private final Consumer<ClusterChanged> onChange;
   private final List<Applicant> applicants = new ArrayList<>();
   private Map<Endpoint, EndpointConnector> connectors = Map.of();
@@ -49,16 +50,19 @@ final class ClusterAdmission {
    * Creates an admission without endpoints.
    *
    * @param allowsNewCluster whether a single endpoint may change to another cluster
+   * @param followsFirst whether any endpoint may do so while no other one is connected
    * @param onChange is called before the first member of another cluster is admitted
    */
   ClusterAdmission(
       KnownCluster cluster,
       ContextTimers timers,
       boolean allowsNewCluster,
+      boolean followsFirst,
       Consumer<ClusterChanged> onChange) {
     this.cluster = cluster;
     this.timers = timers;
     this.allowsNewCluster = allowsNewCluster;
+    this.followsFirst = followsFirst;
     this.onChange = onChange;
   }
 
@@ -158,24 +162,35 @@ final class ClusterAdmission {
     if (others.stream().anyMatch(EndpointConnector::isConnected)) {
       return notOfTheOthers(clusterId);
     }
-    String before = "and no longer one of " + Long.toHexString(cluster.id()) + "; ";
+    if (followsFirst) {
+      log.warn(
+          "{} belongs to another cluster now, as after a restore from a backup; going on with it",
+          endpoint);
+    } else {
+      String objection = objection(others, clusterId);
+      if (objection != null) {
+        return new ClusterIdMismatchException(
+            clusterId, "and no longer one of " + Long.toHexString(cluster.id()) + "; " + objection);
+      }
+    }
+    choose(clusterId);
+    others.forEach(EndpointConnector::retryNow);
+    return null;
+  }
+
+  /** Returns why an endpoint may not change to this cluster yet; null if it may. */
+  private @Nullable String objection(List<EndpointConnector> others, long clusterId) {
     if (others.isEmpty() && !allowsNewCluster) {
-      return new ClusterIdMismatchException(
-          clusterId, before + "allowNewCluster lets a single endpoint change its cluster");
+      return "allowNewCluster lets a single endpoint change its cluster";
     }
     List<Endpoint> missing =
         others.stream()
             .filter(other -> !other.hasRefused(clusterId))
             .map(EndpointConnector::endpoint)
             .toList();
-    if (!missing.isEmpty()) {
-      return new ClusterIdMismatchException(
-          clusterId,
-          before + "it is accepted once all endpoints report it; still missing: " + missing);
-    }
-    choose(clusterId);
-    others.forEach(EndpointConnector::retryNow);
-    return null;
+    return missing.isEmpty()
+        ? null
+        : "it is accepted once all endpoints report it; still missing: " + missing;
   }
 
   private static ClusterIdMismatchException notOfTheOthers(long clusterId) {

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.channel;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.WriteSettings;
 import dev.rondo.etcd.balancer.login.UserCredentials;
 import dev.rondo.etcd.balancer.transport.LivenessSettings;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param user null if calls carry no token
  * @param proxy null for none
  * @param dnsServers empty for those of the operating system
+ * @param dropIn null unless the connection takes the place of another client library
  */
 public record ConnectionSettings(
     CallSettings calls,
@@ -31,4 +33,5 @@ public record ConnectionSettings(
     @Nullable UserCredentials user,
     @Nullable HttpProxy proxy,
     List<InetSocketAddress> dnsServers,
-    String userAgent) {}
+    String userAgent,
+    @Nullable DropInSettings dropIn) {}

@@ -6,6 +6,7 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
+import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.pick.EndpointPicker;
 import dev.rondo.etcd.balancer.pick.PickStrategy;
 import dev.rondo.etcd.balancer.pick.PickTargets;
@@ -78,9 +79,13 @@ final class EndpointBalancer extends LoadBalancer {
     this.timers = new ContextTimers(helper.getSynchronizationContext(), channel.scheduler());
     leaderProber =
         new LeaderProber(timers, probes, leaderTracker, () -> connectors.values(), this::publish);
-    livenessMonitor = new LivenessMonitor(timers, channel.settings().liveness(), new Liveness());
+    DropInSettings dropIn = channel.settings().dropIn();
+    Duration keepWarm = dropIn == null ? LivenessMonitor.KEEP_WARM_INTERVAL : dropIn.keepWarm();
+    livenessMonitor =
+        new LivenessMonitor(timers, channel.settings().liveness(), keepWarm, new Liveness());
     ClusterAdmission admission =
-        new ClusterAdmission(cluster, timers, channel.allowsNewCluster(), this::clusterChanged);
+        new ClusterAdmission(
+            cluster, timers, channel.allowsNewCluster(), dropIn != null, this::clusterChanged);
     context =
         new BalancerContext(helper, channel, timers, probes, livenessMonitor, cluster, admission);
     for (RequiredMember requiredMember :

@@ -359,6 +359,11 @@ public final class EndpointChannel extends Channel {
     }
   }
 
+  /** Returns the settings of the connection. */
+  public ConnectionSettings settings() {
+    return context.settings();
+  }
+
   public KnownCluster cluster() {
     return cluster;
   }

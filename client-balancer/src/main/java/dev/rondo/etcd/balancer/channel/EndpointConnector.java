@@ -7,6 +7,7 @@ import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.internal.Backoff;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
+import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.transport.ContextTimers;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
@@ -73,6 +74,7 @@ final class EndpointConnector {
   private @Nullable ScheduledHandle retry; // starts the next attempt
   private @Nullable Status lastFailure; // since the last successful attempt
   private Runnable onReplaced = () -> {};
+  private long connectedUntil = System.nanoTime(); // the last disconnect, or the beginning
   private boolean isPromotionWatched;
   private boolean isProbedWithToken; // such a probe is in flight
   private volatile long leaderlessUntil = System.nanoTime();
@@ -119,7 +121,12 @@ final class EndpointConnector {
 
   /** Returns whether the last attempt has failed for a reason that waiting does not mend. */
   boolean isMisconfigured() {
-    return connectorStatus.lastFailure().filter(FailureKind::isMisconfiguration).isPresent();
+    boolean waitsForHosts = context.channel().settings().dropIn() != null;
+    return connectorStatus
+        .lastFailure()
+        .filter(FailureKind::isMisconfiguration)
+        .filter(failure -> !waitsForHosts || !FailureKind.UNKNOWN_HOST.matches(failure))
+        .isPresent();
   }
 
   /** Returns whether the member has lately said that it sees no leader. Called on any thread. */
@@ -214,9 +221,17 @@ final class EndpointConnector {
       return;
     }
     disconnected(context.cluster().wasReached() ? why : schemeProbe.explain(why), false);
-    setState(State.DISCONNECTED);
+    setState(isStillAwaited(why) ? State.CONNECTING : State.DISCONNECTED);
     retry = context.timers().schedule(this::connect, backoff.next());
     balancer.changed();
+  }
+
+  /** Returns whether the member is only silent, and has not used up the connection's patience. */
+  private boolean isStillAwaited(Status why) {
+    DropInSettings dropIn = context.channel().settings().dropIn();
+    return dropIn != null
+        && FailureKind.UNRESPONSIVE.matches(FailureReason.failure(endpoint, why))
+        && System.nanoTime() - connectedUntil < dropIn.patience().toNanos();
   }
 
   private void attemptEnded() {
@@ -267,6 +282,7 @@ final class EndpointConnector {
   private void disconnect(Status why) {
     MemberReport said = report;
     connection = null;
+    connectedUntil = System.nanoTime();
     report = null;
     disconnected(why, true);
     setState(State.CONNECTING);

@@ -61,7 +61,7 @@ enum FailureKind {
     return Stream.of(values()).filter(kind -> kind.matches(failure)).findFirst();
   }
 
-  private boolean matches(EndpointFailure failure) {
+  boolean matches(EndpointFailure failure) {
     String reason = failure.reason();
     return switch (this) {
       case PROXY_DOWN -> REFUSED.matches(failure) && reason.contains(HttpProxy.THROUGH);

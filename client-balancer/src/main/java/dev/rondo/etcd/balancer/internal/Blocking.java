@@ -67,7 +67,8 @@ public final class Blocking {
   }
 
   /** The call may have ended at the same moment. Its result can then no longer be returned. */
-  private static EtcdException abandoned(
+  /** Returns the exception for a future that the caller has cancelled for this reason. */
+  public static EtcdException abandoned(
       CompletableFuture<?> future, Code code, String detail, Throwable cause) {
     return future instanceof Awaited call
         ? call.abandoned(code, detail, cause)

@@ -157,6 +157,11 @@ public interface Calls {
     return Optional.empty();
   }
 
+  /** Returns whether members are connected, and all have lately said that they see no leader. */
+  default boolean isLeaderless() {
+    return false;
+  }
+
   /** Returns the description of a timeout, followed by the outage or else the failure behind it. */
   default String withReason(String timeout, @Nullable Throwable lastFailure) {
     String last = lastFailure instanceof EtcdException known ? ": " + known.reason() : "";

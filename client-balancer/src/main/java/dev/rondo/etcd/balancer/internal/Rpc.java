@@ -16,6 +16,8 @@ import java.util.function.Function;
  * @param requiresLeader whether a member without a leader must refuse it immediately (metadata
  *     {@code hasleader}). True for all RPCs except those that a member serves alone.
  * @param isServedByLearners whether learners serve it
+ * @param inWireClass returns a request in its class of {@code client-wire}, in which it is examined
+ *     after a failure
  * @param <Q> request
  * @param <R> response
  */
@@ -25,7 +27,8 @@ public record Rpc<Q, R>(
     Function<R, ResponseHeader> header,
     Idempotency kind,
     boolean requiresLeader,
-    boolean isServedByLearners) {
+    boolean isServedByLearners,
+    Function<Q, ?> inWireClass) {
   /** Creates an RPC that learners serve if it does not require a leader. */
   public Rpc(
       String operation,
@@ -33,7 +36,12 @@ public record Rpc<Q, R>(
       Function<R, ResponseHeader> header,
       Idempotency kind,
       boolean requiresLeader) {
-    this(operation, method, header, kind, requiresLeader, !requiresLeader);
+    this(operation, method, header, kind, requiresLeader, !requiresLeader, Function.identity());
+  }
+
+  /** Returns this RPC for requests of another class, which {@code convert} turns into ours. */
+  public Rpc<Q, R> examinedAs(Function<Q, ?> convert) {
+    return new Rpc<>(operation, method, header, kind, requiresLeader, isServedByLearners, convert);
   }
 
   private static final String KV = KVGrpc.SERVICE_NAME + "/";
@@ -85,7 +93,8 @@ public record Rpc<Q, R>(
    */
   public static <Q, R> Rpc<Q, R> voterRead(
       String operation, MethodDescriptor<Q, R> method, Function<R, ResponseHeader> header) {
-    return new Rpc<>(operation, method, header, Idempotency.READ, false, false);
+    return new Rpc<>(
+        operation, method, header, Idempotency.READ, false, false, Function.identity());
   }
 
   /** Returns a read that any member serves alone, with or without a leader, including learners. */

@@ -1,12 +1,11 @@
 package dev.rondo.etcd.balancer.transport;
 
-import java.time.Duration;
-
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import io.grpc.CallOptions;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +73,8 @@ public final class CallAttempt extends ClientStreamTracer {
    * @param patience how long it {@linkplain #waitsForResponse waits} at a silent member; null for
    *     as long as no other one responds
    */
-  public CallAttempt(PickRequest request, Kind kind, @Nullable PendingWrite write, @Nullable Duration patience) {
+  public CallAttempt(
+      PickRequest request, Kind kind, @Nullable PendingWrite write, @Nullable Duration patience) {
     this.patience = patience;
     this.request = request;
     this.kind = kind;

@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LivenessMonitor {
   /** NATs and firewalls drop connections that are idle for more than a few minutes. */
-  private static final Duration KEEP_WARM_INTERVAL = Duration.ofMinutes(1);
+  public static final Duration KEEP_WARM_INTERVAL = Duration.ofMinutes(1);
 
   private final ContextTimers timers;
+  private final Duration keepWarmInterval;
   private final LivenessActions actions;
   private final Set<EndpointConnection> connections = new LinkedHashSet<>();
   private final LivenessContext context;
@@ -33,7 +34,12 @@ public final class LivenessMonitor {
   private @Nullable ScheduledHandle warmTimer;
 
   /** Creates a monitor without connections. */
-  public LivenessMonitor(ContextTimers timers, LivenessSettings limits, LivenessActions actions) {
+  public LivenessMonitor(
+      ContextTimers timers,
+      LivenessSettings limits,
+      Duration keepWarmInterval,
+      LivenessActions actions) {
+    this.keepWarmInterval = keepWarmInterval;
     this.timers = timers;
     this.actions = actions;
     TickClock clock = new TickClock(timers, this::checkAll, this::isIdle);
@@ -87,7 +93,7 @@ public final class LivenessMonitor {
       idle.forEach(this::probe);
       context.clock().start();
     }
-    warmTimer = timers.schedule(this::keepWarm, KEEP_WARM_INTERVAL);
+    warmTimer = timers.schedule(this::keepWarm, keepWarmInterval);
   }
 
   private void probe(EndpointConnection connection) {
@@ -124,7 +130,8 @@ public final class LivenessMonitor {
     throughput.setBytesInFlight(
         connections.stream()
             .filter(connection -> !connection.isUnresponsive())
-            .mapToLong(EndpointConnection::requestBytes).sum());
+            .mapToLong(EndpointConnection::requestBytes)
+            .sum());
     boolean isSlow = connections.stream().anyMatch(connection -> connection.isSaturated(tick));
     List<EndpointConnection> unresponsive = new ArrayList<>();
     for (EndpointConnection connection : connections) {

@@ -145,9 +145,9 @@ final class LivenessState {
   }
 
   /**
-   * Records whether the event loop of the connection has kept up in a tick. If not, that puts off the
-   * disconnect, up to the limit for a lone endpoint. The suspicion comes as usual, because another
-   * event loop may serve the reads.
+   * Records whether the event loop of the connection has kept up in a tick. If not, that puts off
+   * the disconnect, up to the limit for a lone endpoint. The suspicion comes as usual, because
+   * another event loop may serve the reads.
    */
   void observeEventLoop(boolean isStalled) {
     stalledTicks += isStalled ? 1 : 0;

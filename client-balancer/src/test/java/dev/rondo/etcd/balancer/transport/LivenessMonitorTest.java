@@ -22,7 +22,10 @@ class LivenessMonitorTest {
   private final List<EndpointConnection> unresponsive = new ArrayList<>();
   private final LivenessMonitor monitor =
       new LivenessMonitor(
-          new ContextTimers(context, time), LivenessSettings.DEFAULT, new RecordedActions());
+          new ContextTimers(context, time),
+          LivenessSettings.DEFAULT,
+          LivenessMonitor.KEEP_WARM_INTERVAL,
+          new RecordedActions());
 
   private final class RecordedActions implements LivenessActions {
     @Override

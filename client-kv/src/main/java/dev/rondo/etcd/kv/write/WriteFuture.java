@@ -10,6 +10,8 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Timer;
 import dev.rondo.etcd.wire.TxnResponse;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -58,9 +60,8 @@ final class WriteFuture<T> extends CallerFuture<T> implements Blocking.Awaited {
 
   /** Returns calls with the time that is left, rounded up to what reads well in a message. */
   Calls step() {
-    return calls
-        .followUp()
-        .within(Duration.ofMillis(TimeUnit.NANOSECONDS.toMillis(nanosLeft()) + 1));
+    Duration left = Duration.ofMillis(TimeUnit.NANOSECONDS.toMillis(nanosLeft()) + 1);
+    return calls.followUp().within(Collections.min(List.of(left, calls.settings().timeout())));
   }
 
   /** Starts the step that may apply the write. No earlier one can be applied any more. */

@@ -16,6 +16,7 @@ import dev.rondo.etcd.jetcd.RondoJetcd;
 import dev.rondo.etcd.jetcd.call.FailureStyle;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.testing.CapturedLog;
+import dev.rondo.etcd.testing.SystemProperty;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import io.etcd.jetcd.ByteSequence;
@@ -23,6 +24,7 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.Txn;
+import io.etcd.jetcd.Watch;
 import io.etcd.jetcd.kv.PutResponse;
 import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.CmpTarget;
@@ -39,6 +41,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -147,6 +150,47 @@ class JetcdClientTest {
   }
 
   @Test
+  void aSlowListenerGetsItsBacklogThoughThatIsCompacted() {
+    int txns = 120; // of 100 keys each, which is more than a watch of Rondo buffers by default
+    Semaphore arrived = new Semaphore(0);
+    CompletableFuture<Void> isFree = new CompletableFuture<>();
+    Recorder<WatchResponse> seen = new Recorder<>();
+    try (Client client = builder().build()) {
+      WatchOption all = WatchOption.builder().isPrefix(true).build();
+      Watch watches = client.getWatchClient();
+      watches.watch(
+          bytes("slow/"),
+          all,
+          response -> {
+            isFree.join();
+            seen.onNext(response);
+          },
+          seen::onError);
+      watches.watch(bytes("slow/"), all, response -> arrived.release(response.getEvents().size()));
+      Op[] puts =
+          IntStream.range(0, 100)
+              .mapToObj(i -> Op.put(bytes("slow/" + i), KEY, PutOption.DEFAULT))
+              .toArray(Op[]::new);
+      for (int count = 1;
+          count <= txns + 1;
+          count++) { // the last one follows all others on the stream
+        client.getKVClient().txn().Then(puts).commit().join();
+        arrived.acquireUninterruptibly(100);
+      }
+      long last = client.getKVClient().get(KEY).join().getHeader().getRevision();
+      client.getKVClient().compact(last).join();
+
+      isFree.complete(null);
+
+      for (int count = 0; count < txns; count++) {
+        assertThat(seen.next().getEvents()).hasSize(100);
+      }
+    } finally {
+      isFree.complete(null);
+    }
+  }
+
+  @Test
   void progressIsToldOnRequest() {
     try (Client client = builder().build()) {
       BlockingQueue<WatchResponse> seen = new LinkedBlockingQueue<>();
@@ -208,9 +252,9 @@ class JetcdClientTest {
     AtomicInteger txns = new AtomicInteger();
     var losing =
         new LostResponses(method -> method.equals("Txn") && txns.incrementAndGet() % 2 == 1);
-    System.setProperty("rondo.jetcd.exactlyOnce", "true");
-    System.setProperty("rondo.jetcd.slotPrefix", "once/slots/");
-    try (Client client = builder().namespace(bytes("once/")).interceptor(losing).build()) {
+    try (var isOn = SystemProperty.set("rondo.jetcd.exactlyOnce", "true");
+        var prefix = SystemProperty.set("rondo.jetcd.slotPrefix", "once/slots/");
+        Client client = builder().namespace(bytes("once/")).interceptor(losing).build()) {
       KV kv = client.getKVClient();
       Txn creation =
           kv.txn()
@@ -231,9 +275,6 @@ class JetcdClientTest {
           .isOne();
       txns.set(1); // so the next response arrives
       assertThat(kv.txn().Then(full).commit().join().getPutResponses()).hasSize(128);
-    } finally {
-      System.clearProperty("rondo.jetcd.exactlyOnce");
-      System.clearProperty("rondo.jetcd.slotPrefix");
     }
   }
 

@@ -15,15 +15,16 @@ import dev.rondo.etcd.integration.LostResponses;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.integration.jetcd.program.Recorder;
 import dev.rondo.etcd.jetcd.RondoJetcd;
+import dev.rondo.etcd.jetcd.call.Messages;
 import dev.rondo.etcd.testing.etcd.Etcdctl;
-import dev.rondo.etcd.wire.KVGrpc;
-import dev.rondo.etcd.wire.TxnRequest;
-import dev.rondo.etcd.wire.TxnResponse;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.Election;
 import io.etcd.jetcd.Lock;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.TxnResponse;
 import io.etcd.jetcd.election.CampaignResponse;
 import io.etcd.jetcd.election.LeaderKey;
 import io.etcd.jetcd.election.LeaderResponse;
@@ -35,6 +36,8 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -246,6 +249,59 @@ class JetcdLockTest {
   }
 
   @Test
+  void aCancelledLockWhoseResponseWasLostLeavesTheQueue() {
+    AtomicBoolean isLosing = new AtomicBoolean(true);
+    var losing = new LostResponses(method -> method.equals("Txn") && isLosing.get());
+    try (Client other = builder().interceptor(losing).build()) {
+      CompletableFuture<?> locking = other.getLockClient().lock(lock, lease());
+      awaitQueueOf(1);
+
+      assertThat(locking.cancel(true)).isTrue();
+      isLosing.set(false);
+
+      awaitQueueOf(0);
+    }
+  }
+
+  @Test
+  void aLockThatFailsWithAnUnknownOutcomeLeavesTheQueue() {
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    var losing =
+        new LostResponses(
+            method -> method.equals("Txn") && isFirst.getAndSet(false), Status.UNKNOWN);
+    try (Client other = builder().interceptor(losing).build()) {
+      assertThatThrownBy(other.getLockClient().lock(lock, lease())::join)
+          .hasMessageContaining("UNKNOWN: lost");
+
+      awaitQueueOf(0);
+    }
+  }
+
+  @Test
+  void noTimerKeepsAClosedClient() {
+    WeakReference<?> ofTheProgram = lockWithALostResponseAndClose();
+
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .pollInterval(Duration.ofSeconds(1))
+        .until(
+            () -> {
+              System.gc();
+              return ofTheProgram.refersTo(null);
+            });
+  }
+
+  /** Returns an object that the client refers to. A late put is reckoned with for ten minutes. */
+  private WeakReference<?> lockWithALostResponseAndClose() {
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    var losing = new LostResponses(method -> method.equals("Txn") && isFirst.getAndSet(false));
+    try (Client other = builder().interceptor(losing).build()) {
+      other.getLockClient().lock(lock, lease()).join();
+    }
+    return new WeakReference<>(losing);
+  }
+
+  @Test
   void aClosedClientLeavesTheKeyOfItsSuccessorAlone() throws Exception {
     AtomicBoolean isFirst = new AtomicBoolean(true);
     var losing = new LostResponses(method -> method.equals("Txn") && isFirst.getAndSet(false));
@@ -288,7 +344,7 @@ class JetcdLockTest {
   private boolean applyLate(TxnRequest request) {
     return Calls.over(etcd.connection())
         .call(
-            Rpc.write("txn", KVGrpc.getTxnMethod(), TxnResponse::getHeader),
+            Rpc.write("txn", KVGrpc.getTxnMethod(), Messages::headerOf),
             request,
             TxnResponse::getSucceeded)
         .join();

@@ -502,7 +502,8 @@ class ArchitectureTest {
         .contains("Code", "EtcdException", "WatchOptions", "CacheOptions");
     for (JavaClass type : marked) {
       Path sources = Path.of("..", "client-" + moduleOf(type), "src/main/java");
-      String source = Files.readString(sources.resolve(type.getName().replace('.', '/') + ".java"));
+      String file = type.getName().replaceAll("\\$.*", "").replace('.', '/') + ".java";
+      String source = Files.readString(sources.resolve(file));
       assertThat(source.replaceAll("@hidden\\s+\\*/\\s+@Internal", "")).doesNotContain("@Internal");
     }
   }

@@ -15,6 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The calls of one of jetcd's clients. Immutable.
@@ -22,9 +23,16 @@ import java.util.function.Supplier;
  * @param direct calls whose futures complete on I/O threads, which programs must not see
  * @param executor runs the callbacks of futures
  * @param isClosed whether the client is closed, although its connection may be open
+ * @param barrier holds these calls back; null if they do not wait for watches
+ * @param leaderless ends these calls; null if they wait for a leader until their timeout
  */
 public record JetcdCalls(
-    Calls direct, Executor executor, FailureStyle style, BooleanSupplier isClosed) {
+    Calls direct,
+    Executor executor,
+    FailureStyle style,
+    BooleanSupplier isClosed,
+    @Nullable WatchBarrier barrier,
+    @Nullable LeaderlessLimit leaderless) {
   /** The longest timeout that a call can have. */
   public static final Duration NO_TIMEOUT = Duration.ofDays(365);
 
@@ -36,17 +44,32 @@ public record JetcdCalls(
 
   /** Returns calls that fail with other exceptions. */
   public JetcdCalls failingAs(FailureStyle other) {
-    return new JetcdCalls(direct, executor, other, isClosed);
+    return new JetcdCalls(direct, executor, other, isClosed, barrier, leaderless);
+  }
+
+  /** Returns calls that wait for earlier watches. */
+  public JetcdCalls behind(WatchBarrier watches) {
+    return new JetcdCalls(direct, executor, style, isClosed, watches, leaderless);
   }
 
   /** Returns calls with other settings. */
   public JetcdCalls with(Consumer<CallSettings.Builder> changes) {
-    return new JetcdCalls(direct.with(direct.settings().with(changes)), executor, style, isClosed);
+    return new JetcdCalls(changed(changes), executor, style, isClosed, barrier, leaderless);
+  }
+
+  private Calls changed(Consumer<CallSettings.Builder> changes) {
+    return direct.with(direct.settings().with(changes));
   }
 
   /** Returns calls that take as long as they take. */
   public JetcdCalls withoutTimeout() {
-    return with(call -> call.timeout(NO_TIMEOUT));
+    return new JetcdCalls(
+        changed(call -> call.timeout(NO_TIMEOUT)), executor, style, isClosed, barrier, null);
+  }
+
+  /** Gives {@code task} to {@code on} after {@code delay}, or when the connection is closed. */
+  public void after(Duration delay, Executor on, Runnable task) {
+    Delays.of(direct).after(delay, () -> on.execute(task));
   }
 
   /** Returns the connection's own threads, which may block. */
@@ -54,11 +77,10 @@ public record JetcdCalls(
     return direct.background().executor();
   }
 
-  /** Lets a client of Rondo complete its futures and call its listeners on {@link #threads}. */
-  public void useOwnThreads(CallSettings.Builder settings) {
-    if (!direct.executor().equals(threads())) { // naming the default would cost a hand-over
-      settings.executor(threads());
-    }
+  /** Returns these settings for a client of Rondo, whose callbacks then run on {@link #threads}. */
+  public CallSettings forClients() {
+    boolean isDefault = direct.executor().equals(threads()); // naming it would cost a hand-over
+    return isDefault ? direct.settings() : direct.settings().with(call -> call.executor(threads()));
   }
 
   /** Calls {@code rpc}, and returns the future for the program. */
@@ -68,9 +90,16 @@ public record JetcdCalls(
 
   /** Starts an operation unless the client is closed, and returns the future for the program. */
   public <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> operation) {
+    if (isClosed.getAsBoolean()) {
+      return JetcdFuture.of(CompletableFuture.failedFuture(closed()), style, executor);
+    }
     CompletableFuture<T> call =
-        isClosed.getAsBoolean() ? CompletableFuture.failedFuture(closed()) : operation.get();
-    return JetcdFuture.of(call, style, executor);
+        barrier == null ? operation.get() : barrier.pass(operation, direct.settings().timeout());
+    JetcdFuture<T> future = JetcdFuture.of(call, style, executor);
+    if (leaderless != null) {
+      leaderless.add(future, call);
+    }
+    return future;
   }
 
   /** Returns the failure of what a closed client does not do. */

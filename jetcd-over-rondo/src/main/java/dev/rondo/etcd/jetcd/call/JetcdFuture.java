@@ -2,6 +2,9 @@ package dev.rondo.etcd.jetcd.call;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.balancer.internal.Blocking;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -22,22 +25,23 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class JetcdFuture<T> extends CompletableFuture<T> {
   private final CompletableFuture<T> call;
   private final FailureStyle style;
+  private final Executor executor;
   private final AtomicInteger waiters = new AtomicInteger(); // each finishes this when it wakes up
 
-  private JetcdFuture(CompletableFuture<T> call, FailureStyle style) {
+  private JetcdFuture(CompletableFuture<T> call, FailureStyle style, Executor executor) {
+    this.executor = executor;
     this.call = call;
     this.style = style;
   }
 
   /** Returns the future for a call, which may complete on any thread. */
-  static <T> CompletableFuture<T> of(
-      CompletableFuture<T> call, FailureStyle style, Executor executor) {
-    JetcdFuture<T> future = new JetcdFuture<>(call, style);
-    var unused = call.whenComplete((result, failure) -> future.finishUnlessAwaited(executor));
+  static <T> JetcdFuture<T> of(CompletableFuture<T> call, FailureStyle style, Executor executor) {
+    JetcdFuture<T> future = new JetcdFuture<>(call, style, executor);
+    var unused = call.whenComplete((result, failure) -> future.finishUnlessAwaited());
     return future;
   }
 
-  private void finishUnlessAwaited(Executor executor) {
+  private void finishUnlessAwaited() {
     if (waiters.get() == 0 && !isDone()) {
       executor.execute(this::finish);
     }
@@ -52,6 +56,14 @@ final class JetcdFuture<T> extends CompletableFuture<T> {
       super.complete(call.join());
     } catch (CompletionException e) {
       super.completeExceptionally(style.forFuture(requireNonNull(e.getCause())));
+    }
+  }
+
+  /** Cancels the call unless it has ended, and fails for this reason. Called on any thread. */
+  void giveUp(Code code, String detail) {
+    if (!call.isDone() && call.cancel(true)) {
+      EtcdException failure = Blocking.abandoned(call, code, detail, new TimeoutException(detail));
+      executor.execute(() -> super.completeExceptionally(style.forFuture(failure)));
     }
   }
 

@@ -1,7 +1,11 @@
 package dev.rondo.etcd.jetcd.call;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import io.etcd.jetcd.ByteSequence;
@@ -12,6 +16,20 @@ import io.etcd.jetcd.api.ResponseHeader;
 /** Converts between Rondo's values and the messages in jetcd's package. */
 public final class Messages {
   private Messages() {}
+
+  /** Returns the same message in the class that {@code parser} makes. */
+  public static <T> T as(Parser<T> parser, MessageLite message) {
+    try {
+      return parser.parseFrom(message.toByteString());
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalArgumentException("the parser is for another message", e);
+    }
+  }
+
+  /** Returns an RPC whose failures are explained by its request, as {@code parser} reads that. */
+  public static <Q extends MessageLite, R> Rpc<Q, R> examined(Parser<?> parser, Rpc<Q, R> rpc) {
+    return rpc.examinedAs(request -> as(parser, request));
+  }
 
   /** Returns a key or a value without copying it. */
   public static Bytes bytes(ByteSequence bytes) {

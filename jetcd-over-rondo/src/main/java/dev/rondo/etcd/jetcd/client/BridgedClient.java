@@ -4,8 +4,11 @@ import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.jetcd.call.FailureStyle;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
+import dev.rondo.etcd.jetcd.call.LeaderlessLimit;
+import dev.rondo.etcd.jetcd.call.WatchBarrier;
 import dev.rondo.etcd.jetcd.queue.Queues;
 import dev.rondo.etcd.jetcd.settings.BuilderSettings;
+import dev.rondo.etcd.jetcd.settings.CallLimits;
 import dev.rondo.etcd.jetcd.settings.JetcdConflict;
 import io.etcd.jetcd.Auth;
 import io.etcd.jetcd.ByteSequence;
@@ -34,18 +37,25 @@ public final class BridgedClient implements Client {
   private final Maintenance maintenance;
   private final Auth auth;
 
-  private BridgedClient(Connection connection, ByteSequence namespace, Runnable releaseConnection) {
+  private BridgedClient(
+      Connection connection,
+      CallLimits limits,
+      ByteSequence namespace,
+      Runnable releaseConnection) {
     this.releaseConnection = releaseConnection;
-    Calls direct = Calls.over(connection);
+    Calls direct = Calls.over(connection).with(limits.settings());
+    LeaderlessLimit leaderless = new LeaderlessLimit(direct, limits.leaderWait());
     JetcdCalls calls =
-        new JetcdCalls(direct, direct.executor(), FailureStyle.STATUS, isClosed::get);
-    WatchStarter starter = new WatchStarter(connection, calls);
+        new JetcdCalls(
+            direct, direct.executor(), FailureStyle.STATUS, isClosed::get, null, leaderless);
+    WatchBarrier barrier = new WatchBarrier(connection, direct);
+    WatchStarter starter = new WatchStarter(connection, calls, barrier);
     queues = new Queues(connection, calls);
-    kv = new BridgedKv(calls, namespace);
+    kv = new BridgedKv(calls.behind(barrier), namespace);
     watches = new BridgedWatch(starter, namespace);
-    leases = new BridgedLease(connection, calls);
-    locks = new BridgedLock(calls, queues, namespace);
-    elections = new BridgedElection(calls, queues, starter, namespace);
+    leases = new BridgedLease(connection, calls, barrier, limits.firstRenewal());
+    locks = new BridgedLock(calls.behind(barrier), queues, namespace);
+    elections = new BridgedElection(calls.behind(barrier), queues, starter, namespace);
     cluster = new BridgedCluster(calls);
     maintenance = new BridgedMaintenance(connection, calls);
     auth = new BridgedAuth(calls);
@@ -54,14 +64,16 @@ public final class BridgedClient implements Client {
   /** Returns a client with a connection of its own. */
   public static Client connect(ClientBuilder builder) {
     JetcdConflict.requireNone();
+    CallLimits limits = CallLimits.of(builder);
     Connection connection = BuilderSettings.convert(builder).build();
-    return new BridgedClient(connection, builder.namespace(), connection::close);
+    return new BridgedClient(connection, limits, builder.namespace(), connection::close);
   }
 
   /** Returns a client that leaves {@code connection} open. */
   public static Client over(Connection connection, ByteSequence namespace) {
     JetcdConflict.requireNone();
-    return new BridgedClient(connection, namespace, () -> {});
+    return new BridgedClient(
+        connection, CallLimits.of(Calls.over(connection).settings()), namespace, () -> {});
   }
 
   @Override

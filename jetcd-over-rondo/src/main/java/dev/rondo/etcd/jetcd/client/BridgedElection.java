@@ -42,10 +42,15 @@ final class BridgedElection implements Election {
   public CompletableFuture<CampaignResponse> campaign(
       ByteSequence election, long leaseId, ByteSequence proposal) {
     Bytes queue = queue(election);
-    return calls.start(
-        () ->
-            queues.enter(
-                queue, LeaseId.of(leaseId), Messages.bytes(proposal), own -> elected(queue, own)));
+    return calls
+        .withoutTimeout()
+        .start(
+            () ->
+                queues.enter(
+                    queue,
+                    LeaseId.of(leaseId),
+                    Messages.bytes(proposal),
+                    own -> elected(queue, own)));
   }
 
   private static CampaignResponse elected(Bytes queue, QueueHead own) {

@@ -34,21 +34,37 @@ import java.util.function.Function;
  */
 final class BridgedKv implements KV {
   private static final Rpc<RangeRequest, io.etcd.jetcd.api.RangeResponse> GET =
-      Rpc.read("get", KVGrpc.getRangeMethod(), response -> Messages.toWire(response.getHeader()));
+      Messages.examined(
+          dev.rondo.etcd.wire.RangeRequest.parser(),
+          Rpc.read(
+              "get", KVGrpc.getRangeMethod(), response -> Messages.toWire(response.getHeader())));
   private static final Rpc<RangeRequest, io.etcd.jetcd.api.RangeResponse> LOCAL_GET =
-      Rpc.localRead(
-          "get", KVGrpc.getRangeMethod(), response -> Messages.toWire(response.getHeader()));
+      Messages.examined(
+          dev.rondo.etcd.wire.RangeRequest.parser(),
+          Rpc.localRead(
+              "get", KVGrpc.getRangeMethod(), response -> Messages.toWire(response.getHeader())));
   private static final Rpc<PutRequest, io.etcd.jetcd.api.PutResponse> PUT =
-      Rpc.write("put", KVGrpc.getPutMethod(), response -> Messages.toWire(response.getHeader()));
+      Messages.examined(
+          dev.rondo.etcd.wire.PutRequest.parser(),
+          Rpc.write(
+              "put", KVGrpc.getPutMethod(), response -> Messages.toWire(response.getHeader())));
   private static final Rpc<DeleteRangeRequest, io.etcd.jetcd.api.DeleteRangeResponse> DELETE =
-      Rpc.write(
-          "delete",
-          KVGrpc.getDeleteRangeMethod(),
-          response -> Messages.toWire(response.getHeader()));
+      Messages.examined(
+          dev.rondo.etcd.wire.DeleteRangeRequest.parser(),
+          Rpc.write(
+              "delete",
+              KVGrpc.getDeleteRangeMethod(),
+              response -> Messages.toWire(response.getHeader())));
   private static final Rpc<TxnRequest, io.etcd.jetcd.api.TxnResponse> TXN =
-      Rpc.write("txn", KVGrpc.getTxnMethod(), response -> Messages.toWire(response.getHeader()));
+      Messages.examined(
+          dev.rondo.etcd.wire.TxnRequest.parser(),
+          Rpc.write(
+              "txn", KVGrpc.getTxnMethod(), response -> Messages.toWire(response.getHeader())));
   private static final Rpc<TxnRequest, io.etcd.jetcd.api.TxnResponse> READ_TXN =
-      Rpc.read("txn", KVGrpc.getTxnMethod(), response -> Messages.toWire(response.getHeader()));
+      Messages.examined(
+          dev.rondo.etcd.wire.TxnRequest.parser(),
+          Rpc.read(
+              "txn", KVGrpc.getTxnMethod(), response -> Messages.toWire(response.getHeader())));
 
   private final JetcdCalls calls;
   private final JetcdCalls idempotent;

@@ -9,6 +9,7 @@ import dev.rondo.etcd.balancer.internal.ChainedCall;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.jetcd.call.Messages;
+import dev.rondo.etcd.jetcd.call.WatchBarrier;
 import dev.rondo.etcd.lease.AsyncLeaseClient;
 import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.lease.LeaseGrant;
@@ -33,15 +34,35 @@ import org.jspecify.annotations.Nullable;
 /** Leases. */
 final class BridgedLease implements Lease {
   private static final String GRANT = "lease grant";
-  private static final String REVOKE = "lease revoke";
+  private static final Rpc<LeaseRevokeRequest, io.etcd.jetcd.api.LeaseRevokeResponse> REVOKE =
+      Messages.examined(
+          dev.rondo.etcd.wire.LeaseRevokeRequest.parser(),
+          Rpc.repeatable("lease revoke", LeaseGrpc.getLeaseRevokeMethod(), Messages::headerOf));
+  private static final Rpc<LeaseTimeToLiveRequest, io.etcd.jetcd.api.LeaseTimeToLiveResponse>
+      TIME_TO_LIVE =
+          Messages.examined(
+              dev.rondo.etcd.wire.LeaseTimeToLiveRequest.parser(),
+              Rpc.read(
+                  "lease time to live", LeaseGrpc.getLeaseTimeToLiveMethod(), Messages::headerOf));
+  private static final Rpc<LeaseKeepAliveRequest, io.etcd.jetcd.api.LeaseKeepAliveResponse>
+      KEEP_ALIVE =
+          Messages.examined(
+              dev.rondo.etcd.wire.LeaseKeepAliveRequest.parser(),
+              Rpc.repeatable(
+                  "lease keep alive", LeaseGrpc.getLeaseKeepAliveMethod(), Messages::headerOf));
 
   private final JetcdCalls calls;
+  private final JetcdCalls revocations; // they delete keys, which a watch may be meant to see
   private final AsyncLeaseClient leases;
+  private final AsyncLeaseClient renewals;
   private final OpenStreams<KeepAlive> keepAlives = new OpenStreams<>();
 
-  BridgedLease(Connection connection, JetcdCalls calls) {
+  BridgedLease(
+      Connection connection, JetcdCalls calls, WatchBarrier barrier, Duration firstRenewal) {
     this.calls = calls;
-    this.leases = LeaseClient.over(connection).async().with(calls::useOwnThreads);
+    this.revocations = calls.behind(barrier);
+    this.leases = LeaseClient.over(connection).async().with(calls.forClients());
+    this.renewals = leases.with(call -> call.timeout(firstRenewal).waitForReady(true));
   }
 
   @Override
@@ -83,17 +104,17 @@ final class BridgedLease implements Lease {
 
   @Override
   public CompletableFuture<LeaseRevokeResponse> revoke(long leaseId) {
-    return calls.start(
+    return revocations.start(
         () -> {
           CompletableFuture<LeaseRevokeResponse> sent =
               calls
                   .direct()
                   .call(
-                      Rpc.repeatable(REVOKE, LeaseGrpc.getLeaseRevokeMethod(), Messages::headerOf),
+                      REVOKE,
                       LeaseRevokeRequest.newBuilder().setID(leaseId).build(),
                       LeaseRevokeResponse::new);
           return ChainedCall.of(
-              REVOKE,
+              REVOKE.operation(),
               sent,
               (response, failure) ->
                   wasRevokedByLostAttempt(failure) ? revokedWithoutHeader() : sent);
@@ -114,7 +135,7 @@ final class BridgedLease implements Lease {
   @Override
   public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(long leaseId, LeaseOption option) {
     return calls.call(
-        Rpc.read("lease time to live", LeaseGrpc.getLeaseTimeToLiveMethod(), Messages::headerOf),
+        TIME_TO_LIVE,
         LeaseTimeToLiveRequest.newBuilder().setID(leaseId).setKeys(option.isAttachedKeys()).build(),
         LeaseTimeToLiveResponse::new);
   }
@@ -122,7 +143,7 @@ final class BridgedLease implements Lease {
   @Override
   public CompletableFuture<LeaseKeepAliveResponse> keepAliveOnce(long leaseId) {
     return calls.call(
-        Rpc.repeatable("lease keep alive", LeaseGrpc.getLeaseKeepAliveMethod(), Messages::headerOf),
+        KEEP_ALIVE,
         LeaseKeepAliveRequest.newBuilder().setID(leaseId).build(),
         BridgedLease::renewed);
   }
@@ -140,7 +161,7 @@ final class BridgedLease implements Lease {
     if (!keepAlives.add(keepAlive)) {
       throw EtcdExceptionFactory.newClosedLeaseClientException();
     }
-    keepAlive.start(leases, LeaseId.of(leaseId), calls.threads());
+    keepAlive.start(renewals, LeaseId.of(leaseId), calls.threads());
     return keepAlive;
   }
 

@@ -30,7 +30,9 @@ final class BridgedLock implements Lock {
   @Override
   public CompletableFuture<LockResponse> lock(ByteSequence name, long leaseId) {
     Bytes queue = Messages.bytes(namespace.concat(name));
-    return calls.start(() -> queues.enter(queue, LeaseId.of(leaseId), null, this::locked));
+    return calls
+        .withoutTimeout()
+        .start(() -> queues.enter(queue, LeaseId.of(leaseId), null, this::locked));
   }
 
   private LockResponse locked(QueueHead own) {

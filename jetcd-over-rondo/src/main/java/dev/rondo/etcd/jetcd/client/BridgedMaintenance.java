@@ -115,8 +115,11 @@ final class BridgedMaintenance implements Maintenance {
   private <T> CompletableFuture<T> at(
       String target, JetcdCalls calls, Function<Calls, CompletableFuture<T>> call) {
     List<String> addresses = GrpcTarget.parse(target).addresses();
+    // A call that is bound to an endpoint does not wait for it to connect, but jetcd's does.
+    boolean waitsForMember = calls.direct().settings().isDropIn();
     Optional<Endpoint> known =
         connection.endpoints().stream()
+            .filter(status -> !waitsForMember || status.state() == EndpointStatus.State.CONNECTED)
             .map(EndpointStatus::endpoint)
             .filter(endpoint -> addresses.contains(endpoint.authority()))
             .findFirst();
@@ -138,8 +141,10 @@ final class BridgedMaintenance implements Maintenance {
   @Override
   public CompletableFuture<Long> snapshot(OutputStream destination) {
     requireNonNull(destination, "destination");
-    return anyMember.start(
-        () -> SnapshotStream.start(anyMember, piece -> piece.getBlob().writeTo(destination)));
+    return anyMember
+        .withoutTimeout()
+        .start(
+            () -> SnapshotStream.start(anyMember, piece -> piece.getBlob().writeTo(destination)));
   }
 
   @Override
@@ -147,6 +152,7 @@ final class BridgedMaintenance implements Maintenance {
     SnapshotStream.PieceConsumer consumer = observer::onNext;
     var unused =
         anyMember
+            .withoutTimeout()
             .start(() -> SnapshotStream.start(anyMember, consumer))
             .whenComplete(
                 (size, failure) ->

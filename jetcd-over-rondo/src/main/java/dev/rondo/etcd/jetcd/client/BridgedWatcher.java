@@ -32,6 +32,12 @@ import org.jspecify.annotations.Nullable;
 
 /** One watch, which passes Rondo's batches on as jetcd's responses. */
 final class BridgedWatcher implements Watcher, WatchListener {
+  /** A watch may keep this much of the heap for a slow listener. More stays on the server. */
+  private static final long BACKLOG_BYTES = Runtime.getRuntime().maxMemory() / 8;
+
+  /** What an event takes besides its key and its value. */
+  private static final int EVENT_BYTES = 256;
+
   private final OpenStreams<Watcher> open;
   private final WatchOption option;
   private final ByteSequence namespace;
@@ -55,9 +61,6 @@ final class BridgedWatcher implements Watcher, WatchListener {
         range(key)
             .map(range -> starter.start(range, this::options, this, ended))
             .orElseGet(() -> CompletableFuture.failedFuture(emptyRange()));
-    if (option.getRevision() <= 0) {
-      starter.await(created);
-    }
     var unused = created.whenCompleteAsync(this::announce, starter.threads());
   }
 
@@ -82,6 +85,8 @@ final class BridgedWatcher implements Watcher, WatchListener {
 
   private void options(WatchOptions options) {
     options.startRevision(Wire.revision(option.getRevision()));
+    options.bufferBytes(BACKLOG_BYTES);
+    options.bufferEvents((int) Math.min(BACKLOG_BYTES / EVENT_BYTES, Integer.MAX_VALUE / 2));
     options.progressNotify(); // for requestProgress, too
     if (option.isPrevKV()) {
       options.prevKv();

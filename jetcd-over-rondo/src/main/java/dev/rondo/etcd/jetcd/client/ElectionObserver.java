@@ -60,7 +60,6 @@ final class ElectionObserver implements WatchListener {
               fail(failure);
               return null;
             });
-    starter.await(created);
   }
 
   @Override

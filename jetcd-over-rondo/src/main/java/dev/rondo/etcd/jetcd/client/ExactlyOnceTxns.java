@@ -4,8 +4,8 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.ChainedCall;
-import dev.rondo.etcd.balancer.internal.MessageCopies;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
+import dev.rondo.etcd.jetcd.call.Messages;
 import dev.rondo.etcd.kv.write.Guards;
 import dev.rondo.etcd.kv.write.WriteSender;
 import io.etcd.jetcd.ByteSequence;
@@ -100,7 +100,7 @@ final class ExactlyOnceTxns {
       String operation, TxnRequest txn, Function<TxnResponse, T> result) {
     return sender.send(
         operation,
-        MessageCopies.as(dev.rondo.etcd.wire.TxnRequest.parser(), txn),
-        response -> result.apply(MessageCopies.as(TxnResponse.parser(), response)));
+        Messages.as(dev.rondo.etcd.wire.TxnRequest.parser(), txn),
+        response -> result.apply(Messages.as(TxnResponse.parser(), response)));
   }
 }

@@ -3,6 +3,7 @@ package dev.rondo.etcd.jetcd.client;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.jetcd.call.FailureStyle;
 import dev.rondo.etcd.jetcd.call.Messages;
 import dev.rondo.etcd.lease.AsyncLeaseClient;
@@ -16,12 +17,14 @@ import io.etcd.jetcd.support.CloseableClient;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** Renews one lease, and tells an observer. Closing it tells nothing. */
 final class KeepAlive implements CloseableClient {
   private final OpenStreams<KeepAlive> open;
   private final StreamObserver<LeaseKeepAliveResponse> observer;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private volatile boolean isClosed; // by the program, which may do that in onError
 
   KeepAlive(OpenStreams<KeepAlive> open, StreamObserver<LeaseKeepAliveResponse> observer) {
     this.open = open;
@@ -34,9 +37,7 @@ final class KeepAlive implements CloseableClient {
 
   void start(AsyncLeaseClient leases, LeaseId id, Executor threads) {
     CompletableFuture<KeptLease> kept =
-        id.isNone()
-            ? CompletableFuture.failedFuture(notFound())
-            : leases.with(call -> call.waitForReady(true)).keep(id);
+        id.isNone() ? CompletableFuture.failedFuture(notFound()) : leases.keep(id);
     CompletableFuture<?> unused = ended.thenRun(() -> kept.cancel(true));
     unused =
         kept.whenCompleteAsync(
@@ -53,7 +54,7 @@ final class KeepAlive implements CloseableClient {
   private void notRenewed(Throwable failure) {
     if (failure instanceof EtcdException known
         && known.code().category() == Code.Category.RETRY_LATER) {
-      timedOut();
+      timedOut(known);
     } else {
       fail(FailureStyle.forListener(failure));
     }
@@ -81,14 +82,27 @@ final class KeepAlive implements CloseableClient {
   private void changed(LeaseStatus status) {
     switch (status.state()) {
       case ACTIVE, AT_RISK -> {}
-      case EXPIRED_UNCONFIRMED -> timedOut();
+      case EXPIRED_UNCONFIRMED -> timedOut(status.reason().orElse(null));
       case LOST -> fail(notFound());
       case CLOSED -> clientClosed();
     }
   }
 
-  private void timedOut() {
-    end(() -> observer.onCompleted());
+  /** jetcd calls both in an outage, and programs register anew in either. */
+  private void timedOut(@Nullable EtcdException reason) {
+    String detail =
+        "the lease was not renewed in time" + (reason == null ? "" : ": " + reason.reason());
+    Throwable failure =
+        FailureStyle.forListener(
+            EtcdException.of(
+                Code.UNAVAILABLE, WriteOutcome.NOT_APPLIED, "lease keep alive", detail, reason));
+    end(
+        () -> {
+          Callbacks.run(() -> observer.onError(failure));
+          if (!isClosed) {
+            observer.onCompleted();
+          }
+        });
   }
 
   void clientClosed() {
@@ -101,6 +115,7 @@ final class KeepAlive implements CloseableClient {
 
   @Override
   public void close() {
+    isClosed = true;
     end(() -> {});
   }
 

@@ -3,11 +3,12 @@ package dev.rondo.etcd.jetcd.client;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Connection;
-import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.jetcd.call.FailureStyle;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.jetcd.call.StartingWatches;
+import dev.rondo.etcd.jetcd.call.WatchBarrier;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.watch.Watch;
@@ -17,14 +18,8 @@ import dev.rondo.etcd.kv.watch.WatchOptions;
 import io.etcd.jetcd.common.exception.ErrorCode;
 import io.etcd.jetcd.common.exception.EtcdExceptionFactory;
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -33,24 +28,19 @@ import java.util.function.Supplier;
  * has neither. Safe for use by many threads.
  */
 final class WatchStarter {
-  private static final Duration MAX_WAIT = Duration.ofSeconds(5);
-  private static final long POLL_MILLIS = 20;
-  private static final long RETRY_MILLIS = 500;
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
-  private final Connection connection;
   private final JetcdCalls calls;
+  private final WatchBarrier barrier;
   private final AsyncKvClient kv;
 
-  /** The last watch that was waited for in vain. Until it exists, nobody waits for another one. */
-  private volatile Future<?> overdue = CompletableFuture.completedFuture(null);
-
-  WatchStarter(Connection connection, JetcdCalls calls) {
-    this.connection = connection;
+  WatchStarter(Connection connection, JetcdCalls calls, WatchBarrier barrier) {
+    this.barrier = barrier;
     this.calls = calls;
     this.kv =
         KvClient.over(connection)
             .async()
-            .with(calls::useOwnThreads)
+            .with(calls.forClients())
             .with(call -> call.timeout(JetcdCalls.NO_TIMEOUT).waitForReady(true));
   }
 
@@ -60,7 +50,8 @@ final class WatchStarter {
   }
 
   /**
-   * Creates a watch, however long the cluster is away.
+   * Creates a watch, however long the cluster is away. If it has no start revision, later calls
+   * wait for it.
    *
    * @param ended closes the watch when it completes
    */
@@ -70,12 +61,15 @@ final class WatchStarter {
       WatchListener listener,
       CompletableFuture<?> ended) {
     CompletableFuture<Watch> created = new CompletableFuture<>();
-    attempt(() -> kv.watch(range, options, listener), created);
+    CompletableFuture<Watch> first = attempt(() -> kv.watch(range, options, listener), created);
+    if (WatchOptions.of(options).startRevision().equals(Revision.NONE)) {
+      barrier.await(first);
+    }
     var unused = ended.thenRun(() -> StartingWatches.close(created));
     return created;
   }
 
-  private void attempt(
+  private CompletableFuture<Watch> attempt(
       Supplier<CompletableFuture<Watch>> creation, CompletableFuture<Watch> created) {
     CompletableFuture<Watch> attempt = creation.get();
     // Either of them ends this stage, so that failed attempts leave nothing behind.
@@ -87,9 +81,12 @@ final class WatchStarter {
                     created.complete(attempt.join());
                   } else if (failure.getCause() instanceof EtcdException known
                       && known.code().category() == Code.Category.RETRY_LATER) {
-                    CompletableFuture.delayedExecutor(
-                            RETRY_MILLIS, TimeUnit.MILLISECONDS, threads())
-                        .execute(() -> attempt(creation, created));
+                    calls.after(
+                        RETRY_DELAY,
+                        threads(),
+                        () -> {
+                          var unusedAttempt = attempt(creation, created);
+                        });
                   } else {
                     created.completeExceptionally(failure.getCause());
                   }
@@ -97,40 +94,7 @@ final class WatchStarter {
                     StartingWatches.close(attempt);
                   }
                 });
-  }
-
-  /** Waits for a watch, so that it sees what the caller writes next. Returns early in an outage. */
-  void await(CompletableFuture<Watch> created) {
-    long start = System.nanoTime();
-    while (overdue.isDone() && !endsSoon(created)) {
-      if (isOutage() || System.nanoTime() - start > MAX_WAIT.toNanos()) {
-        overdue = created;
-      }
-    }
-  }
-
-  private static boolean endsSoon(CompletableFuture<Watch> created) {
-    try {
-      created.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
-      return false;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException | CancellationException e) {
-      // The listener is told.
-    }
-    return true;
-  }
-
-  /** Unlike {@link Connection#outageReason}, this is false during the first attempts to connect. */
-  private boolean isOutage() {
-    List<EndpointStatus> endpoints = connection.endpoints();
-    return !endpoints.isEmpty()
-        && endpoints.stream()
-            .allMatch(
-                each ->
-                    each.state() != EndpointStatus.State.CONNECTED
-                        && each.lastFailure().isPresent());
+    return attempt;
   }
 
   /** Returns what a listener is told when its watch has ended by itself. */

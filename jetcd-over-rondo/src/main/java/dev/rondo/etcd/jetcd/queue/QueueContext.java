@@ -1,8 +1,10 @@
 package dev.rondo.etcd.jetcd.queue;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.jetcd.call.StartingWatches;
 import dev.rondo.etcd.kv.AsyncKvClient;
@@ -13,27 +15,39 @@ import dev.rondo.etcd.kv.watch.WatchListener;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * What the queues of a client share.
  *
  * @param kv completes its futures and calls its listeners in {@code tasks}
  * @param tasks run one at a time, and are the only ones to use the state of the queues
- * @param isWaitForReady whether new callers wait while the cluster is away
+ * @param calls those of the program
  */
-record QueueContext(AsyncKvClient kv, Executor tasks, boolean isWaitForReady) {
+record QueueContext(AsyncKvClient kv, Executor tasks, JetcdCalls calls) {
+  /** Returns whether new callers wait while the cluster is away. */
+  boolean isWaitForReady() {
+    return calls.direct().settings().isWaitForReady();
+  }
+
+  /** Returns the latest known state of the store. */
+  RestoreDetector.StorePosition store() {
+    return calls.direct().history().latest();
+  }
+
+  /** Returns a client with the limits that the program has for its calls. */
+  AsyncKvClient programsKv() {
+    CallSettings given = calls.direct().settings();
+    return kv.with(call -> call.timeout(given.timeout()).dropIn(given.isDropIn()));
+  }
+
   /** Returns a client whose calls outlast any outage. */
   AsyncKvClient patientKv() {
     return kv.with(call -> call.timeout(JetcdCalls.NO_TIMEOUT).waitForReady(true).idempotent(true));
   }
 
-  /**
-   * Runs a task after {@code delay}. The scheduler of the connection would drop it at a close, and
-   * leave callers waiting.
-   */
+  /** Runs a task after {@code delay}, or when the connection is closed. */
   void after(Duration delay, Runnable task) {
-    CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, tasks).execute(task);
+    calls.after(delay, tasks, task);
   }
 
   /**

@@ -56,6 +56,7 @@ final class QueueWait {
       CompletableFuture.completedFuture(null); // of the key before this one
   private @Nullable Bytes value;
   private Revision created = Revision.NONE;
+  private int epoch; // of the store when the key was asked for
   private boolean isStarted;
   private boolean mayHavePut;
 
@@ -132,12 +133,15 @@ final class QueueWait {
       end();
       return;
     }
+    epoch = context.store().epoch();
     Op put = Op.put(key, value == null ? Bytes.EMPTY : value, options -> options.lease(lease));
     Txn txn =
         Txn.when(Compare.missing(key))
             .then(newest(Revision.NONE), put, Op.get(key))
             .orElse(Op.get(key));
-    send(context.kv(), txn, this::joined, this::notJoined);
+    // If callers are told of a timeout, it must be their own.
+    AsyncKvClient kv = context.isWaitForReady() ? context.kv() : context.programsKv();
+    send(kv, txn, this::joined, this::notJoined);
   }
 
   private void joined(TxnResult result) {
@@ -153,9 +157,22 @@ final class QueueWait {
   }
 
   private void notJoined(Throwable failure) {
-    if (!(failure instanceof EtcdException known)
-        || known.code().category() != Code.Category.RETRY_LATER) {
+    if (!(failure instanceof EtcdException known)) {
       fail(failure);
+      return;
+    }
+    if (known.code().category() != Code.Category.RETRY_LATER) {
+      failCallers(failure);
+      hasNewCaller = false;
+      if (mayHavePut || known.outcome() == WriteOutcome.UNKNOWN) {
+        send(
+            context.patientKv(),
+            Txn.of(Op.get(key)),
+            this::foundLeftover,
+            unread -> endUnlessWanted());
+      } else {
+        end();
+      }
       return;
     }
     // If etcd has refused the put, a proxy may have sent it before.
@@ -167,6 +184,23 @@ final class QueueWait {
       failCallers(failure);
     }
     context.after(RETRY_DELAY, this::start);
+  }
+
+  /** Handles what a put has left whose callers were told of a failure. */
+  private void foundLeftover(TxnResult result) {
+    for (KeyValue own : result.get(0).kvs()) {
+      created = own.createRevision();
+      isRemovable |= created.compareTo(newestHeld) > 0;
+    }
+    endUnlessWanted();
+  }
+
+  private void endUnlessWanted() {
+    if (hasNewCaller) {
+      start();
+    } else {
+      end();
+    }
   }
 
   /** Reads the newest key that was created up to a revision; {@code NONE} for no limit. */
@@ -199,7 +233,7 @@ final class QueueWait {
 
   private void keyLost() {
     isRemovable = false;
-    if (hasNewCaller) {
+    if (hasNewCaller || epoch != context.store().epoch()) { // a restore takes keys of live leases
       start();
     } else { // with the text of etcd's lock service, which programs look for
       fail(JetcdCalls.refusal(Code.UNKNOWN, "lock", "mutex: session is expired"));

@@ -9,6 +9,7 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.ChainedCall;
 import dev.rondo.etcd.balancer.internal.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
@@ -60,8 +61,8 @@ public final class Queues {
     Executor tasks = new SerialExecutor(calls.threads());
     AsyncKvClient kv =
         KvClient.over(connection).async().with(call -> call.executor(tasks).idempotent(false));
-    context = new QueueContext(kv, tasks, calls.direct().settings().isWaitForReady());
-    leases = LeaseClient.over(connection).async().with(calls::useOwnThreads);
+    context = new QueueContext(kv, tasks, calls);
+    leases = LeaseClient.over(connection).async().with(calls.forClients());
     removals = new KeyRemovals(context);
   }
 
@@ -111,13 +112,19 @@ public final class Queues {
     return own;
   }
 
+  /** After a restore from a backup, new keys get revisions again that callers have had. */
+  private Revision newestHeld() {
+    Revision store = Wire.revision(context.store().revision());
+    return Collections.min(List.of(newestHeld, store));
+  }
+
   /** Callers with the same lease have the same key, and so share one wait. */
   private QueueWait waitOf(KeyRange queue, LeaseId lease) {
     Bytes key = queue.start().append(Bytes.utf8(Long.toString(lease.value(), 16)));
     return waits.computeIfAbsent(
         key,
         absent -> {
-          QueueWait wait = new QueueWait(context, removals, queue, key, lease, newestHeld);
+          QueueWait wait = new QueueWait(context, removals, queue, key, lease, newestHeld());
           var unused = wait.ended().thenRun(() -> waits.remove(key));
           return wait;
         });
@@ -129,12 +136,16 @@ public final class Queues {
    * @param created the create revision that the key must have; null for any
    */
   public CompletableFuture<ResponseHeader> leave(Bytes key, @Nullable Revision created) {
-    return key.isEmpty() ? emptyKey() : inTask(() -> removals.remove(context.kv(), key, created));
+    // It is safe to retry, so it need not wait for a member that has stalled.
+    AsyncKvClient kv = context.programsKv().with(call -> call.dropIn(false));
+    return key.isEmpty() ? emptyKey() : inTask(() -> removals.remove(kv, key, created));
   }
 
   /** Changes the value of a key if it has this create revision. */
   public CompletableFuture<TxnResult> update(Bytes key, Revision created, Bytes value) {
-    return key.isEmpty() ? emptyKey() : context.kv().txn(QueueWait.update(key, created, value));
+    return key.isEmpty()
+        ? emptyKey()
+        : context.programsKv().txn(QueueWait.update(key, created, value));
   }
 
   private static <T> CompletableFuture<T> emptyKey() {
@@ -146,7 +157,9 @@ public final class Queues {
   public CompletableFuture<Optional<QueueHead>> head(Bytes name) {
     return ChainedCall.map(
         "leader",
-        context.kv().get(keys(name), get -> get.sort(SortTarget.CREATE, SortOrder.ASCEND).limit(1)),
+        context
+            .programsKv()
+            .get(keys(name), get -> get.sort(SortTarget.CREATE, SortOrder.ASCEND).limit(1)),
         found -> found.kvs().stream().findAny().map(kv -> new QueueHead(found.header(), kv)));
   }
 

@@ -9,6 +9,7 @@ import dev.rondo.etcd.balancer.DnsSrv;
 import dev.rondo.etcd.balancer.Tls;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.grpc.NettySslContext;
+import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import io.etcd.jetcd.ClientBuilder;
 import io.grpc.CallOptions;
@@ -24,17 +25,17 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Turns jetcd's builder into Rondo's. */
 public final class BuilderSettings {
-  /** A shorter {@code retryMaxDuration} is meant against retries, and would fail first attempts. */
-  static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
+  // gRPC's limit and default for pings
+  private static final Duration MIN_KEEPALIVE_TIME = Duration.ofSeconds(10);
+  private static final Duration DEFAULT_KEEPALIVE_TIMEOUT = Duration.ofSeconds(20);
 
-  private static final String EXACTLY_ONCE = "rondo.jetcd.exactlyOnce";
-  private static final String SLOT_PREFIX = "rondo.jetcd.slotPrefix";
+  /** How often Rondo probes an unused connection in any case. */
+  private static final Duration MAX_KEEP_WARM = Duration.ofMinutes(1);
 
   private BuilderSettings() {}
 
@@ -45,7 +46,10 @@ public final class BuilderSettings {
     }
     GrpcTarget target = GrpcTarget.parse(from.target());
     ConnectionBuilder<Connection> to =
-        Connection.builder().calls(call -> calls(from, call)).grpc(tuning(from));
+        Connection.builder()
+            .calls(call -> calls(from, call))
+            .grpc(tuning(from))
+            .dropIn(dropIn(from, target));
     if (target.isSrv()) {
       to.discover(
           DnsSrv.builderForName(target.path()).plaintext(from.sslContext() == null).build());
@@ -61,20 +65,38 @@ public final class BuilderSettings {
     if (from.maxInboundMessageSize() != null) {
       to.maxResponseBytes(from.maxInboundMessageSize());
     }
-    addSystemProperties(to);
+    BridgeProperties.slotPrefix().ifPresent(to::slotPrefix);
     UnusedSettings.log(from, target);
     return to;
   }
 
-  /** Adds what jetcd's builder has no method for. */
-  private static void addSystemProperties(ConnectionBuilder<?> to) {
-    String exactlyOnce = System.getProperty(EXACTLY_ONCE, "false").strip();
-    if (!exactlyOnce.matches("(?i)true|false|")) {
-      throw new IllegalArgumentException(
-          EXACTLY_ONCE + " must be true or false, was " + exactlyOnce);
+  private static DropInSettings dropIn(ClientBuilder from, GrpcTarget target) {
+    Duration quiet =
+        from.keepaliveTime() == null
+            ? JetcdCalls.NO_TIMEOUT
+            : JetcdCalls.validTimeout(
+                Collections.max(List.of(MIN_KEEPALIVE_TIME, from.keepaliveTime())));
+    Duration ping =
+        JetcdCalls.validTimeout(
+            Objects.requireNonNullElse(from.keepaliveTimeout(), DEFAULT_KEEPALIVE_TIMEOUT));
+    Duration keepWarm =
+        Objects.equals(from.keepaliveWithoutCalls(), true)
+            ? Collections.min(List.of(quiet, MAX_KEEP_WARM))
+            : MAX_KEEP_WARM;
+    String authority = authority(from, target);
+    RetrySettings retries = RetrySettings.of(from);
+    return new DropInSettings(
+        quiet.plus(ping),
+        keepWarm,
+        authority.isEmpty() ? null : checked(authority),
+        () -> retries.limit(System::nanoTime));
+  }
+
+  private static String checked(String authority) {
+    if (!authority.matches("([\\w.~-]+|\\[[\\p{XDigit}:.]+])(:\\d{1,5})?")) {
+      throw new IllegalArgumentException("authority must be a host, with or without a port");
     }
-    to.calls(call -> call.exactlyOnce(!exactlyOnce.equalsIgnoreCase("false")));
-    Optional.ofNullable(System.getProperty(SLOT_PREFIX)).ifPresent(to::slotPrefix);
+    return authority;
   }
 
   static boolean hasLogin(ClientBuilder from) {
@@ -82,15 +104,11 @@ public final class BuilderSettings {
         .allMatch(part -> part != null && !part.isEmpty());
   }
 
-  private static void calls(ClientBuilder from, CallSettings.Builder to) {
-    to.waitForReady(from.waitForReady());
-    if (from.retryMaxDuration() != null) {
-      to.timeout(
-          JetcdCalls.validTimeout(Collections.max(List.of(MIN_TIMEOUT, from.retryMaxDuration()))));
-    }
-    if (from.executorService() != null) {
-      to.executor(from.executorService());
-    }
+  /** Leaves the timeout alone, which is also that of the connection's own calls. */
+  static void calls(ClientBuilder from, CallSettings.Builder to) {
+    to.waitForReady(from.waitForReady())
+        .exactlyOnce(BridgeProperties.isExactlyOnce())
+        .executor(from.executorService());
   }
 
   private static Tls tls(ClientBuilder from, GrpcTarget target) {
@@ -103,7 +121,7 @@ public final class BuilderSettings {
   }
 
   /** Returns the name that stands for all members; empty if there is none. */
-  static String authority(ClientBuilder from, GrpcTarget target) {
+  private static String authority(ClientBuilder from, GrpcTarget target) {
     return Objects.toString(from.authority(), target.isDns() ? "" : target.authority());
   }
 
@@ -112,6 +130,9 @@ public final class BuilderSettings {
     interceptors(from.headers(), from.interceptors()).forEach(tuning::interceptor);
     interceptors(from.authHeaders(), from.authInterceptors())
         .forEach(each -> tuning.interceptor(new LoginInterceptor(each)));
+    if (from.interceptors() != null || from.authInterceptors() != null) {
+      tuning.interceptor(new JetcdMessageInterceptor()); // the last one is called first
+    }
     return tuning.build();
   }
 

@@ -3,7 +3,6 @@ package dev.rondo.etcd.jetcd.settings;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -15,21 +14,11 @@ import org.slf4j.LoggerFactory;
 final class UnusedSettings {
   private static final Logger log = LoggerFactory.getLogger(Client.class);
 
-  private static final String RETRIES =
-      "calls are retried until their timeout, which retryMaxDuration sets";
-  private static final String PROBES = "an endpoint that does not respond is probed and avoided";
-
   private record Unused(String name, Function<ClientBuilder, Object> value, String instead) {}
 
   private static final List<Unused> UNUSED =
       List.of(
-          new Unused("retryDelay", ClientBuilder::retryDelay, RETRIES),
-          new Unused("retryMaxDelay", ClientBuilder::retryMaxDelay, RETRIES),
-          new Unused("retryMaxAttempts", ClientBuilder::retryMaxAttempts, RETRIES),
-          new Unused("retryChronoUnit", ClientBuilder::retryChronoUnit, RETRIES),
-          new Unused("keepaliveTime", ClientBuilder::keepaliveTime, PROBES),
-          new Unused("keepaliveTimeout", ClientBuilder::keepaliveTimeout, PROBES),
-          new Unused("keepaliveWithoutCalls", ClientBuilder::keepaliveWithoutCalls, PROBES),
+          new Unused("retryDelay", ClientBuilder::retryDelay, "calls are retried sooner"),
           new Unused(
               "loadBalancerPolicy",
               ClientBuilder::loadBalancerPolicy,
@@ -37,7 +26,7 @@ final class UnusedSettings {
           new Unused(
               "connectTimeout",
               ClientBuilder::connectTimeout,
-              "calls wait for any endpoint until their timeout"),
+              "an endpoint has three seconds, and is then tried again"),
           new Unused(
               "lazyInitialization",
               ClientBuilder::lazyInitialization,
@@ -52,10 +41,6 @@ final class UnusedSettings {
       if (!Objects.equals(setting.value.apply(builder), setting.value.apply(defaults))) {
         log.warn("{} has no effect over Rondo: {}", setting.name, setting.instead);
       }
-    }
-    Duration timeout = builder.retryMaxDuration();
-    if (timeout != null && timeout.compareTo(BuilderSettings.MIN_TIMEOUT) < 0) {
-      log.warn("retryMaxDuration is the timeout of a call, and is raised to one second");
     }
     if (!BuilderSettings.hasLogin(builder)
         && (builder.user() != null || builder.password() != null)) {
@@ -77,9 +62,6 @@ final class UnusedSettings {
     if (Stream.concat(Stream.of(target.scheme()), builder.endpoints().stream().map(URI::getScheme))
         .anyMatch("https"::equalsIgnoreCase)) {
       log.warn("https endpoints are used without TLS, as by jetcd: set an sslContext");
-    }
-    if (!BuilderSettings.authority(builder, target).isEmpty()) {
-      log.warn("authority has no effect over Rondo without an sslContext");
     }
   }
 }

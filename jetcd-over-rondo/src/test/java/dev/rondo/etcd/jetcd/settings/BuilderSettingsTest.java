@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.rondo.etcd.testing.CapturedLog;
+import dev.rondo.etcd.testing.SystemProperty;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
@@ -16,7 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a setting of jetcd's builder that does not work says so. */
 class BuilderSettingsTest {
@@ -31,14 +34,6 @@ class BuilderSettingsTest {
   static Stream<Arguments> unused() {
     return Stream.of(
         row("retryDelay has no effect", builder -> builder.retryDelay(1)),
-        row("retryMaxDelay has no effect", builder -> builder.retryMaxDelay(1)),
-        row("retryMaxAttempts has no effect", builder -> builder.retryMaxAttempts(0)),
-        row(
-            "retryChronoUnit has no effect",
-            builder -> builder.retryChronoUnit(ChronoUnit.SECONDS)),
-        row("keepaliveTime has no effect", builder -> builder.keepaliveTime(null)),
-        row("keepaliveTimeout has no effect", builder -> builder.keepaliveTimeout(Duration.ZERO)),
-        row("keepaliveWithoutCalls has no effect", builder -> builder.keepaliveWithoutCalls(false)),
         row(
             "loadBalancerPolicy has no effect",
             builder -> builder.loadBalancerPolicy("pick_first")),
@@ -46,8 +41,6 @@ class BuilderSettingsTest {
         row("lazyInitialization has no effect", builder -> builder.lazyInitialization(false)),
         row("useVertx has no effect", builder -> builder.useVertx()),
         row("discovery has no effect", builder -> builder.discovery(true)),
-        row("authority has no effect", builder -> builder.authority("name")),
-        row("raised to one second", builder -> builder.retryMaxDuration(Duration.ZERO)),
         row("does not log in", builder -> builder.password(TEXT)),
         row(
             "does not log in",
@@ -70,6 +63,43 @@ class BuilderSettingsTest {
   }
 
   @Test
+  void settingsThatWorkAreNotLogged() {
+    Client.builder()
+        .endpoints("http://127.0.0.1:1")
+        .retryMaxDuration(Duration.ZERO)
+        .retryMaxAttempts(Integer.MAX_VALUE)
+        .retryMaxDelay(Long.MAX_VALUE)
+        .retryChronoUnit(ChronoUnit.FOREVER)
+        .keepaliveTime(ChronoUnit.FOREVER.getDuration())
+        .keepaliveTimeout(null)
+        .keepaliveWithoutCalls(null)
+        .authority("[::1]:2379")
+        .build()
+        .close();
+
+    assertThat(lines()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"500ms,PT0.5S", "10s,PT10S", "' 2 M ',PT2M", "1h,PT1H", "PT1.5S,PT1.5S", "'',P365D"})
+  void aTimeoutIsReadAsPeopleWriteIt(String text, Duration timeout) {
+    try (var property = SystemProperty.set("rondo.jetcd.timeout", text)) {
+      assertThat(BridgeProperties.timeout()).isEqualTo(timeout);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"10", "0s", "-1s", "PT-1S", "ten"})
+  void anUnclearTimeoutIsRefused(String text) {
+    try (var property = SystemProperty.set("rondo.jetcd.timeout", text)) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(Client.builder().endpoints("http://etcd.test")::build)
+          .withMessageStartingWith("rondo.jetcd.timeout must be a time above zero, such as 500ms")
+          .withMessageEndingWith("was " + text);
+    }
+  }
+
+  @Test
   void whatCannotWorkIsRefusedWithoutItsPassword() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Client.builder().target("consul://etcd").build())
@@ -78,5 +108,9 @@ class BuilderSettingsTest {
         .isThrownBy(() -> Client.builder().endpoints("http://user:s3 cret@host"))
         .withMessageEndingWith("was \"...@host\"")
         .withNoCause();
+    assertThatIllegalArgumentException()
+        .isThrownBy(
+            Client.builder().endpoints("http://etcd.test").authority("me:s3cret@host")::build)
+        .withMessage("authority must be a host, with or without a port");
   }
 }

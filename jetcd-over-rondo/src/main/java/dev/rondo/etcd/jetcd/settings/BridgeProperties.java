@@ -1,0 +1,68 @@
+package dev.rondo.etcd.jetcd.settings;
+
+import dev.rondo.etcd.jetcd.call.JetcdCalls;
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The system properties for what jetcd's builder has no method for. */
+final class BridgeProperties {
+  private static final String EXACTLY_ONCE = "rondo.jetcd.exactlyOnce";
+  private static final String SLOT_PREFIX = "rondo.jetcd.slotPrefix";
+  private static final String TIMEOUT = "rondo.jetcd.timeout";
+
+  private static final Pattern TIME = Pattern.compile("(\\d{1,9}) ?(ms|s|m|h)");
+
+  private BridgeProperties() {}
+
+  static boolean isExactlyOnce() {
+    String text = System.getProperty(EXACTLY_ONCE, "false").strip();
+    if (!text.matches("(?i)true|false|")) {
+      throw new IllegalArgumentException(EXACTLY_ONCE + " must be true or false, was " + text);
+    }
+    return !text.equalsIgnoreCase("false");
+  }
+
+  static Optional<String> slotPrefix() {
+    return Optional.ofNullable(System.getProperty(SLOT_PREFIX));
+  }
+
+  static Duration timeout() {
+    String text = System.getProperty(TIMEOUT, "").strip();
+    if (text.isEmpty()) {
+      return JetcdCalls.NO_TIMEOUT;
+    }
+    return parse(text.toLowerCase(Locale.ROOT))
+        .filter(timeout -> timeout.compareTo(Duration.ZERO) > 0)
+        .map(JetcdCalls::validTimeout)
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    TIMEOUT
+                        + " must be a time above zero, such as 500ms, 10s, 2m or PT10S, was "
+                        + text));
+  }
+
+  private static Optional<Duration> parse(String text) {
+    Matcher time = TIME.matcher(text);
+    if (time.matches()) {
+      ChronoUnit unit =
+          switch (time.group(2)) {
+            case "ms" -> ChronoUnit.MILLIS;
+            case "s" -> ChronoUnit.SECONDS;
+            case "m" -> ChronoUnit.MINUTES;
+            default -> ChronoUnit.HOURS;
+          };
+      return Optional.of(Duration.of(Long.parseLong(time.group(1)), unit));
+    }
+    try {
+      return Optional.of(Duration.parse(text));
+    } catch (DateTimeParseException e) {
+      return Optional.empty();
+    }
+  }
+}

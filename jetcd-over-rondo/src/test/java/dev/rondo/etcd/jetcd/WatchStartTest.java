@@ -1,0 +1,141 @@
+package dev.rondo.etcd.jetcd;
+
+import static dev.rondo.etcd.jetcd.ScriptedMember.KEY;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.SystemProperty;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.WatchGrpc;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests that a new watch holds back the later calls of its client, and not its caller. */
+@Timeout(120)
+class WatchStartTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  @RegisterExtension final ScriptedMember member = new ScriptedMember();
+  private final ScriptedServer server = member.server;
+
+  @BeforeEach
+  void leaveWatchesWaiting() {
+    server.on(WatchGrpc.getWatchMethod(), (request, call) -> {});
+  }
+
+  private void createFirstWatch() {
+    server.awaitReceived(WatchGrpc.getWatchMethod(), 1);
+    var stream = server.calls(WatchGrpc.getWatchMethod()).get(0);
+    stream.send(ScriptedMember.created(stream.requests().get(0)));
+  }
+
+  private static ByteSequence bytes(int number) {
+    return ByteSequence.from(Integer.toString(number), UTF_8);
+  }
+
+  @Test
+  void laterWritesAreSentOnceTheWatchExists() {
+    Client client = member.connect();
+    client.getWatchClient().watch(KEY, response -> {});
+    List<CompletableFuture<?>> puts = new ArrayList<>();
+    for (int number = 0; number < 20; number++) {
+      puts.add(client.getKVClient().put(KEY, bytes(number)));
+    }
+    puts.remove(0).cancel(true);
+    client.getMaintenanceClient().statusMember(server.endpoint()).join(); // is not held back
+    assertThat(server.received(KVGrpc.getPutMethod())).isEmpty();
+
+    createFirstWatch();
+
+    puts.forEach(CompletableFuture::join);
+    assertThat(server.received(KVGrpc.getPutMethod()))
+        .map(put -> Integer.valueOf(put.getValue().toStringUtf8()))
+        .containsExactlyInAnyOrderElementsOf(IntStream.range(1, 20).boxed().toList());
+  }
+
+  @Test
+  void watchesDoNotWaitForEachOther() {
+    Client client = member.connect();
+    for (int number = 0; number < 200; number++) {
+      client.getWatchClient().watch(bytes(number), response -> {});
+    }
+
+    createFirstWatch(); // shows that the server takes the ids of the client
+
+    server.awaitReceived(WatchGrpc.getWatchMethod(), 200);
+  }
+
+  @Test
+  void aWatchThatIsNeverCreatedDoesNotHoldCallsForEver() {
+    Client client = member.connect();
+    client.getWatchClient().watch(KEY, response -> {});
+
+    assertThat(client.getKVClient().put(KEY, KEY)).succeedsWithin(PATIENCE);
+  }
+
+  @Test
+  void aWatchThatBeginsInAnOutageComesBeforeTheNextWrite() {
+    Client client = member.connect();
+    server.stop();
+    client.getWatchClient().watch(KEY, response -> {});
+    CompletableFuture<?> put = client.getKVClient().put(KEY, KEY);
+    List<Integer> putsBeforeWatch = new CopyOnWriteArrayList<>();
+    server.on(
+        WatchGrpc.getWatchMethod(),
+        (request, call) -> {
+          putsBeforeWatch.add(server.received(KVGrpc.getPutMethod()).size());
+          call.send(ScriptedMember.created(request));
+        });
+
+    server.restart();
+
+    assertThat(put).succeedsWithin(PATIENCE);
+    assertThat(putsBeforeWatch).containsExactly(0);
+  }
+
+  @Test
+  void aHeldCallThatDoesNotWaitForReadyFailsInAnOutage() {
+    Client client = member.connect(builder -> builder.waitForReady(false));
+    server.stop();
+    client.getWatchClient().watch(KEY, response -> {});
+
+    assertThatThrownBy(client.getKVClient().get(KEY)::join).hasMessageContaining("UNAVAILABLE");
+  }
+
+  @Test
+  void aHeldCallEndsWithItsTimeout() {
+    Client client;
+    try (var property = SystemProperty.set("rondo.jetcd.timeout", "4s")) {
+      client = member.connect();
+    }
+    server.stop();
+    client.getWatchClient().watch(KEY, response -> {});
+
+    assertThatThrownBy(client.getKVClient().put(KEY, KEY)::join)
+        .hasMessageContaining("no endpoint could be reached within PT4S");
+  }
+
+  @Test
+  void aHeldCallEndsWithItsClient() {
+    Client client = member.connect();
+    server.stop();
+    client.getWatchClient().watch(KEY, response -> {});
+    CompletableFuture<?> put = client.getKVClient().put(KEY, KEY);
+
+    client.close();
+
+    assertThatThrownBy(put::join).hasMessageContaining("closed");
+  }
+}
