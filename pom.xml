@@ -21,6 +21,7 @@
 
   <modules>
     <module>bom</module>
+    <module>libraries-bom</module>
     <module>client-wire</module>
     <module>client-api</module>
     <module>client-testing</module>
@@ -832,7 +833,7 @@
         <!-- protobuf 4 has deprecated what older generated code calls. -->
         <lint.arguments>-Xlint:none</lint.arguments>
         <!-- These look at what is released, which is compiled against the versions above. -->
-        <surefire.excludes>**/ClassPathTest.java,**/RuntimeTreeTest.java,**/*$*</surefire.excludes>
+        <surefire.excludes>**/classpath/*Test.java,**/PublishedLibrariesTest.java,**/RuntimeTreeTest.java,**/*$*</surefire.excludes>
       </properties>
     </profile>
     <profile>

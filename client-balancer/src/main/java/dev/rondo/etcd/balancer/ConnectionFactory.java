@@ -4,12 +4,12 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.channel.ConnectionSettings;
-import dev.rondo.etcd.balancer.channel.LibraryCheck;
 import dev.rondo.etcd.balancer.discovery.EndpointSource;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
+import dev.rondo.etcd.balancer.libraries.LibraryAdvice;
+import dev.rondo.etcd.balancer.libraries.LibraryCheck;
 import dev.rondo.etcd.balancer.login.UserCredentials;
-import dev.rondo.etcd.balancer.transport.FailureReason;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that settings and libraries fit together, and opens a connection. */
@@ -36,11 +36,7 @@ final class ConnectionFactory {
     } catch (LinkageError e) {
       threads.close();
       throw EtcdException.of(
-          Code.INCOMPATIBLE_LIBRARY,
-          WriteOutcome.NOT_APPLIED,
-          "connect",
-          FailureReason.ofIncompatibleLibrary(e),
-          e);
+          Code.INCOMPATIBLE_LIBRARY, WriteOutcome.NOT_APPLIED, "connect", LibraryAdvice.of(e), e);
     } catch (RuntimeException | Error e) { // such as one of the gRPC settings
       threads.close();
       throw e;

@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.internal.Causes;
+import dev.rondo.etcd.balancer.libraries.LibraryAdvice;
 import io.grpc.Status;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.ssl.NotSslRecordException;
@@ -27,7 +28,7 @@ public final class FailureReason {
   public static String of(Status status) {
     LinkageError incompatible = linkageError(status);
     if (incompatible != null) {
-      return ofIncompatibleLibrary(incompatible);
+      return LibraryAdvice.of(incompatible);
     }
     String said = description(status);
     String cause = cause(status);
@@ -51,16 +52,7 @@ public final class FailureReason {
 
   /** Returns the status of a call that failed because of {@code error}. */
   public static Status incompatibleLibrary(LinkageError error) {
-    return Status.INTERNAL.withDescription(ofIncompatibleLibrary(error)).withCause(error);
-  }
-
-  /** Returns the description of {@code error} for users. */
-  public static String ofIncompatibleLibrary(LinkageError error) {
-    Throwable cause = error.getCause(); // of a class that could not be initialized
-    return "a library is missing or has an incompatible version (Rondo's README lists those that"
-        + " work; grpc-bom and netty-bom keep their modules at one version): "
-        + error
-        + (cause == null || cause instanceof ClassNotFoundException ? "" : " (" + cause + ")");
+    return Status.INTERNAL.withDescription(LibraryAdvice.of(error)).withCause(error);
   }
 
   /** Describes the end of a call whose channel gRPC has given up ("panic mode"). */

@@ -178,7 +178,8 @@ class ClassPathTest {
   void besideJetcdItselfTheExclusionIsNamed(Resolution resolution) throws Exception {
     assertThat(runJetcdProgram(HostApplication.JETCD, resolution))
         .containsOnlyOnce("jetcd and jetcd-over-rondo are both on the class path")
-        .contains("<exclusion><groupId>io.etcd</groupId><artifactId>*</artifactId></exclusion>");
+        .contains(
+            "<exclusion><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId></exclusion>");
   }
 
   private static String runJetcdProgram(HostApplication host, Resolution resolution)
@@ -323,8 +324,8 @@ class ClassPathTest {
     return programResult.output();
   }
 
-  private static JavaProgram.ProgramResult run(
-      List<File> classPath, Class<?> program, String... arguments) throws Exception {
+  static JavaProgram.ProgramResult run(List<File> classPath, Class<?> program, String... arguments)
+      throws Exception {
     List<String> command = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1", "-cp"));
     command.add(join(classPath) + File.pathSeparator + programs());
     command.add(program.getName());

@@ -5,6 +5,7 @@ import eu.maveniverse.maven.mima.context.Context;
 import eu.maveniverse.maven.mima.context.ContextOverrides;
 import eu.maveniverse.maven.mima.context.Runtimes;
 import java.io.File;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,9 +20,11 @@ import org.eclipse.aether.collection.CollectRequest;
 import org.eclipse.aether.graph.Dependency;
 import org.eclipse.aether.graph.DependencyNode;
 import org.eclipse.aether.resolution.ArtifactDescriptorRequest;
+import org.eclipse.aether.resolution.ArtifactDescriptorResult;
 import org.eclipse.aether.resolution.ArtifactResult;
 import org.eclipse.aether.resolution.DependencyRequest;
 import org.eclipse.aether.util.graph.manager.DependencyManagerUtils;
+import org.eclipse.aether.util.repository.SimpleArtifactDescriptorPolicy;
 import org.eclipse.aether.util.version.GenericVersionScheme;
 import org.eclipse.aether.version.InvalidVersionSpecificationException;
 import org.eclipse.aether.version.VersionScheme;
@@ -69,6 +72,23 @@ final class ClassPaths implements AutoCloseable {
     return resolve(List.of(dependency(library, Map.of())), Map.of());
   }
 
+  /** Returns the class path that Maven gives to the project that {@code pom} describes. */
+  List<File> ofProject(Path pom) throws RepositoryException {
+    ArtifactDescriptorResult project =
+        maven
+            .repositorySystem()
+            .readArtifactDescriptor(
+                session()
+                    .setWorkspaceReader(new ThisBuild(pom))
+                    .setCache(null) // all projects have the same name
+                    .setArtifactDescriptorPolicy(new SimpleArtifactDescriptorPolicy(false, false)),
+                new ArtifactDescriptorRequest(
+                    ThisBuild.APPLICATION, maven.remoteRepositories(), null));
+    Map<String, Dependency> managed = new LinkedHashMap<>();
+    project.getManagedDependencies().forEach(each -> managed.putIfAbsent(name(each), each));
+    return resolve(project.getDependencies(), managed);
+  }
+
   private List<File> resolve(List<Dependency> wanted, Map<String, Dependency> managed)
       throws RepositoryException {
     List<File> files = new ArrayList<>();
@@ -84,7 +104,7 @@ final class ClassPaths implements AutoCloseable {
 
   private DefaultRepositorySystemSession session() {
     return new DefaultRepositorySystemSession(maven.repositorySystemSession())
-        .setWorkspaceReader(new ThisBuild());
+        .setWorkspaceReader(new ThisBuild(null));
   }
 
   private CollectRequest request(List<Dependency> wanted, Map<String, Dependency> managed) {

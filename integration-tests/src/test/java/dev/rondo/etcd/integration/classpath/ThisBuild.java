@@ -13,11 +13,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the artifacts of this build in its directories. */
 final class ThisBuild implements WorkspaceReader {
+  /** The name under which the POM of an application is found. */
+  static final Artifact APPLICATION = new DefaultArtifact("example:application:pom:1");
+
   private static final String GROUP = "dev.rondo";
   private static final String VERSION = "0.1.0-SNAPSHOT";
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
   private final WorkspaceRepository repository = new WorkspaceRepository("this build");
+  private final @Nullable Path application;
+
+  ThisBuild(@Nullable Path application) {
+    this.application = application;
+  }
 
   static Dependency dependency(String artifactId) {
     return new Dependency(new DefaultArtifact(GROUP, artifactId, "jar", VERSION), "compile");
@@ -30,6 +38,9 @@ final class ThisBuild implements WorkspaceReader {
 
   @Override
   public @Nullable File findArtifact(Artifact artifact) {
+    if (application != null && artifact.toString().equals(APPLICATION.toString())) {
+      return application.toFile();
+    }
     if (!artifact.getGroupId().equals(GROUP)) {
       return null;
     }

@@ -83,6 +83,7 @@ class ArchitectureTest {
     ROOT + ".balancer.transport",
     ROOT + ".balancer.credentials",
     ROOT + ".balancer.dns",
+    ROOT + ".balancer.libraries",
     ESCAPE_HATCH,
     WIRE
   };

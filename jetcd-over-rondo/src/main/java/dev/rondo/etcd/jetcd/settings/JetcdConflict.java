@@ -2,11 +2,10 @@ package dev.rondo.etcd.jetcd.settings;
 
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
+import java.lang.System.Logger.Level;
 import java.net.URI;
-import java.net.URL;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,50 +17,40 @@ import org.slf4j.LoggerFactory;
  * that is never available: gRPC asks all of them when jetcd makes its first channel.
  */
 public final class JetcdConflict extends NameResolverProvider {
-  /** What only jetcd has, since version 0.7 and before. */
-  private static final List<String> CLASSES =
-      List.of("/io/etcd/jetcd/impl/ClientImpl.class", "/io/etcd/jetcd/ClientImpl.class");
+  /** Whether the copy has been logged, which is enough for all clients. */
+  private static final AtomicBoolean IS_LOGGED = new AtomicBoolean();
 
-  /** Throws an {@link IllegalStateException} that says what to do, if jetcd is there. */
+  /**
+   * Throws an {@link IllegalStateException} that says what to do, if jetcd is there. A copy inside
+   * of a library is only logged if our classes hide it, because it may not be removable.
+   */
   public static void requireNone() {
-    find()
-        .ifPresent(
-            problem -> {
-              throw new IllegalStateException(problem);
-            });
-  }
-
-  private static Optional<String> find() {
-    return CLASSES.stream()
-        .map(JetcdConflict.class::getResource)
-        .filter(Objects::nonNull)
-        .findAny()
-        .map(JetcdConflict::problem);
-  }
-
-  private static String problem(URL found) {
-    return """
-    jetcd and jetcd-over-rondo are both on the class path and have the same classes, so this \
-    program may not run on Rondo (found %s). Remove the dependency on io.etcd:jetcd-core. Where \
-    another one brings it (mvn dependency:tree -Dincludes=io.etcd), add \
-    <exclusion><groupId>io.etcd</groupId><artifactId>*</artifactId></exclusion>, or in Gradle \
-    exclude(group = "io.etcd")"""
-        .formatted(found);
+    Optional<JetcdCopy> copy = JetcdCopy.find();
+    if (copy.isPresent() && !copy.get().isHidden()) {
+      throw new IllegalStateException(copy.get().advice());
+    }
+    copy.ifPresent(JetcdConflict::report);
   }
 
   /** Logs instead of throwing, which would break every gRPC client of the program. */
   @Override
   protected boolean isAvailable() {
-    find().ifPresent(JetcdConflict::report);
+    JetcdCopy.find().ifPresent(JetcdConflict::report);
     return false;
   }
 
-  private static void report(String problem) {
+  private static void report(JetcdCopy copy) {
+    if (IS_LOGGED.getAndSet(true)) {
+      return;
+    }
     Logger log = LoggerFactory.getLogger(JetcdConflict.class);
-    if (log.isErrorEnabled()) {
-      log.error(problem);
-    } else { // SLF4J has no provider
-      System.getLogger(JetcdConflict.class.getName()).log(System.Logger.Level.ERROR, problem);
+    if (!log.isErrorEnabled()) { // SLF4J has no provider
+      System.getLogger(JetcdConflict.class.getName())
+          .log(copy.isHidden() ? Level.WARNING : Level.ERROR, copy.advice());
+    } else if (copy.isHidden()) {
+      log.warn(copy.advice());
+    } else {
+      log.error(copy.advice());
     }
   }
 

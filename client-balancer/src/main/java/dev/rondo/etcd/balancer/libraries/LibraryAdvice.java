@@ -1,0 +1,64 @@
+package dev.rondo.etcd.balancer.libraries;
+
+import static java.util.stream.Collectors.joining;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Explains a {@link LinkageError}. The error is about one class, but the text names all libraries
+ * that do not fit, so that one change of the build is enough.
+ */
+public final class LibraryAdvice {
+  private static final String REMEDY =
+      "Import dev.rondo:rondo-libraries-bom before other BOMs, and remove the versions that the"
+          + " build gives these libraries; see Libraries in Rondo's troubleshooting guide";
+
+  private LibraryAdvice() {}
+
+  /** Returns the description of {@code error} for users. */
+  public static String of(LinkageError error) {
+    Throwable cause = error.getCause(); // of a class that could not be initialized
+    return "a library is missing or has an incompatible version. "
+        + Problems.TEXT
+        + REMEDY
+        + ". The error was "
+        + error
+        + (cause == null || cause instanceof ClassNotFoundException ? "" : " (" + cause + ")");
+  }
+
+  /** Searches the class path once, and only after an error. */
+  private static final class Problems {
+    static final String TEXT =
+        Stream.of(Library.values()).flatMap(each -> problem(each).stream()).collect(joining());
+  }
+
+  private static Optional<String> problem(Library library) {
+    List<LibraryJar> jars = library.jars();
+    List<LibraryJar> old = jars.stream().filter(jar -> jar.isOlderThan(library.oldest())).toList();
+    String need = ": Rondo needs " + library + " " + library.oldest() + " or newer. ";
+    if (!old.isEmpty()) {
+      String versions = String.join(" and ", versions(old));
+      return Optional.of(library + " " + versions + " is too old" + names(old) + need);
+    }
+    if (versions(jars).size() > 1) {
+      return Optional.of(library + " has modules of different versions" + names(jars) + ". ");
+    }
+    if (versions(jars).isEmpty() && !LibraryCheck.passes(library)) {
+      return Optional.of(
+          library
+              + (jars.isEmpty() ? " may be missing or too old" : " may be too old" + names(jars))
+              + need);
+    }
+    return Optional.empty();
+  }
+
+  private static List<String> versions(List<LibraryJar> jars) {
+    return jars.stream().flatMap(jar -> jar.version().stream()).distinct().toList();
+  }
+
+  private static String names(List<LibraryJar> jars) {
+    return jars.stream().map(LibraryJar::name).collect(joining(", ", " (", ")"));
+  }
+}

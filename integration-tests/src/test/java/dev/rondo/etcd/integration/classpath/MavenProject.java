@@ -1,0 +1,97 @@
+package dev.rondo.etcd.integration.classpath;
+
+import static java.util.stream.Collectors.joining;
+
+import com.google.common.base.Splitter;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.eclipse.aether.RepositoryException;
+
+/**
+ * The POM of an application that uses jetcd, before or after the steps of {@code
+ * docs/coming-from-jetcd.md}. The XML of the steps comes from the page.
+ *
+ * @param management the element {@code dependencyManagement}, or nothing
+ * @param dependencies the content of the element of this name
+ */
+public record MavenProject(String management, String dependencies) {
+  private static final Path PAGE = Path.of("../docs/coming-from-jetcd.md");
+  private static final Pattern SNIPPET = Pattern.compile("(?s)```xml\\R(.*?)```");
+
+  /** Returns a project with dependencies that are given as {@code group:artifact:version}. */
+  public static MavenProject of(List<String> libraries) {
+    return new MavenProject(
+        "", libraries.stream().map(MavenProject::dependency).collect(joining()));
+  }
+
+  private static String dependency(String library) {
+    return ("<dependency><groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version>"
+            + "</dependency>")
+        .formatted(Splitter.on(':').splitToList(library).toArray());
+  }
+
+  /** Takes all steps of the page. Ours is declared last, where its versions count least. */
+  public MavenProject overRondo() throws IOException {
+    return new MavenProject(
+        management + step("<dependencyManagement>"), withoutJetcd() + step("<dependency>"));
+  }
+
+  /** Takes all steps of the page but the first. */
+  MavenProject withoutBom() throws IOException {
+    String ours =
+        step("<dependency>")
+            .replace("</dependency>", "<version>0.1.0-SNAPSHOT</version></dependency>");
+    return new MavenProject(management, withoutJetcd() + ours);
+  }
+
+  private String withoutJetcd() throws IOException {
+    return dependencies
+        .replaceAll(dependency("io.etcd:jetcd-core:[^<]+"), "")
+        .replace("</dependency>", step("<exclusions>") + "</dependency>");
+  }
+
+  /** Adds the exclusion that the page has for a library, beside that of jetcd. */
+  public MavenProject alsoExcluding(String artifact) throws IOException {
+    String exclusion = step("<exclusion>");
+    if (!exclusion.contains(">" + artifact + "<")) {
+      throw new IllegalStateException(PAGE + " does not exclude " + artifact);
+    }
+    return new MavenProject(
+        management, dependencies.replace("</exclusions>", exclusion + "</exclusions>"));
+  }
+
+  private static String step(String start) throws IOException {
+    return SNIPPET
+        .matcher(Files.readString(PAGE))
+        .results()
+        .map(snippet -> snippet.group(1).strip())
+        .filter(xml -> xml.startsWith(start))
+        .findFirst()
+        .orElseThrow(() -> new IllegalStateException(PAGE + " has no " + start));
+  }
+
+  /** Returns the jars that Maven selects. */
+  public List<File> classPath() throws IOException, RepositoryException {
+    Path pom = Files.createTempFile("pom", ".xml");
+    try (ClassPaths classPaths = new ClassPaths()) {
+      Files.writeString(
+          pom,
+          """
+          <project>
+            <modelVersion>4.0.0</modelVersion>
+            <groupId>example</groupId><artifactId>application</artifactId><version>1</version>
+            %s
+            <dependencies>%s</dependencies>
+          </project>
+          """
+              .formatted(management, dependencies));
+      return classPaths.ofProject(pom);
+    } finally {
+      Files.delete(pom);
+    }
+  }
+}
