@@ -68,6 +68,13 @@ public record Contestant(String name, Path program, List<String> arguments, bool
         classPath(benchmarks, "peers/jetcd", "peers/jetcd-over-rondo"));
   }
 
+  /** Returns this program on {@code jetcd-over-rondo} with exactly-once writes. */
+  public Contestant exactlyOnce() {
+    List<String> flagged = new ArrayList<>(List.of("-Drondo.jetcd.exactlyOnce=true"));
+    flagged.addAll(arguments);
+    return new Contestant(name + ", exactly once", program, flagged, isJvm);
+  }
+
   private static String classPath(Path benchmarks, String program, String libraries)
       throws IOException {
     return benchmarks.resolve(program + "/target/classes")

@@ -50,13 +50,15 @@ public final class FailoverBenchmark {
   }
 
   private static List<Contestant> clients(Path folder) throws IOException {
+    Contestant bridged = Contestant.jetcdOverRondo(folder, "jetcd.JetcdUnderFaults");
     return Contestant.withGo(
         folder,
         "faults",
         Contestant.built(folder, Contestant.RONDO, "rondo-and-stub", "rondo.RondoUnderFaults"),
         Contestant.built(
             folder, Contestant.EXACTLY_ONCE, "rondo-and-stub", "rondo.ExactlyOnceUnderFaults"),
-        Contestant.jetcdOverRondo(folder, "jetcd.JetcdUnderFaults"),
+        bridged,
+        bridged.exactlyOnce(),
         Contestant.built(folder, Contestant.JETCD, "peers/jetcd", "jetcd.JetcdUnderFaults"),
         Contestant.built(folder, Contestant.IBM, "peers/ibm", "ibm.IbmUnderFaults"));
   }
