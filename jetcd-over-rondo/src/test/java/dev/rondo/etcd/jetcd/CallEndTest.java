@@ -14,12 +14,15 @@ import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.SystemProperty;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
+import io.etcd.jetcd.Election;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.Lease;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.PutResponse;
+import io.etcd.jetcd.common.exception.ErrorCode;
+import io.etcd.jetcd.election.LeaderKey;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -73,6 +76,18 @@ class CallEndTest {
     assertThatThrownBy(leases.grant(5)::join).hasMessageContaining("UNAVAILABLE");
 
     assertThat(server.received(LeaseGrpc.getLeaseGrantMethod())).hasSize(1);
+  }
+
+  @Test
+  void aProclaimThatEtcdTimesOutHasTheCodeOfItsElectionService() {
+    Election elections = member.connect().getElectionClient();
+    Status timedOut = Status.UNAVAILABLE.withDescription("etcdserver: request timed out");
+    server.on(KVGrpc.getTxnMethod(), (txn, call) -> call.fail(timedOut));
+
+    assertThatThrownBy(elections.proclaim(new LeaderKey(KEY, KEY, 1, 1), KEY)::join)
+        .cause()
+        .hasMessage(timedOut.getDescription())
+        .hasFieldOrPropertyWithValue("errorCode", ErrorCode.UNKNOWN);
   }
 
   @Test

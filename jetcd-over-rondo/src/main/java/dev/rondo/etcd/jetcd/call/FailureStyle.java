@@ -17,7 +17,8 @@ public enum FailureStyle {
   /** gRPC's exception. Callbacks get it inside a {@link CompletionException}. */
   STATUS,
   /**
-   * As {@link #STATUS}, but refusals have the code {@code UNKNOWN}, as from etcd's lock service.
+   * As {@link #STATUS}, but errors of etcd have the code {@code UNKNOWN}, as from etcd's lock
+   * service.
    */
   LOCK,
   /** As {@link #LOCK}, but with jetcd's exception in front of gRPC's. */
@@ -45,14 +46,18 @@ public enum FailureStyle {
       return new RejectedExecutionException(known.reason(), known);
     }
     Status status = GrpcStatuses.of(known);
-    if ((this == LOCK || this == ELECTION) && isRefusal(known.code())) {
+    if ((this == LOCK || this == ELECTION) && isFromService(known.code())) {
       status = Status.UNKNOWN.withDescription(status.getDescription()).withCause(known);
     }
     StatusRuntimeException grpc = status.asRuntimeException(new Metadata());
     return isGrpc ? grpc : EtcdExceptionFactory.toEtcdException(status.withCause(grpc));
   }
 
-  private static boolean isRefusal(Code code) {
-    return code.text() != null && !code.isTransient() && code != Code.AUTH_FAILED;
+  /** Returns whether etcd meets this error in the service, and not before it is called. */
+  private static boolean isFromService(Code code) {
+    return switch (code) {
+      case NO_LEADER, NOT_SUPPORTED_FOR_LEARNER, AUTH_FAILED -> false;
+      default -> code.text() != null;
+    };
   }
 }

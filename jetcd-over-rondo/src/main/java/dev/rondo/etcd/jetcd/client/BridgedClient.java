@@ -21,6 +21,7 @@ import io.etcd.jetcd.Lease;
 import io.etcd.jetcd.Lock;
 import io.etcd.jetcd.Maintenance;
 import io.etcd.jetcd.Watch;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** All of jetcd's clients over one connection. */
@@ -44,7 +45,9 @@ public final class BridgedClient implements Client {
       Runnable releaseConnection) {
     this.releaseConnection = releaseConnection;
     Calls direct = Calls.over(connection).with(limits.settings());
-    LeaderlessLimit leaderless = new LeaderlessLimit(direct, limits.leaderWait());
+    Duration leaderWait = limits.leaderWait();
+    LeaderlessLimit leaderless =
+        leaderWait == null ? null : new LeaderlessLimit(direct, leaderWait);
     JetcdCalls calls =
         new JetcdCalls(
             direct, direct.executor(), FailureStyle.STATUS, isClosed::get, null, leaderless);
