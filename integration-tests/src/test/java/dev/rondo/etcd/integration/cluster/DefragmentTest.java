@@ -120,16 +120,18 @@ class DefragmentTest {
         Etcd client = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       await().until(() -> AllConnected.of(client.connection()));
       EtcdMember member = cluster.followers().get(0);
+      Endpoint endpoint = Endpoint.parse(member.endpoint());
+      member.pause(); // before the load, which would rightly find it silent until the request
+      CompletableFuture<?> defragmented = patient(client).async().defragment(endpoint);
+      CompletableFuture<?> behindIt = patient(client).async().status(endpoint);
 
       try (BackgroundLoad load = BackgroundLoad.start(client.kv(), "busy/", CALLERS, CALLERS)) {
         await().until(() -> load.successes() > 100);
-        member.pause();
-        CompletableFuture<?> defragmented =
-            client.maintenance().async().defragment(Endpoint.parse(member.endpoint()));
         await().during(Duration.ofSeconds(2)).until(() -> AllConnected.of(client.connection()));
         member.resume();
 
         assertThat(defragmented).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(behindIt).succeedsWithin(Duration.ofSeconds(30));
         assertThat(load.stop()).filteredOn(loadCall -> !loadCall.hasSucceeded()).isEmpty();
       }
     }
