@@ -27,6 +27,7 @@ final class Delays implements AutoCloseable {
   }
 
   /** Runs {@code task}, which must not block, after {@code delay} or at the close. */
+  @SuppressWarnings("CollectionUndefinedEquality") // each future is equal to itself only
   void after(Duration delay, Runnable task) {
     CompletableFuture<Void> over = new CompletableFuture<>();
     running.add(over);
