@@ -38,6 +38,8 @@ final class FakeLeaseServer implements Calls {
   static final Endpoint B = Endpoint.parse("http://b:2379");
   static final Endpoint C = Endpoint.parse("http://c:2379");
 
+  CallSettings settings = CallSettings.DEFAULT;
+
   /** What the server got, and when. */
   record Received(LeaseId id, Duration at) {}
 
@@ -217,7 +219,7 @@ final class FakeLeaseServer implements Calls {
 
   @Override
   public CallSettings settings() {
-    return CallSettings.DEFAULT;
+    return settings;
   }
 
   @Override

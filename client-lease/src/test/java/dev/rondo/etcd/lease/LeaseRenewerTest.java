@@ -11,6 +11,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.testing.CapturedLog;
@@ -44,6 +45,19 @@ class LeaseRenewerTest {
     given.advance(DUE);
 
     assertThat(server.renewals()).containsExactly(LEASE, LEASE);
+  }
+
+  @Test
+  void renewsWithinAThirdOfTheTtlInPlaceOfAnotherClient() {
+    var latest = new RenewerFixture(() -> 1);
+    latest.server.settings = CallSettings.builder().dropIn(true).build();
+    latest.keep(LEASE);
+
+    for (int renewals = 1; renewals <= 5; renewals++) {
+      latest.advance(TTL.dividedBy(3));
+
+      assertThat(latest.server.renewals()).hasSizeBetween(renewals, renewals + 1);
+    }
   }
 
   @Test

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.etcd.integration.LostResponses;
 import dev.rondo.etcd.integration.jetcd.program.Recorder;
 import dev.rondo.etcd.testing.CapturedLog;
+import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.SystemProperty;
 import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -31,6 +33,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -48,6 +51,12 @@ class JetcdOutageTest {
 
   private static EtcdClusterBuilder etcd() {
     return EtcdBackend.real().get(0).cluster();
+  }
+
+  private static ScriptedServer stopped() {
+    ScriptedServer server = ScriptedServer.start();
+    server.stop();
+    return server;
   }
 
   private static Path backUp(Client client, Path folder) throws IOException {
@@ -187,10 +196,7 @@ class JetcdOutageTest {
       Path backup = backUp(client, folder);
       locks.lock(KEY, holder).join();
       CompletableFuture<?> waiting = locks.lock(KEY, waiter);
-      GetOption queue = GetOption.builder().isPrefix(true).build();
-      await()
-          .atMost(PATIENCE)
-          .until(() -> client.getKVClient().get(KEY, queue).join().getCount() == 2);
+      awaitQueueOf(2, client);
 
       cluster.restoreWithNewIds(backup);
 
@@ -198,11 +204,49 @@ class JetcdOutageTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, 3})
-  void aClientGoesOnWithARestoredCluster(int members, @TempDir Path folder) throws IOException {
-    try (EtcdCluster cluster = etcd().members(members).start();
-        Client client = builder(cluster).build()) {
+  @Test
+  void aCancelledLockLeavesTheQueueAtARevisionThatWasHeldBeforeARestore(@TempDir Path folder)
+      throws IOException {
+    AtomicBoolean isLosing = new AtomicBoolean();
+    var losing = new LostResponses(method -> method.equals("Txn") && isLosing.get());
+    try (EtcdCluster cluster = etcd().start();
+        Client client = builder(cluster).interceptor(losing).build()) {
+      long lease = client.getLeaseClient().grant(600).join().getID();
+      Path backup = backUp(client, folder);
+      client.getLockClient().lock(KEY, lease).join();
+      cluster.restoreWithNewIds(backup);
+      awaitQueueOf(0, client);
+      isLosing.set(true);
+      CompletableFuture<?> locking = client.getLockClient().lock(KEY, lease);
+      awaitQueueOf(1, client);
+
+      locking.cancel(true);
+      isLosing.set(false);
+
+      awaitQueueOf(0, client);
+    }
+  }
+
+  private static void awaitQueueOf(long length, Client client) {
+    GetOption queue = GetOption.builder().isPrefix(true).build();
+    await()
+        .atMost(PATIENCE)
+        .until(() -> client.getKVClient().get(KEY, queue).join().getCount() == length);
+  }
+
+  @ParameterizedTest(name = "another endpoint stays away: {0}")
+  @ValueSource(booleans = {false, true})
+  void aClientGoesOnWithARestoredCluster(boolean hasOther, @TempDir Path folder)
+      throws IOException {
+    try (EtcdCluster cluster = etcd().start();
+        ScriptedServer other = stopped();
+        Client client =
+            Client.builder()
+                .endpoints(
+                    Util.toURIs(
+                        List.of(cluster.endpoints().get(0), other.endpoint())
+                            .subList(0, hasOther ? 2 : 1)))
+                .build()) {
       KV kv = client.getKVClient();
       long before = kv.put(KEY, KEY).join().getHeader().getClusterId();
 
