@@ -101,6 +101,10 @@ class UnresponsiveEndpointTest {
     return Calls.over(made);
   }
 
+  private static ConnectionBuilder<Connection> patient() {
+    return Connection.builder().calls(call -> call.timeout(Duration.ofMinutes(1)));
+  }
+
   private static void get(Calls calls) {
     Blocking.await(calls.call(GET, RangeRequest.getDefaultInstance(), answer -> answer));
   }
@@ -270,8 +274,7 @@ class UnresponsiveEndpointTest {
 
   @Test
   void aWriteAtTheOnlyEndpointOutlastsItsDisconnect() {
-    Calls calls =
-        connect(Connection.builder().calls(call -> call.timeout(Duration.ofMinutes(1))), first);
+    Calls calls = connect(patient().liveness(Duration.ofMillis(100), Duration.ofSeconds(2)), first);
     first.on(KVGrpc.getPutMethod(), (request, call) -> {});
     first.proxy().blackhole();
     CompletableFuture<PutResponse> write = put(calls);
@@ -280,7 +283,9 @@ class UnresponsiveEndpointTest {
     first.proxy().heal();
     first.awaitReceived(KVGrpc.getPutMethod(), 1);
     int asked = first.received(MaintenanceGrpc.getStatusMethod()).size();
-    first.awaitReceived(MaintenanceGrpc.getStatusMethod(), asked + 12); // it is slow, but alive
+    await() // for longer than a probe may take: the member is slow, but alive
+        .atMost(Duration.ofSeconds(30))
+        .until(() -> first.received(MaintenanceGrpc.getStatusMethod()).size() > asked + 40);
     first.calls(KVGrpc.getPutMethod()).get(0).reply(PutResponse.getDefaultInstance());
 
     Blocking.await(write);
@@ -301,7 +306,7 @@ class UnresponsiveEndpointTest {
 
   @Test
   void aWriteOnADeadConnectionEndsOnceANewOneResponds() {
-    Calls calls = connect(first);
+    Calls calls = connect(patient(), first);
     first.proxy().forget();
 
     long start = System.nanoTime();

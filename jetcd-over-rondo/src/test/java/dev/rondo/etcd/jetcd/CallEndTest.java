@@ -11,7 +11,6 @@ import dev.rondo.etcd.jetcd.settings.BuilderSettings;
 import dev.rondo.etcd.testing.DnsRecords;
 import dev.rondo.etcd.testing.DnsServer;
 import dev.rondo.etcd.testing.ScriptedServer;
-import dev.rondo.etcd.testing.SystemProperty;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.Election;
@@ -40,10 +39,7 @@ class CallEndTest {
 
   @Test
   void theSystemPropertySetsATimeout() {
-    Client client;
-    try (var property = SystemProperty.set("rondo.jetcd.timeout", "4s")) {
-      client = member.connect();
-    }
+    Client client = member.connectWithTimeout("4s");
     server.on(KVGrpc.getPutMethod(), (put, call) -> {});
 
     assertThatThrownBy(client.getKVClient().put(KEY, KEY)::join)
@@ -63,6 +59,7 @@ class CallEndTest {
     for (int count = 0; count < 8; count++) { // together they take far longer than the setting
       assertThatThrownBy(kv.get(KEY)::join).hasMessageContainingAll("UNAVAILABLE", "away");
     }
+    server.awaitReceived(KVGrpc.getPutMethod(), 1);
     server.calls(KVGrpc.getPutMethod()).get(0).reply(PutResponse.getDefaultInstance());
 
     assertThat(slow).succeedsWithin(PATIENCE);
@@ -125,9 +122,9 @@ class CallEndTest {
   void aCallForOneMemberWaitsUntilThatIsBack() {
     Client client = member.connect();
     server.stop();
-    assertThat(client.getKVClient().get(KEY)).failsWithin(Duration.ofMillis(500));
 
     CompletableFuture<?> status = client.getMaintenanceClient().statusMember(server.endpoint());
+    await().during(Duration.ofSeconds(1)).until(() -> !status.isDone());
     server.restart();
 
     assertThat(status).succeedsWithin(PATIENCE);

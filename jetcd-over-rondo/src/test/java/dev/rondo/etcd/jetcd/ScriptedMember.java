@@ -3,6 +3,7 @@ package dev.rondo.etcd.jetcd;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.SystemProperty;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
@@ -46,6 +47,13 @@ final class ScriptedMember implements AfterEachCallback {
 
   Client connect() {
     return connect(UnaryOperator.identity());
+  }
+
+  Client connectWithTimeout(String timeout) {
+    connect().close(); // the first call of a JVM may take longer
+    try (var property = SystemProperty.set("rondo.jetcd.timeout", timeout)) {
+      return connect();
+    }
   }
 
   /** Returns the response that creates a watch. */

@@ -4,9 +4,9 @@ import static dev.rondo.etcd.jetcd.ScriptedMember.KEY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.testing.ScriptedServer;
-import dev.rondo.etcd.testing.SystemProperty;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.api.KVGrpc;
@@ -67,14 +67,20 @@ class WatchStartTest {
 
   @Test
   void watchesDoNotWaitForEachOther() {
+    server.on(
+        WatchGrpc.getWatchMethod(),
+        (request, call) -> {
+          if (call.requests().size() == 1) { // shows that the server takes the ids of the client
+            call.send(ScriptedMember.created(request));
+          }
+        });
     Client client = member.connect();
+
     for (int number = 0; number < 200; number++) {
       client.getWatchClient().watch(bytes(number), response -> {});
     }
 
-    createFirstWatch(); // shows that the server takes the ids of the client
-
-    server.awaitReceived(WatchGrpc.getWatchMethod(), 200);
+    await().atMost(PATIENCE).until(() -> server.received(WatchGrpc.getWatchMethod()).size() >= 200);
   }
 
   @Test
@@ -116,10 +122,7 @@ class WatchStartTest {
 
   @Test
   void aHeldCallEndsWithItsTimeout() {
-    Client client;
-    try (var property = SystemProperty.set("rondo.jetcd.timeout", "4s")) {
-      client = member.connect();
-    }
+    Client client = member.connectWithTimeout("4s");
     server.stop();
     client.getWatchClient().watch(KEY, response -> {});
 

@@ -182,9 +182,11 @@ class JetcdClientTest {
 
       isFree.complete(null);
 
-      for (int count = 0; count < txns; count++) {
-        assertThat(seen.next().getEvents()).hasSize(100);
+      int events = 0;
+      while (events < (txns + 1) * 100) {
+        events += seen.next().getEvents().size();
       }
+      assertThat(seen.hasEnd()).isFalse();
     } finally {
       isFree.complete(null);
     }

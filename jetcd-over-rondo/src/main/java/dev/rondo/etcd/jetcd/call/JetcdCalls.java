@@ -54,17 +54,18 @@ public record JetcdCalls(
 
   /** Returns calls with other settings. */
   public JetcdCalls with(Consumer<CallSettings.Builder> changes) {
-    return new JetcdCalls(changed(changes), executor, style, isClosed, barrier, leaderless);
-  }
-
-  private Calls changed(Consumer<CallSettings.Builder> changes) {
-    return direct.with(direct.settings().with(changes));
+    Calls changed = direct.with(direct.settings().with(changes));
+    return new JetcdCalls(changed, executor, style, isClosed, barrier, leaderless);
   }
 
   /** Returns calls that take as long as they take. */
   public JetcdCalls withoutTimeout() {
-    return new JetcdCalls(
-        changed(call -> call.timeout(NO_TIMEOUT)), executor, style, isClosed, barrier, null);
+    return with(call -> call.timeout(NO_TIMEOUT)).evenIfLeaderless();
+  }
+
+  /** Returns calls that go on however long the cluster has no leader. */
+  public JetcdCalls evenIfLeaderless() {
+    return new JetcdCalls(direct, executor, style, isClosed, barrier, null);
   }
 
   /** Gives {@code task} to {@code on} after {@code delay}, or when the connection is closed. */

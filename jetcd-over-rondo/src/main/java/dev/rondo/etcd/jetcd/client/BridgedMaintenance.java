@@ -2,10 +2,14 @@ package dev.rondo.etcd.jetcd.client;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.etcd.api.CallSettings;
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.ChainedCall;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.jetcd.call.FailureStyle;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
@@ -28,6 +32,7 @@ import io.etcd.jetcd.maintenance.SnapshotResponse;
 import io.etcd.jetcd.maintenance.StatusResponse;
 import io.grpc.stub.StreamObserver;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +47,7 @@ final class BridgedMaintenance implements Maintenance {
   BridgedMaintenance(Connection connection, JetcdCalls calls) {
     this.connection = connection;
     this.anyMember = calls.failingAs(FailureStyle.ADMINISTRATION);
-    this.oneMember = calls;
+    this.oneMember = calls.evenIfLeaderless();
   }
 
   @Override
@@ -115,19 +120,40 @@ final class BridgedMaintenance implements Maintenance {
   private <T> CompletableFuture<T> at(
       String target, JetcdCalls calls, Function<Calls, CompletableFuture<T>> call) {
     List<String> addresses = GrpcTarget.parse(target).addresses();
-    // A call that is bound to an endpoint does not wait for it to connect, but jetcd's does.
-    boolean waitsForMember = calls.direct().settings().isDropIn();
     Optional<Endpoint> known =
         connection.endpoints().stream()
-            .filter(status -> !waitsForMember || status.state() == EndpointStatus.State.CONNECTED)
             .map(EndpointStatus::endpoint)
             .filter(endpoint -> addresses.contains(endpoint.authority()))
             .findFirst();
     return calls.start(
         () ->
             known.isPresent()
-                ? call.apply(calls.direct().at(known.get()))
+                ? atEndpoint(known.get(), calls, call)
                 : overNewConnection(addresses, calls, call));
+  }
+
+  /** A call that is bound to an endpoint does not wait until that is back, but jetcd's does. */
+  private <T> CompletableFuture<T> atEndpoint(
+      Endpoint endpoint, JetcdCalls calls, Function<Calls, CompletableFuture<T>> call) {
+    CallSettings settings = calls.direct().settings();
+    long start = System.nanoTime();
+    if (!settings.isDropIn() || !settings.isWaitForReady()) {
+      return call.apply(calls.direct().at(endpoint));
+    }
+    // Opening a connection may block, so it must not follow on an I/O thread.
+    CompletableFuture<T> bound = call.apply(calls.direct().background().at(endpoint));
+    return ChainedCall.of(
+        "call",
+        bound,
+        (response, failure) -> {
+          Duration left = settings.timeout().minusNanos(System.nanoTime() - start);
+          boolean isAway =
+              failure instanceof EtcdException known && known.code() == Code.UNAVAILABLE;
+          return isAway && !left.isNegative()
+              ? overNewConnection(
+                  List.of(endpoint.authority()), calls, other -> call.apply(other.within(left)))
+              : bound;
+        });
   }
 
   private <T> CompletableFuture<T> overNewConnection(
