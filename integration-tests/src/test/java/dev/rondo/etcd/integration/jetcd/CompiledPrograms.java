@@ -14,13 +14,13 @@ import javax.tools.ToolProvider;
 import org.eclipse.aether.RepositoryException;
 
 /** Programs that were compiled against jetcd itself. */
-record CompiledPrograms(Path classes) {
+public record CompiledPrograms(Path classes) {
   private static final Path SOURCES = Path.of("src/test/java");
 
   /** For its proxy, which needs no library. */
   private static final File TESTING = new File("../client-testing/target/classes");
 
-  static CompiledPrograms of(Class<?> program, Path folder) throws RepositoryException {
+  public static CompiledPrograms of(Class<?> program, Path folder) throws RepositoryException {
     return of(
         SOURCES.resolve(program.getName().replace('.', '/') + ".java"), JetcdJars.VERSION, folder);
   }
@@ -47,7 +47,7 @@ record CompiledPrograms(Path classes) {
   }
 
   /** Returns the arguments of {@code java} that run a program on {@code jars}. */
-  List<String> command(List<File> jars, String program, List<String> arguments) {
+  public List<String> command(List<File> jars, String program, List<String> arguments) {
     return Stream.concat(
             Stream.of("-XX:TieredStopAtLevel=1", "-cp", classPath(jars), program),
             arguments.stream())
