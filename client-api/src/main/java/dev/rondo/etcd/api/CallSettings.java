@@ -78,7 +78,8 @@ public final class CallSettings {
 
   /**
    * Returns whether calls stand in for those of another client library. They then follow the
-   * connection's settings for that, and leases are renewed after a third of their time to live.
+   * connection's settings for that, leases are renewed after a third of their time to live, and a
+   * watch that finds no leader starts from the revision of a member.
    *
    * @hidden
    */

@@ -88,6 +88,15 @@ class CallEndTest {
   }
 
   @Test
+  void theRefusalOfAProxyKeepsItsText() {
+    KV kv = member.connect().getKVClient();
+    Status forbidden = Status.PERMISSION_DENIED.withDescription("HTTP status code 403");
+    server.on(KVGrpc.getRangeMethod(), (get, call) -> call.fail(forbidden));
+
+    assertThatThrownBy(kv.get(KEY)::join).hasMessageContaining("HTTP status code 403");
+  }
+
+  @Test
   void aWriteAtASilentMemberEndsAfterTheKeepaliveTimes() {
     Client client =
         member.connect(

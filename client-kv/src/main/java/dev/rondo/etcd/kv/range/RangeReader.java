@@ -12,6 +12,7 @@ import dev.rondo.etcd.balancer.internal.ChainedCall;
 import dev.rondo.etcd.balancer.internal.MalformedResponse;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.UniqueIds;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -153,6 +154,23 @@ public final class RangeReader {
    */
   public CompletableFuture<Page> readAnyKey(KeyRange range) {
     return read(range, Revision.NONE, PageSize.first(1), true);
+  }
+
+  /**
+   * Returns the revision that some member has reached, with or without a leader, by a read of
+   * {@code key}.
+   */
+  public CompletableFuture<Revision> localRevision(Bytes key) {
+    RangeRequest request =
+        request(namespace, KeyRange.key(key))
+            .setSerializable(true)
+            .setCountOnly(true)
+            .setLimit(UniqueIds.next() >>> 2) // gets past the cache of etcd's gRPC proxy
+            .build();
+    return calls.call(
+        Rpc.localRead(rpc.operation(), rpc.method(), rpc.header()),
+        request,
+        response -> Wire.revision(response.getHeader().getRevision()));
   }
 
   /** Counts the keys in a range at a revision. */

@@ -20,10 +20,12 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.Lock;
+import io.etcd.jetcd.kv.PutResponse;
 import io.etcd.jetcd.lease.LeaseKeepAliveResponse;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.support.Util;
+import io.etcd.jetcd.watch.WatchResponse;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -150,15 +152,22 @@ class JetcdOutageTest {
     }
   }
 
+  /** Returns the members that were killed, once the last one sees no leader. */
+  private static List<EtcdMember> loseQuorum(EtcdCluster cluster, KV kv) {
+    awaitAll(cluster, kv);
+    EtcdMember last = cluster.leader();
+    List<EtcdMember> others = cluster.followers();
+    others.forEach(EtcdMember::kill);
+    await().atMost(PATIENCE).until(() -> last.status().getLeader() == 0);
+    return others;
+  }
+
   @Test
   void callsEndIfTheMembersHaveNoLeaderForLong() {
     try (EtcdCluster cluster = etcd().members(3).start();
         Client client = builder(cluster).build()) {
       KV kv = client.getKVClient();
-      awaitAll(cluster, kv);
-      EtcdMember last = cluster.leader();
-      cluster.followers().forEach(EtcdMember::kill);
-      await().atMost(PATIENCE).until(() -> last.status().getLeader() == 0);
+      loseQuorum(cluster, kv);
       long start = System.nanoTime();
 
       List<CompletableFuture<?>> calls =
@@ -168,6 +177,25 @@ class JetcdOutageTest {
         assertThatThrownBy(call::join).hasMessageContaining("UNAVAILABLE: etcdserver: no leader");
       }
       assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(30));
+    }
+  }
+
+  @Test
+  void aWatchThatBeginsWithoutALeaderMissesNoChange() {
+    try (EtcdCluster cluster = etcd().members(3).start();
+        Client client = builder(cluster).build()) {
+      KV kv = client.getKVClient();
+      List<EtcdMember> away = loseQuorum(cluster, kv);
+      Recorder<WatchResponse> seen = new Recorder<>();
+      client.getWatchClient().watch(KEY, seen::onNext, seen::onError);
+      CompletableFuture<PutResponse> put = kv.put(KEY, KEY);
+      kv.get(KEY, GetOption.builder().withSerializable(true).build()).join();
+      stayOpenFor(Duration.ofSeconds(6), List.of(put)); // longer than a watch holds it back
+
+      away.forEach(EtcdMember::restart);
+
+      assertThat(seen.next().getEvents().get(0).getKeyValue().getModRevision())
+          .isEqualTo(put.join().getHeader().getRevision());
     }
   }
 

@@ -27,7 +27,10 @@ final class GrpcStatuses {
 
   private static String description(EtcdException failure) {
     String text = failure.code().text();
-    if (text != null) {
+    // A proxy's 403 has this code too.
+    if (text != null
+        && (failure.code() != Code.PERMISSION_DENIED
+            || !failure.reason().contains("HTTP status code"))) {
       return text;
     }
     boolean isUnknown =

@@ -54,7 +54,7 @@ public final class BridgedClient implements Client {
     WatchBarrier barrier = new WatchBarrier(connection, direct);
     WatchStarter starter = new WatchStarter(connection, calls, barrier);
     queues = new Queues(connection, calls);
-    kv = new BridgedKv(calls.behind(barrier), namespace);
+    kv = new BridgedKv(calls, barrier, namespace);
     watches = new BridgedWatch(starter, namespace);
     leases = new BridgedLease(connection, calls, barrier, limits.firstRenewal());
     locks = new BridgedLock(calls.behind(barrier), queues, namespace);

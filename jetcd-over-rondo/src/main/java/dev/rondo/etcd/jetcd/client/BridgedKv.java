@@ -3,6 +3,7 @@ package dev.rondo.etcd.jetcd.client;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.jetcd.call.Messages;
+import dev.rondo.etcd.jetcd.call.WatchBarrier;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.Txn;
@@ -67,12 +68,15 @@ final class BridgedKv implements KV {
               "txn", KVGrpc.getTxnMethod(), response -> Messages.toWire(response.getHeader())));
 
   private final JetcdCalls calls;
+  private final JetcdCalls
+      localReads; // need no leader, so they must not wait for a watch that does
   private final JetcdCalls idempotent;
   private final ExactlyOnceTxns exactlyOnce;
   private final ByteSequence namespace;
 
-  BridgedKv(JetcdCalls calls, ByteSequence namespace) {
-    this.calls = calls;
+  BridgedKv(JetcdCalls unheld, WatchBarrier barrier, ByteSequence namespace) {
+    this.calls = unheld.behind(barrier);
+    this.localReads = unheld;
     this.idempotent = calls.with(call -> call.idempotent(true));
     this.exactlyOnce = new ExactlyOnceTxns(calls);
     this.namespace = namespace;
@@ -89,10 +93,11 @@ final class BridgedKv implements KV {
 
   @Override
   public CompletableFuture<GetResponse> get(ByteSequence key, GetOption option) {
-    return calls.call(
-        option.isSerializable() ? LOCAL_GET : GET,
-        Requests.mapRangeRequest(key, option, namespace),
-        response -> new GetResponse(response, namespace));
+    return (option.isSerializable() ? localReads : calls)
+        .call(
+            option.isSerializable() ? LOCAL_GET : GET,
+            Requests.mapRangeRequest(key, option, namespace),
+            response -> new GetResponse(response, namespace));
   }
 
   @Override

@@ -53,6 +53,7 @@ final class ResumableWatch {
   private final WatchOptions options;
   private final WatchDelivery delivery;
   private final WatchAttempts attempts;
+  private final boolean isDropIn;
 
   // Written by tasks, read by the handle.
   private volatile StateSince stateSince;
@@ -81,6 +82,7 @@ final class ResumableWatch {
     Runnable roomAvailable = () -> manager.tasks().execute(this::roomAvailable);
     this.delivery = new WatchDelivery(options, listener, calls.executor(), roomAvailable);
     this.attempts = attempts;
+    this.isDropIn = calls.settings().isDropIn();
     this.stateSince = new StateSince(WatchState.STARTING, manager.now());
     this.next = options.startRevision().value();
     this.epoch = calls.history().latest().epoch();
@@ -184,9 +186,7 @@ final class ResumableWatch {
     }
     manager.restoreCheck().created(this, header);
     if (next == 0) {
-      next = header.revision().value() + 1;
-      epoch = manager.calls().history().latest().epoch();
-      delivery.buffer().upTo(header.revision());
+      startAfter(header.revision());
     }
     boolean wasCutOff = stateSince.state() == WatchState.DISCONNECTED;
     setState(WatchState.ACTIVE); // first, because the caller may read it as soon as the wait ends
@@ -251,7 +251,35 @@ final class ResumableWatch {
     } else {
       disconnected(failure);
       manager.assignLater(this);
+      if (failure != null && failure.code() == Code.NO_LEADER) {
+        startWithoutLeader();
+      }
     }
+  }
+
+  /**
+   * Lets a watch from "now" start at the revision that a member has. The clients that Rondo stands
+   * in for create it there, and their callers cannot wait until it exists.
+   */
+  private void startWithoutLeader() {
+    if (isDropIn && next == 0) {
+      var unused =
+          reader.localRevision(range.start()).thenAcceptAsync(this::restartAfter, manager.tasks());
+    }
+  }
+
+  private void restartAfter(Revision revision) {
+    if (next == 0 && (phase instanceof Unassigned || phase instanceof Creating)) {
+      startAfter(revision);
+      moveTo(new Unassigned()); // a request that is on its way has no revision
+      manager.assignLater(this);
+    }
+  }
+
+  private void startAfter(Revision current) {
+    next = current.value() + 1;
+    epoch = manager.calls().history().latest().epoch();
+    delivery.buffer().upTo(current);
   }
 
   /** Called when a member did not create this watch in time. */
