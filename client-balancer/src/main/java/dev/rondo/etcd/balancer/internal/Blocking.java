@@ -66,8 +66,10 @@ public final class Blocking {
     }
   }
 
-  /** The call may have ended at the same moment. Its result can then no longer be returned. */
-  /** Returns the exception for a future that the caller has cancelled for this reason. */
+  /**
+   * Returns the exception for a future that the caller has cancelled for this reason. The call may
+   * have ended at the same moment. Its result can then no longer be returned.
+   */
   public static EtcdException abandoned(
       CompletableFuture<?> future, Code code, String detail, Throwable cause) {
     return future instanceof Awaited call
