@@ -11,6 +11,7 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.WatchGrpc;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,7 @@ class WatchStartTest {
   @BeforeEach
   void leaveWatchesWaiting() {
     server.on(WatchGrpc.getWatchMethod(), (request, call) -> {});
+    server.on(KVGrpc.getTxnMethod(), (txn, call) -> call.fail(Status.NOT_FOUND));
   }
 
   private void createFirstWatch() {
@@ -63,6 +65,17 @@ class WatchStartTest {
     assertThat(server.received(KVGrpc.getPutMethod()))
         .map(put -> Integer.valueOf(put.getValue().toStringUtf8()))
         .containsExactlyInAnyOrderElementsOf(IntStream.range(1, 20).boxed().toList());
+  }
+
+  @Test
+  void aHeldUnlockGoesOnIfItsFutureIsCancelled() {
+    Client client = member.connect();
+    client.getWatchClient().watch(KEY, response -> {});
+    client.getLockClient().unlock(KEY).cancel(true);
+
+    createFirstWatch();
+
+    server.awaitReceived(KVGrpc.getTxnMethod(), 1);
   }
 
   @Test

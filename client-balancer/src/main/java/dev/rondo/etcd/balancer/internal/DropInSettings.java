@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * that would have succeeded there. Such a connection also waits for host names that do not exist
  * yet, and accepts another cluster as soon as no member of the previous one is connected.
  *
- * @param patience how long a silent member is waited for: by the {@linkplain CallSettings#isDropIn
- *     calls} that were sent to it and cannot be retried, and before it counts as unreachable
+ * @param patience how long a silent member is waited for: by drop-in calls that were sent to it and
+ *     cannot be retried, and before it counts as unreachable
  * @param keepWarm how often an unused connection is probed
  * @param authority that of all requests; null for that of each endpoint
  * @param retryLimit returns the limit for one call. That gets the code of each failure that a plain

@@ -91,11 +91,22 @@ public record JetcdCalls(
 
   /** Starts an operation unless the client is closed, and returns the future for the program. */
   public <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> operation) {
+    return forProgram(inTurn(operation));
+  }
+
+  /** As {@link #start}, but the operation goes on if the program ends the future. */
+  public <T> CompletableFuture<T> startUncancellable(Supplier<CompletableFuture<T>> operation) {
+    return forProgram(inTurn(operation).copy());
+  }
+
+  private <T> CompletableFuture<T> inTurn(Supplier<CompletableFuture<T>> operation) {
     if (isClosed.getAsBoolean()) {
-      return JetcdFuture.of(CompletableFuture.failedFuture(closed()), style, executor);
+      return CompletableFuture.failedFuture(closed());
     }
-    CompletableFuture<T> call =
-        barrier == null ? operation.get() : barrier.pass(operation, direct.settings().timeout());
+    return barrier == null ? operation.get() : barrier.pass(operation, direct.settings().timeout());
+  }
+
+  private <T> CompletableFuture<T> forProgram(CompletableFuture<T> call) {
     JetcdFuture<T> future = JetcdFuture.of(call, style, executor);
     if (leaderless != null) {
       leaderless.add(future, call);

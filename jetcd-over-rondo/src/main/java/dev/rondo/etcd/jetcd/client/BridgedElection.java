@@ -93,7 +93,8 @@ final class BridgedElection implements Election {
   public CompletableFuture<ResignResponse> resign(LeaderKey leadership) {
     Bytes key = Messages.bytes(leadership.getKey());
     Revision created = Wire.revision(leadership.getRevision());
-    return calls.start(() -> queues.leave(key, created).thenApply(BridgedElection::resigned));
+    return calls.startUncancellable(
+        () -> queues.leave(key, created).thenApply(BridgedElection::resigned));
   }
 
   private static ResignResponse resigned(ResponseHeader header) {

@@ -47,7 +47,8 @@ final class BridgedLock implements Lock {
   @Override
   public CompletableFuture<UnlockResponse> unlock(ByteSequence key) {
     Bytes stored = Messages.bytes(namespace.concat(key));
-    return calls.start(() -> queues.leave(stored, null).thenApply(BridgedLock::unlocked));
+    return calls.startUncancellable(
+        () -> queues.leave(stored, null).thenApply(BridgedLock::unlocked));
   }
 
   private static UnlockResponse unlocked(ResponseHeader header) {
