@@ -27,6 +27,12 @@ public record CompiledPrograms(Path classes) {
 
   static CompiledPrograms of(Path source, String version, Path folder) throws RepositoryException {
     CompiledPrograms compiled = new CompiledPrograms(folder);
+    compile(source, SOURCES, compiled.classPath(JetcdJars.original(version)), folder);
+    return compiled;
+  }
+
+  /** Compiles {@code source}, and what it needs of {@code sources}, into {@code folder}. */
+  public static void compile(Path source, Path sources, String classPath, Path folder) {
     ByteArrayOutputStream errors = new ByteArrayOutputStream();
     int code =
         ToolProvider.getSystemJavaCompiler()
@@ -37,13 +43,12 @@ public record CompiledPrograms(Path classes) {
                 "-proc:none",
                 "-encoding",
                 "UTF-8",
-                "--class-path=" + compiled.classPath(JetcdJars.original(version)),
-                "--source-path=" + SOURCES,
+                "--class-path=" + classPath,
+                "--source-path=" + sources,
                 "-d",
                 folder.toString(),
                 source.toString());
     assertThat(code).as(errors.toString(UTF_8)).isZero();
-    return compiled;
   }
 
   /** Returns the arguments of {@code java} that run a program on {@code jars}. */

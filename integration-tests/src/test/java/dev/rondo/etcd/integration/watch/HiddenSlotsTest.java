@@ -14,6 +14,7 @@ import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEvent;
+import dev.rondo.etcd.testing.SystemProperty;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.WatchOption;
@@ -168,9 +169,11 @@ class HiddenSlotsTest {
   @Test
   void jetcdsWatchesLeaveOutTheSlots() {
     List<String> keys = new CopyOnWriteArrayList<>();
-    System.setProperty("rondo.jetcd.slotPrefix", folder + "slots/");
-    try (Client jetcd =
-        Client.builder().endpoints(member.cluster().endpoints().toArray(String[]::new)).build()) {
+    try (var prefix = SystemProperty.set("rondo.jetcd.slotPrefix", folder + "slots/");
+        Client jetcd =
+            Client.builder()
+                .endpoints(member.cluster().endpoints().toArray(String[]::new))
+                .build()) {
       jetcd
           .getWatchClient()
           .watch(
@@ -187,8 +190,6 @@ class HiddenSlotsTest {
 
       await().atMost(PATIENCE).until(() -> !keys.isEmpty());
       assertThat(keys).containsExactly("[" + folder + "a]");
-    } finally {
-      System.clearProperty("rondo.jetcd.slotPrefix");
     }
   }
 

@@ -1,11 +1,10 @@
 package dev.rondo.etcd.integration.jetcd.published;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.integration.JavaProgram;
-import java.io.ByteArrayOutputStream;
+import dev.rondo.etcd.integration.jetcd.CompiledPrograms;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +12,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import javax.tools.ToolProvider;
 
 /** The JVM of a driver from {@code src/test/resources/jetcd/published}. */
 final class RunningDriver implements AutoCloseable {
@@ -49,20 +47,7 @@ final class RunningDriver implements AutoCloseable {
   }
 
   static void compile(String driver, List<File> jars, Path folder) {
-    ByteArrayOutputStream errors = new ByteArrayOutputStream();
-    int code =
-        ToolProvider.getSystemJavaCompiler()
-            .run(
-                null,
-                null,
-                errors,
-                "-proc:none",
-                "--class-path=" + join(jars),
-                "--source-path=" + SOURCES,
-                "-d",
-                folder.toString(),
-                SOURCES.resolve(driver + ".java").toString());
-    assertThat(code).as(errors.toString(UTF_8)).isZero();
+    CompiledPrograms.compile(SOURCES.resolve(driver + ".java"), SOURCES, join(jars), folder);
   }
 
   private static String join(List<File> jars) {
