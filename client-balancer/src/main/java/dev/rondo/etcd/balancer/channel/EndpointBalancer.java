@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -80,7 +81,8 @@ final class EndpointBalancer extends LoadBalancer {
     leaderProber =
         new LeaderProber(timers, probes, leaderTracker, () -> connectors.values(), this::publish);
     DropInSettings dropIn = channel.settings().dropIn();
-    Duration keepWarm = dropIn == null ? LivenessMonitor.KEEP_WARM_INTERVAL : dropIn.keepWarm();
+    Duration usual = LivenessMonitor.KEEP_WARM_INTERVAL;
+    Duration keepWarm = dropIn == null ? usual : Collections.min(List.of(usual, dropIn.keepWarm()));
     livenessMonitor =
         new LivenessMonitor(timers, channel.settings().liveness(), keepWarm, new Liveness());
     ClusterAdmission admission =

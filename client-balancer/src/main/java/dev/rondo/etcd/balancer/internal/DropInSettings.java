@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param patience how long a silent member is waited for: by drop-in calls that were sent to it and
  *     cannot be retried, and before it counts as unreachable
- * @param keepWarm how often an unused connection is probed
+ * @param keepWarm how often an unused connection is probed, if that is more often than usual
  * @param authority that of all requests; null for that of each endpoint
  * @param retryLimit returns the limit for one call. That gets the code of each failure that a plain
  *     client would have had as well, and says whether a retry may follow.

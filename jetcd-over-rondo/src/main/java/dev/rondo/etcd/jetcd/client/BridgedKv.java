@@ -68,8 +68,10 @@ final class BridgedKv implements KV {
               "txn", KVGrpc.getTxnMethod(), response -> Messages.toWire(response.getHeader())));
 
   private final JetcdCalls calls;
-  private final JetcdCalls
-      localReads; // need no leader, so they must not wait for a watch that does
+
+  /** They need no leader, so they must not wait for a watch that does. */
+  private final JetcdCalls localReads;
+
   private final JetcdCalls idempotent;
   private final ExactlyOnceTxns exactlyOnce;
   private final ByteSequence namespace;
@@ -93,11 +95,12 @@ final class BridgedKv implements KV {
 
   @Override
   public CompletableFuture<GetResponse> get(ByteSequence key, GetOption option) {
-    return (option.isSerializable() ? localReads : calls)
-        .call(
-            option.isSerializable() ? LOCAL_GET : GET,
-            Requests.mapRangeRequest(key, option, namespace),
-            response -> new GetResponse(response, namespace));
+    RangeRequest get = Requests.mapRangeRequest(key, option, namespace);
+    Function<io.etcd.jetcd.api.RangeResponse, GetResponse> result =
+        response -> new GetResponse(response, namespace);
+    return option.isSerializable()
+        ? localReads.call(LOCAL_GET, get, result)
+        : calls.call(GET, get, result);
   }
 
   @Override

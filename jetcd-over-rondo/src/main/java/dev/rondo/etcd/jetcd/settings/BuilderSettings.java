@@ -34,9 +34,6 @@ public final class BuilderSettings {
   private static final Duration MIN_KEEPALIVE_TIME = Duration.ofSeconds(10);
   private static final Duration DEFAULT_KEEPALIVE_TIMEOUT = Duration.ofSeconds(20);
 
-  /** How often Rondo probes an unused connection in any case. */
-  private static final Duration MAX_KEEP_WARM = Duration.ofMinutes(1);
-
   private BuilderSettings() {}
 
   /** Returns the builder of a connection, and logs the settings that it does not follow. */
@@ -80,9 +77,7 @@ public final class BuilderSettings {
         JetcdCalls.validTimeout(
             Objects.requireNonNullElse(from.keepaliveTimeout(), DEFAULT_KEEPALIVE_TIMEOUT));
     Duration keepWarm =
-        Objects.equals(from.keepaliveWithoutCalls(), true)
-            ? Collections.min(List.of(quiet, MAX_KEEP_WARM))
-            : MAX_KEEP_WARM;
+        Objects.equals(from.keepaliveWithoutCalls(), true) ? quiet : JetcdCalls.NO_TIMEOUT;
     String authority = authority(from, target);
     RetrySettings retries = RetrySettings.of(from);
     return new DropInSettings(
