@@ -1,5 +1,6 @@
 package dev.rondo.etcd.testing;
 
+import java.util.List;
 import org.opentest4j.TestAbortedException;
 
 /**
@@ -14,5 +15,17 @@ public final class MissingPrerequisite extends TestAbortedException {
    */
   public MissingPrerequisite(String what) {
     super("needs " + what);
+  }
+
+  /**
+   * Returns {@code found}, which are the arguments of a test.
+   *
+   * @throws MissingPrerequisite if there are none, so that the test is counted as skipped
+   */
+  public static <T> List<T> ifNone(List<T> found, String what) {
+    if (found.isEmpty()) {
+      throw new MissingPrerequisite(what);
+    }
+    return found;
   }
 }

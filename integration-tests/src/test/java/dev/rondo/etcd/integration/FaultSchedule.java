@@ -60,7 +60,7 @@ public final class FaultSchedule {
     long start = System.nanoTime();
     while (System.nanoTime() - start < length.toNanos()) {
       round();
-      Pause.of(Duration.ofMillis(500 + random.nextInt(1_000)));
+      Sleep.of(Duration.ofMillis(500 + random.nextInt(1_000)));
     }
   }
 
@@ -74,7 +74,7 @@ public final class FaultSchedule {
     Duration duration = Duration.ofMillis(1_000 + random.nextInt(2_000));
     List<EtcdMember> victims = victims();
     victims.forEach(fault::begin);
-    Pause.of(duration);
+    Sleep.of(duration);
     victims.forEach(fault::end);
     done.add(
         fault

@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.cluster.auth.Permission;
+import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
@@ -43,7 +44,9 @@ public final class Guarded implements AutoCloseable {
    * Returns the back ends that run as local processes and can therefore read files such as keys.
    */
   public static List<EtcdBackend> processes() {
-    return EtcdBackend.real().stream().filter(EtcdBackend::isPartitionable).toList();
+    return MissingPrerequisite.ifNone(
+        EtcdBackend.real().stream().filter(EtcdBackend::isPartitionable).toList(),
+        "an etcd outside a container");
   }
 
   /** Returns the {@link #processes}, but in a brief run only the first. */

@@ -48,14 +48,12 @@ public final class Lengths {
    * processes, and of the client alone.
    */
   public static List<EtcdBackend> processes() {
-    return IS_LONG
-        ? EtcdBackend.partitionable()
-        : EtcdBackend.real().stream().filter(EtcdBackend::isPartitionable).limit(1).toList();
+    return IS_LONG ? EtcdBackend.partitionable() : etcds();
   }
 
   /** As {@link #processes}, but never the companion: for tests of etcd's flags, tools or quirks. */
   public static List<EtcdBackend> etcds() {
-    return processes().stream().filter(EtcdBackend::isReal).toList();
+    return Guarded.processes().stream().limit(IS_LONG ? Long.MAX_VALUE : 1).toList();
   }
 
   private static List<EtcdBackend> some(List<EtcdBackend> all) {

@@ -3,6 +3,7 @@ package dev.rondo.etcd.integration;
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.wire.KVGrpc;
+import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.WatchCreateRequest;
@@ -50,6 +51,11 @@ public final class RawMember implements AutoCloseable {
     Metadata headers = new Metadata();
     headers.put(HAS_LEADER, "true");
     return MetadataUtils.newAttachHeadersInterceptor(headers);
+  }
+
+  public LeaseGrpc.LeaseBlockingStub leases(Duration deadline) {
+    return LeaseGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   public static PutRequest put(String key, String value) {

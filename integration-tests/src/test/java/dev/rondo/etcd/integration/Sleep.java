@@ -1,14 +1,21 @@
 package dev.rondo.etcd.integration;
 
-import static org.awaitility.Awaitility.await;
-
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
-/** Lets time pass while a fault or a background load runs. */
-public final class Pause {
-  private Pause() {}
+/**
+ * Sleeps where the time itself is what a test is about: the length of a fault, of a load or of an
+ * application's slow code. To wait until something has happened, await that condition instead.
+ */
+public final class Sleep {
+  private Sleep() {}
 
   public static void of(Duration time) {
-    await().pollDelay(time).atMost(time.plusSeconds(5)).until(() -> true);
+    try {
+      TimeUnit.NANOSECONDS.sleep(time.toNanos());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted in a sleep of " + time, e);
+    }
   }
 }

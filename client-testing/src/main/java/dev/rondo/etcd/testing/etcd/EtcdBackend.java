@@ -85,9 +85,13 @@ public final class EtcdBackend {
   /**
    * Returns those of {@link #real} that can be compared with the companion, which behaves like etcd
    * 3.5.
+   *
+   * @throws MissingPrerequisite if there is none
    */
   public static List<EtcdBackend> comparable() {
-    return real().stream().filter(etcd -> !etcd.version().isAtLeast(3, 6)).toList();
+    return MissingPrerequisite.ifNone(
+        real().stream().filter(etcd -> !etcd.version().isAtLeast(3, 6)).toList(),
+        "etcd 3.4 or 3.5");
   }
 
   /** Returns whether this is etcd itself. */

@@ -2,6 +2,7 @@ package dev.rondo.etcd.integration.classpath;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.integration.FullRun;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.io.File;
@@ -14,7 +15,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -88,7 +88,7 @@ class BundledJetcdTest {
   }
 
   @ParameterizedTest
-  @EnabledIfSystemProperty(named = "rondo.long", matches = "true")
+  @FullRun
   @CsvSource({
     "org.apache.pulsar:pulsar-metadata:4.0.7, jetcd-core-shaded-4.0.7.jar",
     "org.tikv:tikv-client-java:3.3.5, tikv-client-java-3.3.5.jar"
@@ -103,7 +103,7 @@ class BundledJetcdTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "rondo.long", matches = "true")
+  @FullRun
   void theStepsOfThePageLeaveJetcdTestItsLauncher() throws Exception {
     List<File> jars = MavenProject.of(List.of("io.etcd:jetcd-test:0.8.6")).overRondo().classPath();
 

@@ -17,8 +17,8 @@ import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Lock;
 import dev.rondo.etcd.integration.FaultSchedule;
 import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.Pause;
 import dev.rondo.etcd.integration.QuietMachine;
+import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.SelfHealingLease;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -104,7 +104,7 @@ class DeletedKeysUnderFaultsTest {
       HeldLock former = held;
       KvClient guarded = patient(former.kv());
       guarded.put("guarded", "in time");
-      Pause.of(ofMillis(random.nextInt(150))); // the work of the holder
+      Sleep.of(ofMillis(random.nextInt(150))); // the work of the holder
       assertThat(former.isHeld()).as("no fault takes the lock away").isTrue();
 
       cleaner.get(KeyRange.prefix("lock/")).kvs().forEach(kv -> cleaner.delete(kv.key()));

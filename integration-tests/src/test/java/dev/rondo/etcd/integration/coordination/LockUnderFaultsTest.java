@@ -15,8 +15,8 @@ import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Session;
 import dev.rondo.etcd.integration.FaultSchedule;
 import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.Pause;
 import dev.rondo.etcd.integration.QuietMachine;
+import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -116,7 +116,7 @@ class LockUnderFaultsTest {
         String before = value(kv);
         if (random.nextInt(10) == 0) { // as if this process were frozen for a while
           session.close();
-          Pause.of(ofMillis(random.nextInt(500)));
+          Sleep.of(ofMillis(random.nextInt(500)));
         }
         kv.put(SET, before + " " + element, put -> put.prevKv());
         kv.put("holder", Long.toString(held.token()));

@@ -13,9 +13,9 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.Figure;
-import dev.rondo.etcd.integration.Pause;
 import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.SharedCluster;
+import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.integration.kv.KvCall;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.PutResult;
@@ -121,7 +121,7 @@ class BlackHoleTest {
       a.proxy().blackhole();
       List<CompletableFuture<PutResult>> writes =
           Stream.generate(() -> patient.kv().async().put("key", "stalled")).limit(CALLS).toList();
-      Pause.of(Duration.ofSeconds(1));
+      Sleep.of(Duration.ofSeconds(1));
       MemberId reader = KvCall.GET.of(patient.kv(), "key").memberId();
       a.proxy().heal();
 

@@ -9,8 +9,8 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.BackgroundLoad;
 import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.Pause;
 import dev.rondo.etcd.integration.QuietMachine;
+import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.AsyncLeaseClient;
 import dev.rondo.etcd.lease.KeptLease;
@@ -60,7 +60,7 @@ class BusyMachineTest {
       List<BackgroundLoad.LoadCall> loadCalls;
       try (BackgroundLoad load =
           BackgroundLoad.start(KvClient.over(connection), "busy/", CALLERS, CALLERS)) {
-        await().pollDelay(LENGTH).atMost(LENGTH.plusSeconds(30)).until(() -> true);
+        Sleep.of(LENGTH);
         loadCalls = load.stop();
       } finally {
         end(others);
@@ -100,7 +100,7 @@ class BusyMachineTest {
         System.out.printf(
             "[figure] %s, busy machine: 1,000 existing leases kept after %d ms%n",
             backend, (System.nanoTime() - start) / 1_000_000);
-        Pause.of(LENGTH);
+        Sleep.of(LENGTH);
         assertThat(kept).allMatch(lease -> !lease.whenLost().isDone());
         assertThat(leases.list().join()).containsExactlyInAnyOrderElementsOf(granted);
       } finally {

@@ -10,6 +10,7 @@ import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.Figure;
 import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.QuietMachine;
+import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.RangeResult;
@@ -76,7 +77,7 @@ class CrowdTest {
       List<List<Long>> everySecond = new ArrayList<>();
       for (long second = 0; second <= DOWN.toSeconds(); second++) {
         everySecond.add(knocks(cluster));
-        await().pollDelay(Duration.ofSeconds(1)).atMost(Duration.ofSeconds(10)).until(() -> true);
+        Sleep.of(Duration.ofSeconds(1));
       }
       List<Thread> threads =
           ownThreads().stream().filter(thread -> !ofEarlierTests.contains(thread)).toList();

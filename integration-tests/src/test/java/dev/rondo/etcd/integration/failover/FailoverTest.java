@@ -8,8 +8,8 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.integration.BackgroundLoad;
 import dev.rondo.etcd.integration.Figure;
 import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.Pause;
 import dev.rondo.etcd.integration.QuietMachine;
+import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
@@ -74,7 +74,8 @@ class FailoverTest {
   /** Runs the load without a fault. Its gaps in this time are the control. */
   private static long quiet(BackgroundLoad load) {
     long start = System.nanoTime();
-    await().pollDelay(QUIET).atMost(QUIET.plusSeconds(30)).until(() -> load.successes() > 0);
+    Sleep.of(QUIET);
+    await().atMost(Duration.ofSeconds(30)).until(() -> load.successes() > 0);
     return start;
   }
 
@@ -87,7 +88,7 @@ class FailoverTest {
     long killed = System.nanoTime();
     follower.kill();
     Duration down = Lengths.of(Duration.ofSeconds(3), Duration.ofSeconds(15));
-    Pause.of(down);
+    Sleep.of(down);
     long restarted = System.nanoTime();
     follower.restart();
     follower.awaitReady();
@@ -148,7 +149,7 @@ class FailoverTest {
     long elected = System.nanoTime();
     // longer than etcd's own timeout for writes that were forwarded to the dead leader
     Duration rest = Duration.ofSeconds(9);
-    Pause.of(rest);
+    Sleep.of(rest);
     List<BackgroundLoad.LoadCall> loadCalls = load.stop();
 
     Duration control = BackgroundLoad.longestGap(loadCalls, true, start, killed);
@@ -186,7 +187,7 @@ class FailoverTest {
     long killed = System.nanoTime();
     cluster.members().forEach(EtcdMember::kill);
     Duration down = Lengths.of(Duration.ofSeconds(5), Duration.ofSeconds(30));
-    Pause.of(down);
+    Sleep.of(down);
     CompletableFuture<Long> probe =
         CompletableFuture.supplyAsync(this::firstAnswerToANewcomer, threads);
     cluster.members().forEach(EtcdMember::restart);

@@ -8,6 +8,7 @@ import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.BackgroundLoad;
 import dev.rondo.etcd.integration.BackgroundLoad.LoadCall;
 import dev.rondo.etcd.integration.Lengths;
+import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
@@ -28,12 +29,14 @@ class LeaderLossWithLearnerTest {
   private static final int WRITERS = 4;
 
   static List<EtcdBackend> backends() {
-    return EtcdBackend.real().stream()
-        .filter(etcd -> Lengths.areFull() || etcd.version().isAtLeast(3, 6))
-        .toList();
+    return MissingPrerequisite.ifNone(
+        EtcdBackend.real().stream()
+            .filter(etcd -> Lengths.areFull() || etcd.version().isAtLeast(3, 6))
+            .toList(),
+        "a newer etcd (.ci/newest-etcd)");
   }
 
-  @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
+  @ParameterizedTest(name = "{0}")
   @MethodSource("backends")
   void writesWaitForTheNextLeader(EtcdBackend backend) {
     try (EtcdCluster cluster =

@@ -8,8 +8,8 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.Pause;
 import dev.rondo.etcd.integration.RecordedEvents;
+import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
@@ -58,7 +58,7 @@ class LimitedStreamsTest {
           IntStream.range(0, PUTS)
               .<CompletableFuture<?>>mapToObj(i -> client.kv().async().put("key" + i, "value"))
               .toList();
-      Pause.of(SLOWNESS);
+      Sleep.of(SLOWNESS);
       leader.heal();
       puts.forEach(put -> put.handle((response, failure) -> null).join());
 

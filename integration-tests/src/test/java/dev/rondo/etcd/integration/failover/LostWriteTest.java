@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that writes which a follower has forwarded in vain do not wait for etcd's timeout. */
 @QuietMachine
-@ParameterizedClass(name = "{0}", allowZeroInvocations = true)
+@ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
 @Timeout(180)
 class LostWriteTest {

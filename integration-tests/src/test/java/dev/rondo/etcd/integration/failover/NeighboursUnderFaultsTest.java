@@ -12,11 +12,11 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.integration.BackgroundLoad;
 import dev.rondo.etcd.integration.FaultSchedule;
+import dev.rondo.etcd.integration.FullRun;
 import dev.rondo.etcd.integration.Guarded;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.Pause;
 import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.RecordedEvents;
+import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.lease.KeptLease;
@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * must not notice. Only in a full run, because the faults must outlast the leases.
  */
 @QuietMachine
+@FullRun
 @Timeout(300)
 class NeighboursUnderFaultsTest {
   private static final Duration TTL = ofSeconds(20);
@@ -50,10 +51,6 @@ class NeighboursUnderFaultsTest {
 
   private volatile boolean isStopping;
 
-  static List<EtcdBackend> backends() {
-    return Lengths.areFull() ? Guarded.processes() : List.of();
-  }
-
   private static KvClient patient(Etcd etcd) {
     return etcd.kv().with(call -> call.timeout(PATIENCE));
   }
@@ -62,8 +59,8 @@ class NeighboursUnderFaultsTest {
     return KeyRange.key("a/writer-" + writer);
   }
 
-  @ParameterizedTest(allowZeroInvocations = true)
-  @MethodSource("backends")
+  @ParameterizedTest
+  @MethodSource("dev.rondo.etcd.integration.Guarded#processes")
   void besideSpoiltLeasesDeniedWatchesTooManyCallsAndALearner(EtcdBackend backend) {
     var limited =
         backend.cluster().members(3).partitionable().flag("--max-concurrent-streams=" + STREAMS);
@@ -96,8 +93,8 @@ class NeighboursUnderFaultsTest {
         .forEach(CompletableFuture::join);
   }
 
-  @ParameterizedTest(allowZeroInvocations = true)
-  @MethodSource("backends")
+  @ParameterizedTest
+  @MethodSource("dev.rondo.etcd.integration.Guarded#processes")
   void besideNewWatchesThroughAProxy(EtcdBackend backend) {
     try (EtcdCluster cluster = backend.cluster().members(3).partitionable().start();
         GrpcProxy proxy = GrpcProxy.start(cluster);
@@ -142,7 +139,7 @@ class NeighboursUnderFaultsTest {
   private void repeat(Runnable trouble) {
     while (!isStopping) {
       trouble.run();
-      Pause.of(ofMillis(500));
+      Sleep.of(ofMillis(500));
     }
   }
 

@@ -12,8 +12,8 @@ import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.BackgroundLoad;
 import dev.rondo.etcd.integration.Figure;
 import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.Pause;
 import dev.rondo.etcd.integration.QuietMachine;
+import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -131,7 +131,7 @@ class SilentMemberTest {
   }
 
   private static long after(Duration time) {
-    Pause.of(time);
+    Sleep.of(time);
     return System.nanoTime();
   }
 

@@ -6,6 +6,7 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.integration.FullRun;
 import dev.rondo.etcd.integration.JavaProgram;
 import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.Scarcity;
@@ -30,7 +31,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Opens, misuses and closes clients at random, in a process that repeatedly runs out of memory and
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * behind.
  */
 @QuietMachine
-@EnabledIfSystemProperty(named = "rondo.long", matches = "true")
+@FullRun
 @Timeout(900)
 class StressTest {
   private static final Duration LENGTH = Duration.ofMinutes(10);

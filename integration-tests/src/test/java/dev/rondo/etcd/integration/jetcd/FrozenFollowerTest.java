@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @QuietMachine
 @Timeout(180)
 class FrozenFollowerTest {
-  @ParameterizedTest(allowZeroInvocations = true)
+  @ParameterizedTest
   @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
   void theLongestWaitFallsFromTenSecondsToHalfASecond(EtcdBackend backend, @TempDir Path folder)
       throws Exception {

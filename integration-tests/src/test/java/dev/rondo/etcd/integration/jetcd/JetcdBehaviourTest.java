@@ -33,14 +33,14 @@ class JetcdBehaviourTest {
 
   @TempDir private Path folder;
 
-  @ParameterizedTest(allowZeroInvocations = true)
+  @ParameterizedTest
   @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
   void jetcdBehavesAsRecorded(EtcdBackend backend) throws Exception {
     assertThat(behaviour(backend, JetcdJars.original(JetcdJars.VERSION)))
         .containsExactlyElementsOf(recorded("jetcd"));
   }
 
-  @ParameterizedTest(allowZeroInvocations = true)
+  @ParameterizedTest
   @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
   void rondoBehavesAlikeButForTheListedDifferences(EtcdBackend backend) throws Exception {
     assertThat(behaviour(backend, JetcdJars.overRondo()))

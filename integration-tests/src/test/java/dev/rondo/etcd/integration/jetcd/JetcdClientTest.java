@@ -329,7 +329,7 @@ class JetcdClientTest {
     assertThat(told.getDescription()).isEqualTo(error.text());
   }
 
-  @ParameterizedTest(allowZeroInvocations = true)
+  @ParameterizedTest
   @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
   void aMissingPermissionIsNamedByTheLastCause(EtcdBackend backend) {
     try (Guarded guarded = Guarded.start(backend);

@@ -104,7 +104,7 @@ class JetcdSettingsTest {
     }
   }
 
-  @ParameterizedTest(allowZeroInvocations = true)
+  @ParameterizedTest
   @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
   void headersAndInterceptorsGoWithTheirCalls(EtcdBackend backend) throws Exception {
     SentHeaders all = new SentHeaders();

@@ -54,7 +54,7 @@ class NestedOperationsTest {
     return Txn.when(condition).then(amongMany(then)).orElse(amongMany(Op.get("a/key")));
   }
 
-  @ParameterizedTest(allowZeroInvocations = true)
+  @ParameterizedTest
   @MethodSource("dev.rondo.etcd.integration.Guarded#backends")
   void whatARoleForbidsIsRefused(EtcdBackend backend) {
     try (Guarded guarded = Guarded.start(backend);
@@ -97,7 +97,7 @@ class NestedOperationsTest {
     }
   }
 
-  @ParameterizedTest(allowZeroInvocations = true)
+  @ParameterizedTest
   @MethodSource("dev.rondo.etcd.integration.Guarded#processes")
   void theProxyOfEtcdServesNoOldValue(EtcdBackend backend) {
     try (EtcdCluster cluster = backend.cluster().start();

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * of itself, and across a restore. No call may fail, and all must be linearizable.
  */
 @Timeout(600)
-@ParameterizedClass(name = "{0}", allowZeroInvocations = true)
+@ParameterizedClass(name = "{0}")
 @MethodSource("clusters")
 class SurroundingsHistoryTest {
   private static final int CLIENTS = 6;

@@ -2,8 +2,8 @@ package dev.rondo.etcd.integration.kv;
 
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
-import dev.rondo.etcd.integration.Pause;
 import dev.rondo.etcd.integration.SharedCluster;
+import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.TcpProxy.Direction;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -111,7 +111,7 @@ enum SurvivableFault {
     for (int i = 0; i < 12; i++) {
       TcpProxy proxy = cluster.member(random.nextInt(3)).proxy();
       before.accept(proxy);
-      Pause.of(Duration.ofMillis(1 + random.nextInt(40)));
+      Sleep.of(Duration.ofMillis(1 + random.nextInt(40)));
       proxy.cut();
       proxy.heal();
     }

@@ -14,8 +14,8 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.integration.LostResponses;
-import dev.rondo.etcd.integration.Pause;
 import dev.rondo.etcd.integration.SingleMember;
+import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.transact.TransactResult;
@@ -161,7 +161,7 @@ class TransactFailureTest {
   void codeThatOutlastsTheTimeoutWritesNothing() {
     KvClient hasty = kv.with(call -> call.timeout(BRIEF));
 
-    Throwable failure = catchThrowable(() -> hasty.transact(writeAnd(() -> Pause.of(BRIEF))));
+    Throwable failure = catchThrowable(() -> hasty.transact(writeAnd(() -> Sleep.of(BRIEF))));
 
     assertNotApplied(failure, Code.DEADLINE_EXCEEDED);
   }

@@ -11,8 +11,8 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.Pause;
 import dev.rondo.etcd.integration.SingleMember;
+import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.transact.Transaction;
@@ -182,7 +182,7 @@ class TransactLoadTest {
                 hasty.transact(
                     tx -> {
                       tx.put("key", "");
-                      Pause.of(timeout.minusMillis(90)); // the application's slow code
+                      Sleep.of(timeout.minusMillis(90)); // the application's slow code
                       return null;
                     }));
 

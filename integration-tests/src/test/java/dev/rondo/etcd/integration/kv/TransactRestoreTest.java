@@ -33,7 +33,7 @@ class TransactRestoreTest {
   /** The keys in each folder. The last is too large to compare each gap between its keys. */
   private static final Map<String, Integer> FOLDERS = Map.of("one/", 1, "few/", 3, "many/", 100);
 
-  @ParameterizedTest(allowZeroInvocations = true)
+  @ParameterizedTest
   @MethodSource("dev.rondo.etcd.integration.Guarded#processes")
   void aKeyThatTheRestoreHasBroughtBackIsAConflict(EtcdBackend backend, @TempDir Path folder) {
     try (EtcdCluster cluster = backend.cluster().start();

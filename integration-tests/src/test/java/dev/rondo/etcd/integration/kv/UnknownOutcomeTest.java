@@ -12,8 +12,8 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.integration.LostResponses;
-import dev.rondo.etcd.integration.Pause;
 import dev.rondo.etcd.integration.SingleMember;
+import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
@@ -133,7 +133,7 @@ class UnknownOutcomeTest {
       String key = prefix + i;
       try (Etcd etcd = connect()) {
         CompletableFuture<PutResult> put = etcd.kv().async().put(key, "");
-        Pause.of(Duration.ofNanos(i * 200_000L)); // a moment before, during or after the handshake
+        Sleep.of(Duration.ofNanos(i * 200_000L)); // a moment before, during or after the handshake
         EtcdException failure = interrupted(() -> Blocking.await(put));
         if (failure != null && failure.outcome() == WriteOutcome.NOT_APPLIED) {
           notApplied.add(key);

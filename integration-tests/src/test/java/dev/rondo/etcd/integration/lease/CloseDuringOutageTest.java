@@ -9,6 +9,7 @@ import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.Session;
+import dev.rondo.etcd.integration.FullRun;
 import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.SelfHealingLease;
@@ -26,7 +27,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 /**
  * Tests closing while the cluster cannot be reached. All kinds of handles are closed at the same
@@ -99,7 +99,7 @@ class CloseDuringOutageTest {
   }
 
   @Test
-  @EnabledIf("dev.rondo.etcd.integration.Lengths#areFull")
+  @FullRun
   void closingIsShortWhileTheNetworkDropsEverything() {
     closesInTime("dropped", proxy::blackhole);
   }

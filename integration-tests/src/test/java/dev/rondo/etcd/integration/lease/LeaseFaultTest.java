@@ -9,6 +9,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.integration.SharedCluster;
+import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
@@ -100,7 +101,7 @@ class LeaseFaultTest {
     var lost = List.of(cluster.leader(), cluster.followers().get(0));
 
     lost.forEach(EtcdMember::kill);
-    await().pollDelay(ofSeconds(2)).until(() -> true);
+    Sleep.of(ofSeconds(2));
     lost.forEach(EtcdMember::restart);
     cluster.awaitHealthy(PATIENCE);
 

@@ -15,16 +15,19 @@ import dev.rondo.etcd.coordination.Session;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.Pause;
 import dev.rondo.etcd.integration.QuietMachine;
+import dev.rondo.etcd.integration.RawMember;
+import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseGrant;
 import dev.rondo.etcd.lease.LeaseState;
+import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdVersion;
 import dev.rondo.etcd.testing.etcd.GrpcProxy;
 import dev.rondo.etcd.wire.LeaseGrpc;
+import dev.rondo.etcd.wire.LeaseTimeToLiveRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,20 +54,22 @@ class LeaseNeighboursTest {
 
   /** Returns those that refuse to renew a lease with keys that the user may not write. */
   static List<EtcdBackend> refusing() {
-    return Guarded.backends().stream()
-        .filter(
-            etcd -> {
-              EtcdVersion version = etcd.version();
-              return version.isAtLeast(3, 6)
-                  ? version.compareTo(new EtcdVersion(3, 6, 9)) >= 0
-                  : version.isAtLeast(3, 5)
-                      ? version.compareTo(new EtcdVersion(3, 5, 28)) >= 0
-                      : version.compareTo(new EtcdVersion(3, 4, 42)) >= 0;
-            })
-        .toList();
+    return MissingPrerequisite.ifNone(
+        Guarded.backends().stream()
+            .filter(
+                etcd -> {
+                  EtcdVersion version = etcd.version();
+                  return version.isAtLeast(3, 6)
+                      ? version.compareTo(new EtcdVersion(3, 6, 9)) >= 0
+                      : version.isAtLeast(3, 5)
+                          ? version.compareTo(new EtcdVersion(3, 5, 28)) >= 0
+                          : version.compareTo(new EtcdVersion(3, 4, 42)) >= 0;
+                })
+            .toList(),
+        "a newer etcd (.ci/newest-etcd)");
   }
 
-  @ParameterizedTest(allowZeroInvocations = true)
+  @ParameterizedTest
   @MethodSource("refusing")
   void aLeaseThatMayNotBeRenewedTakesNoOtherWithIt(EtcdBackend backend) {
     try (Guarded guarded = Guarded.start(backend.cluster().members(3));
@@ -101,10 +106,13 @@ class LeaseNeighboursTest {
   @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
   void aLeaseThatWaitsForItsRevocationTakesNoOtherWithIt(EtcdBackend backend) {
     try (var cluster = backend.cluster().start();
+        var member = new RawMember(cluster.member(0));
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       KeptLease other = watched(etcd.leases().keep(TTL));
       List<LeaseId> expiring = grant(etcd, Lengths.of(5_000, 30_000), ofSeconds(2));
-      Pause.of(ofSeconds(3)); // until all have expired, but few are revoked
+      await("all have expired, but few are revoked")
+          .atMost(ofMinutes(1))
+          .until(() -> hasExpired(member, expiring.get(expiring.size() - 1)));
 
       List<CompletableFuture<KeptLease>> late =
           expiring.stream()
@@ -145,6 +153,12 @@ class LeaseNeighboursTest {
     }
   }
 
+  /** Asks without our client, which reports no negative time. A time of 0 is not over yet. */
+  private static boolean hasExpired(RawMember member, LeaseId id) {
+    var request = LeaseTimeToLiveRequest.newBuilder().setID(id.value()).build();
+    return member.leases(ofMinutes(1)).leaseTimeToLive(request).getTTL() < 0;
+  }
+
   private static List<LeaseId> grant(Etcd etcd, int count, Duration ttl) {
     List<LeaseId> granted = new ArrayList<>();
     for (int i = 0; i < count; i += 1_000) {
@@ -168,10 +182,10 @@ class LeaseNeighboursTest {
       for (int i = 0; i < 10; i++) { // at different times in the proxy's period
         sessions.add(etcd.coordination().session(ofSeconds(3)));
         watched(etcd.leases().keep(ofSeconds(3 + i % 5)));
-        Pause.of(Duration.ofMillis(53));
+        Sleep.of(Duration.ofMillis(53));
       }
 
-      Pause.of(Lengths.of(ofSeconds(6), ofMinutes(1)));
+      Sleep.of(Lengths.of(ofSeconds(6), ofMinutes(1)));
 
       assertThat(sessions).allMatch(Session::isAlive);
       assertThat(changes).isEmpty();

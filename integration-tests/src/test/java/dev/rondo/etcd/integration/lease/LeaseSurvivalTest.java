@@ -8,8 +8,8 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.Pause;
 import dev.rondo.etcd.integration.QuietMachine;
+import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.lease.LeaseState;
@@ -140,9 +140,9 @@ class LeaseSurvivalTest {
 
       var member = faultyMember.of(cluster);
       memberFault.begin(member);
-      Pause.of(FAULT);
+      Sleep.of(FAULT);
       memberFault.end(member);
-      Pause.of(SHORT);
+      Sleep.of(SHORT);
       var seconds = (System.nanoTime() - start) / 1e9;
       var renewals = sent.count() - before;
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Makes the mistakes of beginners, and reads the first line of each exception. */
-@ParameterizedClass(name = "{0}", allowZeroInvocations = true)
+@ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.messages.MistakeServers#all")
 class MistakesTest {
   private static final Duration LOCK_TIMEOUT = ofSeconds(5);

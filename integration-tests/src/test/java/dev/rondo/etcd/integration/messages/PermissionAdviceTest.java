@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Follows the advice in "permission denied" as an operator does, by pasting it into a shell. */
-@ParameterizedClass(name = "{index}", allowZeroInvocations = true)
+@ParameterizedClass(name = "{index}")
 @MethodSource("clusters")
 class PermissionAdviceTest {
   private static final String GRANT = "etcdctl role grant-permission ROLE ";

@@ -35,7 +35,7 @@ class EtcdSurroundingsTest {
     return Etcd.builder().endpoints(endpoints).exactlyOnce().calls(call -> call.timeout(PATIENCE));
   }
 
-  @ParameterizedTest(allowZeroInvocations = true)
+  @ParameterizedTest
   @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
   void aWriteThatCommitsAfterTheQuorumIsBackWasNotCalledNotApplied(EtcdBackend backend) {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
@@ -57,7 +57,7 @@ class EtcdSurroundingsTest {
     }
   }
 
-  @ParameterizedTest(allowZeroInvocations = true)
+  @ParameterizedTest
   @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
   void aWriteThatIsTooLargeForNginxIsNotRetried(EtcdBackend backend) {
     try (EtcdCluster cluster = backend.cluster().start();
@@ -72,7 +72,7 @@ class EtcdSurroundingsTest {
     }
   }
 
-  @ParameterizedTest(allowZeroInvocations = true)
+  @ParameterizedTest
   @MethodSource("dev.rondo.etcd.integration.Guarded#backends")
   void aGetThatOneMemberRefusesLeavesTheOutcomeUnknown(EtcdBackend backend) {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
@@ -93,7 +93,7 @@ class EtcdSurroundingsTest {
     }
   }
 
-  @ParameterizedTest(allowZeroInvocations = true)
+  @ParameterizedTest
   @MethodSource("dev.rondo.etcd.integration.Guarded#processes")
   void makeMirrorSurvivesTheCloseOfABusyClient(EtcdBackend backend) throws IOException {
     UnansweredAttempts attempts = new UnansweredAttempts();

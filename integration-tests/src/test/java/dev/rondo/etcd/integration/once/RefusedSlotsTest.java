@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests exactly-once writes on servers that refuse slots, or have an older state of them. */
 @Timeout(180)
 class RefusedSlotsTest {
-  @ParameterizedTest(allowZeroInvocations = true)
+  @ParameterizedTest
   @MethodSource("dev.rondo.etcd.integration.Guarded#backends")
   void theFirstWriteNamesThePermissionThatSlotsNeed(EtcdBackend backend) {
     try (Guarded guarded = Guarded.start(backend)) {
@@ -82,7 +82,7 @@ class RefusedSlotsTest {
     }
   }
 
-  @ParameterizedTest(allowZeroInvocations = true)
+  @ParameterizedTest
   @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
   void writesGoOnAfterARestore(EtcdBackend backend, @TempDir Path folder) {
     try (EtcdCluster cluster = backend.cluster().start();

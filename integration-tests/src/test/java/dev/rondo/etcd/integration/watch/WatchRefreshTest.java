@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.integration.FullRun;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * for every run. Unit tests of the watcher cover the same with fake time.
  */
 @Timeout(300)
-@EnabledIfSystemProperty(named = "rondo.long", matches = "true")
+@FullRun
 class WatchRefreshTest {
   private static final Duration A_MINUTE_AND_MORE = Duration.ofSeconds(90);
 

@@ -9,7 +9,7 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.Pause;
+import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
@@ -192,21 +192,21 @@ class WatchUnderFaultsTest {
     switch (number % 3) {
       case 0 -> {
         victim.kill();
-        Pause.of(FAULT);
+        Sleep.of(FAULT);
         victim.restart();
       }
       case 1 -> {
         victim.pause();
-        Pause.of(FAULT);
+        Sleep.of(FAULT);
         victim.resume();
       }
       default -> {
         victim.isolate();
-        Pause.of(FAULT);
+        Sleep.of(FAULT);
         victim.heal();
       }
     }
-    Pause.of(REST);
+    Sleep.of(REST);
   }
 
   private EtcdMember aFollower() {

@@ -2,7 +2,8 @@ package dev.rondo.etcd.integration.jetcd.faults;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.rondo.etcd.integration.Pause;
+import dev.rondo.etcd.integration.OpenSockets;
+import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import java.nio.file.Path;
@@ -39,12 +40,6 @@ record ClusterFault(Mishap mishap, Victims victims, Duration length) {
     ALL
   }
 
-  /**
-   * How long members are dead before the calls start. A write that is sent while a connection
-   * closes fails on any client.
-   */
-  private static final Duration HEAD_START = Duration.ofSeconds(1);
-
   /** Returns a fault with a random length, in seconds. */
   static ClusterFault of(Mishap mishap, Victims victims, int least, int most, Random random) {
     return new ClusterFault(
@@ -52,7 +47,7 @@ record ClusterFault(Mishap mishap, Victims victims, Duration length) {
   }
 
   /** Runs a task while the fault holds, and returns when all members serve again. */
-  void inflict(EtcdCluster cluster, Path backup, Runnable task) {
+  void inflict(EtcdCluster cluster, List<Process> clients, Path backup, Runnable task) {
     EtcdMember leader = cluster.awaitLeader();
     List<EtcdMember> members =
         switch (victims) {
@@ -62,14 +57,12 @@ record ClusterFault(Mishap mishap, Victims victims, Duration length) {
         };
     switch (mishap) {
       case STALL, CRASH -> members.forEach(EtcdMember::pause);
-      case RESTART, RESTORE, RESTORE_WITH_NEW_IDS -> {
-        members.forEach(EtcdMember::kill);
-        Pause.of(HEAD_START);
-      }
+      case RESTART, RESTORE, RESTORE_WITH_NEW_IDS ->
+          OpenSockets.killAndAwaitClosed(members, clients);
       case BURST -> {}
     }
     task.run();
-    Pause.of(length);
+    Sleep.of(length);
     switch (mishap) {
       case STALL -> members.forEach(EtcdMember::resume);
       case RESTART, CRASH -> {

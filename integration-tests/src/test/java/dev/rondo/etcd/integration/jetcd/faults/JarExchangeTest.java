@@ -57,7 +57,7 @@ class JarExchangeTest {
         .flatMap(backend -> FaultPlan.all().stream().map(plan -> Arguments.of(backend, plan)));
   }
 
-  @ParameterizedTest(allowZeroInvocations = true)
+  @ParameterizedTest
   @MethodSource("plans")
   void noCallThatSucceedsOnJetcdFailsOnOursAndAllDifferencesAreListed(
       EtcdBackend backend, FaultPlan plan) throws IOException {
@@ -102,7 +102,7 @@ class JarExchangeTest {
   }
 
   /** Justifies the only failure that may be ours alone. */
-  @ParameterizedTest(allowZeroInvocations = true)
+  @ParameterizedTest
   @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
   void jetcdTooFailsThePlainWritesThatEtcdHasLost(EtcdBackend backend) throws Exception {
     CompiledPrograms writes = CompiledPrograms.of(PlainWritesProgram.class, folder);

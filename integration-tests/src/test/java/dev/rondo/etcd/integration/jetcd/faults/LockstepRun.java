@@ -63,7 +63,9 @@ final class LockstepRun implements AutoCloseable {
       lossy.addAll(List.of(RoundStep.OPEN, RoundStep.BEFORE));
     }
 
-    fault.inflict(cluster, backup, () -> programs.forEach(program -> startCalls(program, isBurst)));
+    List<Process> clients = programs.stream().map(ProgramProcess::process).toList();
+    fault.inflict(
+        cluster, clients, backup, () -> programs.forEach(program -> startCalls(program, isBurst)));
     boolean hitsLeader = cluster.members().size() > 1 && fault.victims() != Victims.FOLLOWER;
     if (hitsLeader || isBurst || term() != term) {
       lossy.add(RoundStep.DURING);

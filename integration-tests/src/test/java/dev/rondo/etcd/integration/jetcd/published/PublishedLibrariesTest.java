@@ -2,8 +2,10 @@ package dev.rondo.etcd.integration.jetcd.published;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.integration.FullRun;
 import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.Pause;
+import dev.rondo.etcd.integration.OpenSockets;
+import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
@@ -15,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * docs/coming-from-jetcd.md}, which has a table of them.
  */
 @Timeout(900)
-@EnabledIfSystemProperty(named = "rondo.long", matches = "true")
+@FullRun
 class PublishedLibrariesTest {
   /** Longer than Rondo's default timeout, and shorter than the leases of the libraries. */
   private static final Duration STALL = Duration.ofSeconds(12);
@@ -42,7 +43,7 @@ class PublishedLibrariesTest {
             etcd -> Stream.of(PublishedLibrary.values()).map(each -> Arguments.of(each, etcd)));
   }
 
-  @ParameterizedTest(allowZeroInvocations = true)
+  @ParameterizedTest
   @MethodSource("libraries")
   void whatSucceedsOnJetcdSucceedsOnRondo(PublishedLibrary library, EtcdBackend backend)
       throws Exception {
@@ -83,16 +84,17 @@ class PublishedLibrariesTest {
         "stalled",
         drivers,
         () -> {
-          Pause.of(STALL);
+          Sleep.of(STALL);
           member.resume();
         });
     round("resumed", drivers, () -> {});
-    member.kill();
+    OpenSockets.killAndAwaitClosed(
+        List.of(member), drivers.stream().map(RunningDriver::process).toList());
     round(
         "down",
         drivers,
         () -> {
-          Pause.of(OUTAGE);
+          Sleep.of(OUTAGE);
           member.restart();
           member.awaitReady();
         });

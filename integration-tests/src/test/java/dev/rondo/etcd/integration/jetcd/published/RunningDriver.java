@@ -54,6 +54,10 @@ final class RunningDriver implements AutoCloseable {
     return jars.stream().map(File::getPath).collect(joining(File.pathSeparator));
   }
 
+  Process process() {
+    return process;
+  }
+
   /** Returns when the calls of a round have started. */
   void start(String round) throws IOException {
     this.round = round;
