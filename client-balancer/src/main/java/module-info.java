@@ -26,4 +26,10 @@ module dev.rondo.etcd.balancer {
       dev.rondo.etcd.lease,
       dev.rondo.etcd.cluster,
       dev.rondo.etcd.jetcd;
+  exports dev.rondo.etcd.balancer.internal.time to
+      dev.rondo.etcd.kv,
+      dev.rondo.etcd.lease,
+      dev.rondo.etcd.cluster,
+      dev.rondo.etcd.coordination,
+      dev.rondo.etcd.jetcd;
 }

@@ -1,10 +1,13 @@
 package dev.rondo.etcd.api;
 
+import dev.rondo.etcd.api.internal.Internal;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -13,13 +16,13 @@ import java.util.function.BooleanSupplier;
  * threads.
  */
 public final class OutageWait {
-  private static final long INTERVAL_MILLIS = 100;
+  private static final Duration INTERVAL = Duration.ofMillis(100);
 
   /** Two seconds, which is enough for several attempts to connect. */
   private static final int MAX_FAILED_CHECKS = 20;
 
   private final BooleanSupplier isOutage;
-  private final ScheduledExecutorService scheduler;
+  private final BiConsumer<Duration, Runnable> timers;
 
   /** The last call whose wait was ended. */
   private volatile Future<?> overdue = CompletableFuture.completedFuture(null);
@@ -31,8 +34,24 @@ public final class OutageWait {
    * @param scheduler asks it; once that is shut down, waits end only with their calls
    */
   public OutageWait(BooleanSupplier isOutage, ScheduledExecutorService scheduler) {
+    this((delay, check) -> schedule(scheduler, delay, check), isOutage);
+  }
+
+  private OutageWait(BiConsumer<Duration, Runnable> timers, BooleanSupplier isOutage) {
     this.isOutage = isOutage;
-    this.scheduler = scheduler;
+    this.timers = timers;
+  }
+
+  /**
+   * Returns an object whose checks run on the timers of a connection.
+   *
+   * @hidden
+   */
+  @Internal
+  @SuppressWarnings("InvalidBlockTag")
+  public static OutageWait onTimers(
+      BooleanSupplier isOutage, BiConsumer<Duration, Runnable> timers) {
+    return new OutageWait(timers, isOutage);
   }
 
   /**
@@ -41,7 +60,7 @@ public final class OutageWait {
    */
   public CompletableFuture<?> start(CompletableFuture<?> call) {
     CompletableFuture<?> wait = call.copy();
-    schedule(() -> check(call, wait, 0), 0);
+    timers.accept(Duration.ZERO, () -> check(call, wait, 0));
     return wait;
   }
 
@@ -54,13 +73,13 @@ public final class OutageWait {
       overdue = call;
       wait.complete(null);
     } else {
-      schedule(() -> check(call, wait, hasFailed ? failedChecks + 1 : 0), INTERVAL_MILLIS);
+      timers.accept(INTERVAL, () -> check(call, wait, hasFailed ? failedChecks + 1 : 0));
     }
   }
 
-  private void schedule(Runnable check, long millis) {
+  private static void schedule(ScheduledExecutorService scheduler, Duration delay, Runnable check) {
     try {
-      var unused = scheduler.schedule(check, millis, TimeUnit.MILLISECONDS);
+      var unused = scheduler.schedule(check, delay.toMillis(), TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
       // The wait ends with the call.
     }

@@ -12,6 +12,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
+import dev.rondo.etcd.balancer.internal.Environment;
 import dev.rondo.etcd.balancer.internal.WriteSettings;
 import dev.rondo.etcd.balancer.login.UserCredentials;
 import dev.rondo.etcd.balancer.transport.LivenessSettings;
@@ -54,6 +55,7 @@ public final class ConnectionBuilder<T> {
   private @Nullable HttpProxy proxy;
   private String userAgent = UserAgent.RONDO;
   private @Nullable DropInSettings dropIn;
+  private @Nullable Environment environment;
 
   ConnectionBuilder(Function<Connection, T> client) {
     this.client = client;
@@ -447,6 +449,18 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
+   * Runs the connection in a simulation.
+   *
+   * @hidden
+   */
+  @Internal
+  @SuppressWarnings({"InvalidBlockTag", "exports"}) // for the modules that can name the type
+  public ConnectionBuilder<T> environment(Environment simulated) {
+    environment = simulated;
+    return this;
+  }
+
+  /**
    * Returns the connection, or the client that owns it. Never blocks: the endpoints are connected
    * in the background.
    *
@@ -468,7 +482,8 @@ public final class ConnectionBuilder<T> {
             proxy,
             dnsServers,
             userAgent,
-            dropIn);
+            dropIn,
+            environment);
     return client.apply(ConnectionFactory.open(settings, source(), tls, listener));
   }
 

@@ -4,10 +4,10 @@ import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.credentials.CredentialReloader;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>New settings get a new bundle, so a late reload of the previous files cannot undo them.
  */
 final class ConnectionCredentials {
-  private final ScheduledExecutorService scheduler;
+  private final Scheduler scheduler;
   private final Executor readExecutor;
   private final Consumer<ConnectionEvent> onReloaded;
 
@@ -31,7 +31,7 @@ final class ConnectionCredentials {
   ConnectionCredentials(
       Endpoint.Scheme scheme,
       @Nullable Tls tls,
-      ScheduledExecutorService scheduler,
+      Scheduler scheduler,
       Executor readExecutor,
       Consumer<ConnectionEvent> onReloaded) {
     this.tls = tls;

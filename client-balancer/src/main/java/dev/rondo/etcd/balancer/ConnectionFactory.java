@@ -7,6 +7,8 @@ import dev.rondo.etcd.balancer.channel.ConnectionSettings;
 import dev.rondo.etcd.balancer.discovery.EndpointSource;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
+import dev.rondo.etcd.balancer.internal.Environment;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.libraries.LibraryAdvice;
 import dev.rondo.etcd.balancer.libraries.LibraryCheck;
 import dev.rondo.etcd.balancer.login.UserCredentials;
@@ -29,16 +31,17 @@ final class ConnectionFactory {
     }
     Endpoints.checkNames(source.fixed(), tls);
     warnIfReadable(settings.user(), source.scheme());
-    ConnectionThreads threads = new ConnectionThreads();
+    Environment environment = settings.environment();
+    Scheduler scheduler = environment == null ? Scheduler.start() : environment.newScheduler();
     try {
       LibraryCheck.run();
-      return new GrpcConnection(settings, source, tls, listener, threads);
+      return new GrpcConnection(settings, source, tls, listener, scheduler);
     } catch (LinkageError e) {
-      threads.close();
+      scheduler.close();
       throw EtcdException.of(
           Code.INCOMPATIBLE_LIBRARY, WriteOutcome.NOT_APPLIED, "connect", LibraryAdvice.of(e), e);
     } catch (RuntimeException | Error e) { // such as one of the gRPC settings
-      threads.close();
+      scheduler.close();
       throw e;
     }
   }

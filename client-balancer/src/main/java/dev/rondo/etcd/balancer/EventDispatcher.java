@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer;
 
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
-import dev.rondo.etcd.balancer.internal.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;

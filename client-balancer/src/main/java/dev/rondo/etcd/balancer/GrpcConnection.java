@@ -24,21 +24,21 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.BeforeClose;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.CallsSource;
-import dev.rondo.etcd.balancer.internal.Timer;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.login.TokenSource;
 import dev.rondo.etcd.balancer.login.UserCredentials;
 import io.grpc.Metadata;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -50,11 +50,11 @@ import org.slf4j.LoggerFactory;
  * Connects to a cluster over a gRPC channel. Owns the channel, its threads and the discovery of
  * endpoints, and closes them.
  */
-final class GrpcConnection implements Connection, CallsSource, ChannelListener {
+final class GrpcConnection implements Connection, CallsSource, Scheduler.Owner, ChannelListener {
   private static final Logger log = LoggerFactory.getLogger(Connection.class);
 
   private final ConnectionSettings settings;
-  private final ConnectionThreads threads;
+  private final Scheduler scheduler;
   private final EventDispatcher events;
   private final ConnectionCredentials credentials;
   private final EndpointChannel channel;
@@ -74,22 +74,22 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
   /**
    * Starts a connection.
    *
-   * @param threads closed with the connection; the caller closes them if this constructor throws
+   * @param scheduler closed with the connection; the caller closes them if this constructor throws
    */
   GrpcConnection(
       ConnectionSettings settings,
       EndpointSource source,
       @Nullable Tls tls,
       ConnectionListener listener,
-      ConnectionThreads threads) {
+      Scheduler scheduler) {
     this.settings = settings;
-    this.threads = threads;
-    ScheduledExecutorService scheduler = threads.scheduler();
+    this.scheduler = scheduler;
+    Executor threads = scheduler.callbacks();
     Executor callbacks =
         settings.executor() == null ? threads : new CallbackExecutor(settings.executor(), threads);
     this.events = new EventDispatcher(listener, callbacks);
     this.scheme = source.scheme();
-    this.dns = new DnsClient(settings.dnsServers());
+    this.dns = new DnsClient(settings.dnsServers(), scheduler::nanoTime);
     this.credentials =
         new ConnectionCredentials(scheme, tls, scheduler, this::block, this::renewed);
     this.channel =
@@ -106,18 +106,17 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
                 source.allowsNewCluster()),
             source.fixed());
     this.reachability = new Reachability(channel, this::discoveryFailure);
-    this.outages = new OutageLog(reachability);
+    this.outages = new OutageLog(reachability, scheduler);
     CallContext context =
         new CallContext(
             channel,
             reachability,
             inFlight,
-            new RetryBudget(scheduler, System::nanoTime),
+            new RetryBudget(scheduler),
             settings.writes(),
             channel.cluster().store(),
             shared,
             scheduler,
-            threads,
             callbacks,
             events::dispatch);
     UserCredentials user = settings.user();
@@ -130,7 +129,9 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
     this.discovery = new Discovery(source, dns, calls, this::block, channel, events::dispatch);
     channel.start();
     discovery.start();
-    FailsafeRetry.warmUp(this::block, scheduler);
+    if (settings.environment() == null) { // all runs of a simulation are alike, also the first
+      FailsafeRetry.warmUp(this::block, scheduler);
+    }
     credentials.startReloading();
   }
 
@@ -156,13 +157,18 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
    */
   private void block(Runnable task) {
     if (!inFlight.isClosed()) {
-      threads.executeNow(task);
+      scheduler.executeBlocking(task);
     }
   }
 
   @Override
   public Calls calls() {
     return calls;
+  }
+
+  @Override
+  public Scheduler scheduler() {
+    return scheduler;
   }
 
   @Override
@@ -269,7 +275,7 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
   @Override
   public void close() {
     inFlight.startClosing();
-    for (Object each : shared.values()) {
+    for (Object each : sharedObjects()) {
       if (each instanceof BeforeClose last && !inFlight.isClosed() && reachability.isConnected()) {
         last.beforeClose();
       }
@@ -279,7 +285,7 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
     }
     signal();
     discovery.stop();
-    shared.values().forEach(GrpcConnection::close);
+    sharedObjects().forEach(GrpcConnection::close);
     channel.close();
     dns.close();
     inFlight.endRetries();
@@ -287,9 +293,16 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
       tokens.close();
     }
     if (!inFlight.isIdle()) { // gRPC ends them, unless its event loops have ended
-      threads.executeNow(channel::endLeftoverCalls);
+      scheduler.executeBlocking(channel::endLeftoverCalls);
     }
-    threads.close(); // callers are still notified of calls that end now
+    scheduler.close(); // callers are still notified of calls that end now
+  }
+
+  /** Returns the shared objects, always in the same order. */
+  private List<Object> sharedObjects() {
+    return shared.values().stream()
+        .sorted(Comparator.comparing(each -> each.getClass().getName()))
+        .toList();
   }
 
   private static void close(Object shared) {
@@ -306,7 +319,7 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
   public boolean close(Duration timeout) {
     inFlight.startClosing();
     discovery.stop();
-    shared.values().forEach(GrpcConnection::close);
+    sharedObjects().forEach(GrpcConnection::close);
     inFlight.cancelStreams();
     try {
       return await(timeout, () -> inFlight.isClosed() || inFlight.isIdle());
@@ -324,11 +337,7 @@ final class GrpcConnection implements Connection, CallsSource, ChannelListener {
   public void onChange() {
     signal();
     discovery.onChange();
-    try {
-      threads.scheduler().execute(outages::update);
-    } catch (RejectedExecutionException e) {
-      // the connection is closed, which is not an outage
-    }
+    scheduler.after(Duration.ZERO, outages::update); // not after the close, which is no outage
   }
 
   @Override

@@ -1,7 +1,8 @@
 package dev.rondo.etcd.balancer;
 
 import dev.rondo.etcd.balancer.channel.Reachability;
-import java.time.Duration;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import java.time.temporal.ChronoUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,10 +14,12 @@ final class OutageLog {
   private static final Logger log = LoggerFactory.getLogger(Connection.class);
 
   private final Reachability reachability;
+  private final Scheduler scheduler;
   private boolean isOutage;
   private long since;
 
-  OutageLog(Reachability reachability) {
+  OutageLog(Reachability reachability, Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.reachability = reachability;
   }
 
@@ -24,13 +27,13 @@ final class OutageLog {
   void update() {
     if (!isOutage && reachability.isOutage()) {
       isOutage = true;
-      since = System.nanoTime();
+      since = scheduler.nanoTime();
       log.warn("no endpoint can be reached: {}", reachability.description());
     } else if (isOutage && reachability.isConnected()) {
       isOutage = false;
       log.info(
           "an endpoint can be reached again after {}: {}",
-          Duration.ofMillis((System.nanoTime() - since) / 1_000_000),
+          scheduler.since(since).truncatedTo(ChronoUnit.MILLIS),
           reachability.description());
     }
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.CredentialsReloaded;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
@@ -58,7 +59,12 @@ class CredentialReloaderTest {
 
   private ConnectionCredentials watch(Tls tls) {
     var credentials =
-        new ConnectionCredentials(Endpoint.Scheme.HTTPS, tls, time, Runnable::run, events::add);
+        new ConnectionCredentials(
+            Endpoint.Scheme.HTTPS,
+            tls,
+            new ExecutorScheduler(time, time::nanoTime, () -> 0),
+            Runnable::run,
+            events::add);
     credentials.startReloading();
     return credentials;
   }

@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MemberChanges;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.wire.ClusterGrpc;
 import dev.rondo.etcd.wire.MemberAddRequest;
 import dev.rondo.etcd.wire.MemberListRequest;
@@ -137,5 +138,9 @@ public class AsyncClusterClient {
         member.getPeerURLsList().stream().map(PeerUrlRules::parse).toList(),
         member.getClientURLsList(),
         member.getIsLearner());
+  }
+
+  Scheduler scheduler() {
+    return calls.scheduler();
   }
 }

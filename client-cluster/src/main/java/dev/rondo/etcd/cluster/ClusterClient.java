@@ -150,7 +150,7 @@ public class ClusterClient {
    */
   public Member promoteWhenInSync(
       MemberId learner, Duration timeout, Consumer<? super MembershipEvent> listener) {
-    try (var change = new MembershipChange(this, connector, listener)) {
+    try (var change = new MembershipChange(this, direct.scheduler(), connector, listener)) {
       return change.promoteWhenInSync(learner, timeout);
     }
   }
@@ -184,7 +184,7 @@ public class ClusterClient {
    */
   public Member replace(
       MemberId old, URI peerUrl, Duration timeout, Consumer<? super MembershipEvent> listener) {
-    try (var change = new MembershipChange(this, connector, listener)) {
+    try (var change = new MembershipChange(this, direct.scheduler(), connector, listener)) {
       return change.replace(old, peerUrl, timeout);
     }
   }

@@ -7,7 +7,8 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
-import dev.rondo.etcd.balancer.internal.Timer;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.cluster.MembershipSteps.StepKind;
 import dev.rondo.etcd.cluster.maintenance.AsyncMaintenanceClient;
 import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -39,6 +39,7 @@ final class MembershipChange implements AutoCloseable {
   /** After this time without a response, a member counts as down. */
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
+  private final Scheduler scheduler;
   private final Supplier<Connection> connector;
   private final Consumer<? super MembershipEvent> listener;
   private final MembershipSteps steps = new MembershipSteps(this::notify);
@@ -54,9 +55,11 @@ final class MembershipChange implements AutoCloseable {
    */
   MembershipChange(
       ClusterClient cluster,
+      Scheduler scheduler,
       Supplier<Connection> connector,
       Consumer<? super MembershipEvent> listener) {
     this.cluster = cluster;
+    this.scheduler = scheduler;
     this.connector = connector;
     this.listener = listener;
   }
@@ -278,7 +281,7 @@ final class MembershipChange implements AutoCloseable {
 
   /** Repeats a step until it returns a result, or fails for a reason that will not pass. */
   private Member repeat(String operation, Duration timeout, Supplier<Optional<Member>> step) {
-    long start = System.nanoTime();
+    long start = scheduler.nanoTime();
     while (true) {
       try {
         Optional<Member> result = step.get();
@@ -288,7 +291,7 @@ final class MembershipChange implements AutoCloseable {
       } catch (EtcdException e) {
         if (e == listenerFailure
             || !mayPass(e)
-            || System.nanoTime() - start >= Timer.nanos(timeout)) {
+            || scheduler.nanoTime() - start >= Timer.nanos(timeout)) {
           throw e;
         }
         report(e);
@@ -324,9 +327,9 @@ final class MembershipChange implements AutoCloseable {
     }
   }
 
-  private static void pause(String operation) {
+  private void pause(String operation) {
     try {
-      TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
+      scheduler.sleep(PAUSE);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw EtcdException.of(

@@ -8,6 +8,8 @@ import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
+import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.testing.FakeTime;
 import io.grpc.MethodDescriptor;
 import java.util.List;
@@ -18,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -182,8 +183,8 @@ public final class FakeClusterCalls implements Calls {
   }
 
   @Override
-  public ScheduledExecutorService scheduler() {
-    return shared.time;
+  public Scheduler scheduler() {
+    return new ExecutorScheduler(shared.time, shared.time::nanoTime, () -> 0);
   }
 
   @Override

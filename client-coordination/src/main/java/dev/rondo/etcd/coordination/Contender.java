@@ -1,7 +1,6 @@
 package dev.rondo.etcd.coordination;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
@@ -12,6 +11,7 @@ import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.Op;
@@ -27,7 +27,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -73,7 +72,7 @@ final class Contender<H extends HeldLock> {
     this.recipes = recipes;
     this.role = role;
     this.isWaiting = isWaiting;
-    this.deadline = System.nanoTime() + timeout.toNanos();
+    this.deadline = recipes.scheduler().nanoTime() + timeout.toNanos();
     this.hold = hold;
   }
 
@@ -100,12 +99,11 @@ final class Contender<H extends HeldLock> {
   }
 
   private void run() {
-    Future<?> timer =
-        recipes.tasks().schedule(() -> fail(timeout()), deadline - System.nanoTime(), NANOSECONDS);
+    Timer timer = recipes.tasks().after(nanosLeft(), () -> fail(timeout()));
     var unused =
         outcome.whenCompleteAsync(
             (holding, failure) -> {
-              timer.cancel(false);
+              timer.cancel();
               ended();
             },
             recipes.tasks());
@@ -136,7 +134,11 @@ final class Contender<H extends HeldLock> {
 
   /** Returns the time left, for the timeout of a call. */
   private Duration timeLeft() {
-    return Duration.ofNanos(Math.max(MILLISECONDS.toNanos(1), deadline - System.nanoTime()));
+    return Duration.ofNanos(Math.max(MILLISECONDS.toNanos(1), nanosLeft()));
+  }
+
+  private long nanosLeft() {
+    return deadline - recipes.scheduler().nanoTime();
   }
 
   private AsyncKvClient kv() {
@@ -168,8 +170,9 @@ final class Contender<H extends HeldLock> {
   }
 
   private void openSessionLater() {
-    var unused =
-        recipes.tasks().schedule(this::openSession, SESSION_RETRY_DELAY.toNanos(), NANOSECONDS);
+    recipes
+        .scheduler()
+        .afterOrAtClose(SESSION_RETRY_DELAY, () -> recipes.tasks().execute(this::openSession));
   }
 
   private void join(Session session) {
@@ -362,12 +365,11 @@ final class Contender<H extends HeldLock> {
    * the key has to be watched for until the session ends.
    */
   private void leave(QueueKey own) {
-    long patience = NANOSECONDS.convert(recipes.kv().settings().timeout());
-    Future<?> timer = recipes.tasks().schedule(() -> call.cancel(true), patience, NANOSECONDS);
+    Timer timer = recipes.tasks().after(recipes.kv().settings().timeout(), () -> call.cancel(true));
     var unused =
         joined.whenComplete(
             (result, failure) -> {
-              timer.cancel(false);
+              timer.cancel();
               call.cancel(true);
               own.remove();
             });

@@ -3,13 +3,12 @@ package dev.rondo.etcd.coordination;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
 import java.time.Duration;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -40,7 +39,8 @@ public final class CoordinationClient {
 
   /** Returns a client that uses {@code connection}. The caller closes the connection. */
   public static CoordinationClient over(Connection connection) {
-    ScheduledExecutorService tasks = newTaskThread();
+    Scheduler scheduler = Scheduler.of(connection);
+    TaskLoop tasks = new TaskLoop(scheduler, scheduler.callbacks(), () -> {});
     KvClient kv = KvClient.over(connection);
     LeaseClient leases = LeaseClient.over(connection);
     Recipes recipes =
@@ -52,22 +52,6 @@ public final class CoordinationClient {
             connection.executor(),
             new SharedSession(connection, leases, TTL, tasks));
     return new CoordinationClient(recipes, leases);
-  }
-
-  /** Returns an executor with one thread, which ends when it has been idle for a while. */
-  private static ScheduledExecutorService newTaskThread() {
-    ScheduledThreadPoolExecutor tasks =
-        new ScheduledThreadPoolExecutor(
-            1,
-            task -> {
-              Thread thread = new Thread(task, "rondo-coordination");
-              thread.setDaemon(true);
-              return thread;
-            });
-    tasks.setKeepAliveTime(10, TimeUnit.SECONDS);
-    tasks.allowCoreThreadTimeOut(true);
-    tasks.setRemoveOnCancelPolicy(true);
-    return tasks;
   }
 
   /**

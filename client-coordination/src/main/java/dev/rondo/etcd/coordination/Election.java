@@ -80,7 +80,7 @@ public final class Election {
    *     returned, or {@code CANCELLED} if the thread is interrupted while it waits
    */
   public <E extends Exception> void lead(String value, LeaderTask<E> task) throws E {
-    Loss loss = runTask(awaitElection(value, new ElectionBackoff()), task);
+    Loss loss = runTask(awaitElection(value, new ElectionBackoff(recipes.scheduler())), task);
     if (loss != null) {
       throw EtcdException.of(
           Code.GUARD_FAILED,
@@ -103,7 +103,7 @@ public final class Election {
    * process leads is logged and thrown.
    */
   public <E extends Exception> void leadRepeatedly(String value, LeaderTask<E> task) throws E {
-    ElectionBackoff backoff = new ElectionBackoff();
+    ElectionBackoff backoff = new ElectionBackoff(recipes.scheduler());
     try {
       boolean isDone = false;
       while (!isDone) {
@@ -118,9 +118,9 @@ public final class Election {
   }
 
   /** Returns whether the task has returned while this process led. */
-  private static <E extends Exception> boolean serveTerm(
+  private <E extends Exception> boolean serveTerm(
       Leadership leadership, LeaderTask<E> task, ElectionBackoff backoff) throws E {
-    long start = System.nanoTime();
+    long start = recipes.scheduler().nanoTime();
     Loss loss;
     try {
       loss = runTask(leadership, task);
@@ -129,7 +129,7 @@ public final class Election {
         throw e;
       }
       log.warn("the leader's task has failed; this process has resigned and stands again", e);
-      backoff.led(Duration.ofNanos(System.nanoTime() - start));
+      backoff.led(recipes.scheduler().since(start));
       backoff.await();
       return false;
     }

@@ -1,13 +1,13 @@
 package dev.rondo.etcd.coordination;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
-
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.AsyncLeaseClient;
@@ -20,8 +20,6 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -45,14 +43,14 @@ final class LeftoverKeys {
   private final AsyncKvClient kv;
   private final AsyncLeaseClient leases;
   private final KeptLease lease;
-  private final ScheduledExecutorService tasks;
+  private final TaskLoop tasks;
   private final Function<Bytes, OptionalLong> unusedNumber;
   private final Runnable onCopy;
   private Releases recent = new Releases();
   private Releases earlier = new Releases();
   private Revision forgotten = Revision.NONE; // when the keys released before those were gone
   private boolean isLooking;
-  private @Nullable Future<?> timer;
+  private @Nullable Timer timer;
 
   /**
    * Creates an object that does nothing until {@link #start}.
@@ -64,7 +62,7 @@ final class LeftoverKeys {
   LeftoverKeys(
       Connection connection,
       KeptLease lease,
-      ScheduledExecutorService tasks,
+      TaskLoop tasks,
       Function<Bytes, OptionalLong> unusedNumber,
       Runnable onCopy) {
     this.kv = KvClient.over(connection).async().with(settings -> settings.executor(tasks));
@@ -78,8 +76,7 @@ final class LeftoverKeys {
   /** Starts to look, unless that has happened before. */
   void start() {
     if (timer == null) {
-      long interval = lease.ttl().toSeconds();
-      timer = tasks.scheduleWithFixedDelay(this::look, interval, interval, SECONDS);
+      timer = tasks.scheduler().every(lease.ttl(), tasks, this::look);
     }
   }
 
@@ -146,8 +143,6 @@ final class LeftoverKeys {
   }
 
   void stop() {
-    if (timer != null) {
-      timer.cancel(false);
-    }
+    Timer.stop(timer);
   }
 }

@@ -1,20 +1,18 @@
 package dev.rondo.etcd.coordination;
 
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
-
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.DeleteResult;
 import dev.rondo.etcd.kv.RangeResult;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +32,7 @@ final class QueueKey {
   private final KeyWatches watches = new KeyWatches();
   private final CompletableFuture<Void> loss = new CompletableFuture<>();
   private volatile Revision created = Revision.NONE;
-  private @Nullable Future<?> watchTimer;
+  private @Nullable Timer watchTimer;
   private boolean mayExist;
   private boolean mayAppearLater;
   private boolean isRemoved;
@@ -155,7 +153,7 @@ final class QueueKey {
   }
 
   private void later(Runnable retry) {
-    var unused = recipes.tasks().schedule(retry, RETRY_DELAY.toNanos(), NANOSECONDS);
+    recipes.tasks().after(RETRY_DELAY, retry);
   }
 
   /**
@@ -167,7 +165,7 @@ final class QueueKey {
   }
 
   private void watchAfter(Duration delay) {
-    watchTimer = recipes.tasks().schedule(this::watch, delay.toNanos(), NANOSECONDS);
+    watchTimer = recipes.tasks().after(delay, this::watch);
   }
 
   /** Reads the key once it is watched. Unlike its history, that also shows a restore. */
@@ -193,9 +191,7 @@ final class QueueKey {
   }
 
   private void stopWatching() {
-    if (watchTimer != null) {
-      watchTimer.cancel(false);
-    }
+    Timer.stop(watchTimer);
     watches.close();
   }
 

@@ -6,12 +6,13 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 
 /**
@@ -28,9 +29,13 @@ record Recipes(
     Connection connection,
     KvClient kv,
     AsyncKvClient background,
-    ScheduledExecutorService tasks,
+    TaskLoop tasks,
     Executor callbacks,
     Supplier<CompletableFuture<Session>> sessions) {
+  Scheduler scheduler() {
+    return tasks.scheduler();
+  }
+
   /** Checks the name of a lock, a group or the like, which becomes a part of its keys. */
   static void checkName(String name) {
     if (name.isEmpty()) {

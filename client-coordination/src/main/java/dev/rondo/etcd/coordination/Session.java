@@ -9,17 +9,15 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,20 +38,17 @@ import org.slf4j.LoggerFactory;
 public final class Session implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Session.class);
 
-  /** Asks the operating system: copies of a process image share any generator in the heap. */
-  private static final SecureRandom RANDOM = new SecureRandom();
-
   private static final long NUMBERS = 1_000_000_000_000L; // of one session
 
   private final Connection connection;
   private final KeptLease lease;
   private final Duration margin;
-  private final Executor tasks;
+  private final TaskLoop tasks;
   private final LeftoverKeys leftovers;
   private final OutageWait releaseWait;
 
   /** Random, so that no key of the application looks like one of a lock. */
-  private final long firstNumber = RANDOM.nextLong(100_000, 1_000_000) * NUMBERS;
+  private final long firstNumber;
 
   private final Map<Long, QueueKey> queueKeys = new HashMap<>(); // by number; used by tasks only
   private volatile boolean isOver;
@@ -64,7 +59,7 @@ public final class Session implements AutoCloseable {
    * @param margin how long before the lease may expire the session ends
    * @param tasks runs one task at a time
    */
-  Session(Connection connection, KeptLease lease, Duration margin, ScheduledExecutorService tasks) {
+  Session(Connection connection, KeptLease lease, Duration margin, TaskLoop tasks) {
     Duration most = lease.ttl().dividedBy(3); // known only now: the server may have granted more
     if (margin.compareTo(most) > 0) {
       throw new IllegalArgumentException(
@@ -74,9 +69,10 @@ public final class Session implements AutoCloseable {
     this.lease = lease;
     this.margin = margin;
     this.tasks = tasks;
+    this.firstNumber = (100_000 + tasks.scheduler().uniqueId() % 900_000) * NUMBERS;
     this.leftovers =
         new LeftoverKeys(connection, lease, tasks, this::unusedNumber, this::leaveToCopy);
-    this.releaseWait = new OutageWait(this::isOutage, tasks);
+    this.releaseWait = OutageWait.onTimers(this::isOutage, tasks::after);
     lease.onNearExpiry(margin, this::end);
     var unused = lease.whenLost().whenComplete((loss, closed) -> end());
   }
@@ -173,7 +169,7 @@ public final class Session implements AutoCloseable {
 
   /** Returns a number for the next key. It is drawn now, so that a copy draws another one. */
   long nextNumber() {
-    return firstNumber + RANDOM.nextLong(NUMBERS);
+    return firstNumber + tasks.scheduler().uniqueId() % NUMBERS;
   }
 
   /** Notifies {@code key} when this session ends. */

@@ -1,11 +1,11 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.lease.AsyncLeaseClient;
 import dev.rondo.etcd.lease.LeaseClient;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,12 +14,11 @@ final class SharedSession implements Supplier<CompletableFuture<Session>> {
   private final Connection connection;
   private final AsyncLeaseClient leases;
   private final Duration ttl;
-  private final ScheduledExecutorService tasks;
+  private final TaskLoop tasks;
   private @Nullable CompletableFuture<Session> current; // used by tasks only
 
   /** Creates a source of sessions that is used by {@code tasks} only. */
-  SharedSession(
-      Connection connection, LeaseClient leases, Duration ttl, ScheduledExecutorService tasks) {
+  SharedSession(Connection connection, LeaseClient leases, Duration ttl, TaskLoop tasks) {
     this.connection = connection;
     this.leases = leases.async().with(settings -> settings.executor(tasks));
     this.ttl = ttl;

@@ -7,14 +7,20 @@ import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
+import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.testing.FakeTime;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 
 /** Calls without a connection, which are the same on all threads. Tests override what they need. */
 public abstract class TestCalls implements Calls {
   private final RestoreDetector history = new RestoreDetector();
+  private final FakeTime stillTime = new FakeTime();
+  private final Scheduler scheduler =
+      new ExecutorScheduler(stillTime, stillTime::nanoTime, new Random(1));
 
   @Override
   public CallSettings settings() {
@@ -67,8 +73,8 @@ public abstract class TestCalls implements Calls {
   }
 
   @Override
-  public ScheduledExecutorService scheduler() {
-    throw new UnsupportedOperationException();
+  public Scheduler scheduler() {
+    return scheduler;
   }
 
   @Override

@@ -12,9 +12,8 @@ import dev.rondo.etcd.balancer.internal.MalformedResponse;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.TaskFuture;
-import dev.rondo.etcd.balancer.internal.TaskLoop;
-import dev.rondo.etcd.balancer.internal.UniqueIds;
 import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
 import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
@@ -27,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -69,8 +67,8 @@ public class AsyncLeaseClient {
   public CompletableFuture<LeaseGrant> grant(Duration ttl) {
     // The client chooses the id, because if the server did and its response was lost, a lease with
     // an unknown id would remain.
-    LeaseId id = LeaseId.of(UniqueIds.next());
-    long start = System.nanoTime();
+    LeaseId id = LeaseId.of(calls.scheduler().uniqueId());
+    long start = calls.scheduler().nanoTime();
     CompletableFuture<LeaseGrant> granted = grant(ttl, id);
     return ChainedCall.<LeaseGrant, LeaseGrant>of(
             GRANT,
@@ -108,7 +106,7 @@ public class AsyncLeaseClient {
 
   /** Returns a client whose calls end with the timeout of the call that began at {@code start}. */
   private AsyncLeaseClient withTimeLeft(long start) {
-    Duration left = calls.settings().timeout().minusNanos(System.nanoTime() - start);
+    Duration left = calls.settings().timeout().minusNanos(calls.scheduler().nanoTime() - start);
     return new AsyncLeaseClient(calls.within(left), namespace);
   }
 
@@ -247,14 +245,15 @@ public class AsyncLeaseClient {
    * KeptLease#closeAsync}.
    */
   public CompletableFuture<KeptLease> keep(Duration ttl) {
-    return keep(System.nanoTime(), grant(ttl), grant -> revokeClosed(grant.id(), grant.ttl()));
+    return keep(
+        calls.scheduler().nanoTime(), grant(ttl), grant -> revokeClosed(grant.id(), grant.ttl()));
   }
 
   /** See {@link LeaseClient#keep(LeaseId)}. */
   public CompletableFuture<KeptLease> keep(LeaseId id) {
     checked(id);
     if (!calls.settings().isWaitForReady()) { // as only calls do, but not streams
-      return keep(System.nanoTime(), keepAliveOnce(id), AsyncLeaseClient::revokeNothing);
+      return keep(calls.scheduler().nanoTime(), keepAliveOnce(id), AsyncLeaseClient::revokeNothing);
     }
     LeaseRenewer renewer = renewer();
     RenewedLease lease = RenewedLease.existing(renewer, id, calls.executor());
@@ -289,7 +288,7 @@ public class AsyncLeaseClient {
   /** Grants a lease under the id of one that was lost, and keeps it. */
   CompletableFuture<KeptLease> keepAgain(LeaseId id, Duration ttl) {
     CompletableFuture<KeptLease> granted =
-        keep(System.nanoTime(), grant(ttl, id), AsyncLeaseClient::revokeNothing);
+        keep(calls.scheduler().nanoTime(), grant(ttl, id), AsyncLeaseClient::revokeNothing);
     // If the lease exists, an earlier attempt has granted it, or a copy of this process that has
     // shared it all along.
     return ChainedCall.of(
@@ -319,7 +318,7 @@ public class AsyncLeaseClient {
 
   /** See {@link LeaseClient#selfHealing}. */
   public CompletableFuture<SelfHealingLease> selfHealing(Duration ttl) {
-    long start = System.nanoTime();
+    long start = calls.scheduler().nanoTime();
     return ChainedCall.open(
         KEEP,
         grant(ttl),
@@ -342,11 +341,7 @@ public class AsyncLeaseClient {
   }
 
   LeaseRenewer renewer() {
-    return calls.shared(
-        LeaseRenewer.class,
-        () ->
-            new LeaseRenewer(
-                calls, System::nanoTime, () -> ThreadLocalRandom.current().nextDouble()));
+    return calls.shared(LeaseRenewer.class, () -> new LeaseRenewer(calls));
   }
 
   /** Replaces the revocation of a lease that must not be revoked when its handle is closed. */

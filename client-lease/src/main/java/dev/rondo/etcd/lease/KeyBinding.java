@@ -5,15 +5,14 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.internal.Backoff;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.TaskFuture;
-import dev.rondo.etcd.balancer.internal.Timer;
+import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.lease.BindingRpcs.StoredKey;
 import dev.rondo.etcd.lease.watch.BoundKeyWatcher;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +34,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   private final Calls calls;
   private final BoundKeyWatcher watcher;
   private final Bytes fullKey; // with the prefix of the namespace
-  private final Backoff backoff = new Backoff(() -> ThreadLocalRandom.current().nextDouble());
+  private final Backoff backoff;
   private BoundKey status;
   private Bytes value = Bytes.EMPTY;
   private @Nullable Bytes confirmedValue; // of the last successful bind; then the key is watched
@@ -53,6 +52,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
     this.lease = lease;
     this.calls = calls;
     this.watcher = BoundKeyWatcher.of(calls);
+    this.backoff = new Backoff(calls.scheduler());
     this.fullKey = fullKey;
     this.status = new BoundKey(key, BoundKey.State.PENDING, Optional.empty());
   }

@@ -5,7 +5,7 @@ import dev.rondo.etcd.api.OutageWait;
 import dev.rondo.etcd.balancer.internal.AvoidedEndpoints;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
-import dev.rondo.etcd.balancer.internal.TaskLoop;
+import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
@@ -17,8 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.function.DoubleSupplier;
-import java.util.function.LongSupplier;
 
 /**
  * Renews all leases of one connection.
@@ -38,8 +36,6 @@ final class LeaseRenewer implements AutoCloseable {
           LeaseKeepAliveResponse::getHeader);
 
   private final Calls calls;
-  private final LongSupplier nanoTime;
-  private final DoubleSupplier random; // from 0 to 1
   private final TaskLoop tasks;
   private final OutageWait revocationWait;
   private volatile boolean isClosed;
@@ -50,17 +46,16 @@ final class LeaseRenewer implements AutoCloseable {
   private final RenewalStreams sharedStreams;
   private final RenewalStreams separateStreams;
 
-  LeaseRenewer(Calls calls, LongSupplier nanoTime, DoubleSupplier random) {
+  LeaseRenewer(Calls calls) {
     this.calls = calls;
-    this.nanoTime = nanoTime;
-    this.random = random;
     this.tasks = new TaskLoop(calls.scheduler(), this::close);
     this.revocationWait =
-        new OutageWait(
-            () -> calls.outage("lease revoke", Duration.ZERO).isPresent(), calls.scheduler());
+        OutageWait.onTimers(
+            () -> calls.outage("lease revoke", Duration.ZERO).isPresent(),
+            calls.scheduler()::after);
     AvoidedEndpoints avoided = new AvoidedEndpoints();
-    this.sharedStreams = new RenewalStreams(this, calls, avoided, random);
-    this.separateStreams = new RenewalStreams(this, calls, avoided, random);
+    this.sharedStreams = new RenewalStreams(this, calls, avoided);
+    this.separateStreams = new RenewalStreams(this, calls, avoided);
   }
 
   TaskLoop tasks() {
@@ -77,7 +72,7 @@ final class LeaseRenewer implements AutoCloseable {
   }
 
   long now() {
-    return nanoTime.getAsLong();
+    return calls.scheduler().nanoTime();
   }
 
   /** Returns whether the connection was closed, so that no lease is renewed any more. */
@@ -99,7 +94,7 @@ final class LeaseRenewer implements AutoCloseable {
    */
   long spread(long delay, long limit) {
     long room = Math.min(delay / 10, Math.max(0, limit - delay));
-    return delay + (long) (room * random.getAsDouble());
+    return delay + (long) (room * calls.scheduler().random().nextDouble());
   }
 
   /** Starts to renew a lease. To be called by a task. */
@@ -205,7 +200,7 @@ final class LeaseRenewer implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    tasks.executeInline(this::shutDown); // the scheduler may drop tasks that have not started
+    tasks.executeInline(this::shutDown);
   }
 
   private void shutDown() {

@@ -2,13 +2,12 @@ package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.OutageWait;
-import dev.rondo.etcd.balancer.internal.Timer;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,19 +19,21 @@ final class PendingRevocation {
   private static final Logger log = LoggerFactory.getLogger(PendingRevocation.class);
 
   /** How much longer an interrupted thread waits, because the process may be about to exit. */
-  private static final long AFTER_INTERRUPT = Duration.ofMillis(500).toNanos();
+  private static final Duration AFTER_INTERRUPT = Duration.ofMillis(500);
 
+  private final Scheduler scheduler;
   private final LeaseId id;
   private final CompletableFuture<?> call;
 
-  PendingRevocation(LeaseId id, CompletableFuture<?> call) {
+  PendingRevocation(Scheduler scheduler, LeaseId id, CompletableFuture<?> call) {
+    this.scheduler = scheduler;
     this.id = id;
     this.call = call;
   }
 
   /** Returns a completed revocation, for a lease that must not be revoked. */
-  static PendingRevocation none(LeaseId id) {
-    return new PendingRevocation(id, CompletableFuture.completedFuture(null));
+  static PendingRevocation none(Scheduler scheduler, LeaseId id) {
+    return new PendingRevocation(scheduler, id, CompletableFuture.completedFuture(null));
   }
 
   /**
@@ -51,35 +52,31 @@ final class PendingRevocation {
 
   /** Returns this revocation for a caller that does not wait through an outage. */
   PendingRevocation limitedBy(OutageWait wait) {
-    return new PendingRevocation(id, wait.start(call));
+    return new PendingRevocation(scheduler, id, wait.start(call));
   }
 
   /** Waits for the revocation, but no longer than {@code timeout}. Preserves an interrupt. */
   void await(Duration timeout) {
-    long end = System.nanoTime() + Timer.nanos(timeout);
-    boolean isInterrupted = false;
+    long start = scheduler.nanoTime();
     try {
-      while (true) {
-        try {
-          call.get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
-          return;
-        } catch (InterruptedException e) {
-          if (isInterrupted) {
-            return;
-          }
-          isInterrupted = true;
-          end = Math.min(end - System.nanoTime(), AFTER_INTERRUPT) + System.nanoTime();
-        }
-      }
-    } catch (TimeoutException e) {
-      log.debug("lease {} is still being revoked; no longer waiting", id);
-    } catch (ExecutionException e) {
-      log(e);
-    } finally {
-      if (isInterrupted) {
-        Thread.currentThread().interrupt();
-      }
+      scheduler.await(call, timeout);
+    } catch (InterruptedException e) {
+      awaitInterrupted(timeout.minus(scheduler.since(start)));
     }
+    if (call.isDone()) {
+      var unused = whenOver(Runnable::run);
+    } else {
+      log.debug("lease {} is still being revoked; no longer waiting", id);
+    }
+  }
+
+  private void awaitInterrupted(Duration left) {
+    try {
+      scheduler.await(call, Collections.min(List.of(left, AFTER_INTERRUPT)));
+    } catch (InterruptedException again) {
+      // ends the wait
+    }
+    Thread.currentThread().interrupt();
   }
 
   private void log(Throwable failure) {

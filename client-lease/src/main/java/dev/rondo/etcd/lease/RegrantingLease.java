@@ -5,14 +5,14 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.internal.Backoff;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
-import dev.rondo.etcd.balancer.internal.SerialExecutor;
 import dev.rondo.etcd.balancer.internal.TaskFuture;
-import dev.rondo.etcd.balancer.internal.TaskLoop;
-import dev.rondo.etcd.balancer.internal.Timer;
+import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +51,7 @@ final class RegrantingLease implements SelfHealingLease {
 
   // Used by tasks only.
   private final Map<Bytes, KeyBinding> bindings = new LinkedHashMap<>();
-  private final Backoff backoff = new Backoff(() -> ThreadLocalRandom.current().nextDouble());
+  private final Backoff backoff;
   private boolean followsRenewals; // only once there is a listener, because it wakes the executor
   private @Nullable LeaseGrant lastRenewal; // that was delivered
   private boolean isLost;
@@ -67,6 +66,7 @@ final class RegrantingLease implements SelfHealingLease {
     this.leases = leases;
     this.ttl = ttl;
     this.lease = first;
+    this.backoff = new Backoff(calls.scheduler());
     this.tasks = new TaskLoop(calls.scheduler(), this::end);
     Executor callbacks = new SerialExecutor(calls.executor(), "the listener of a lease");
     this.stateListeners = new LeaseListeners<>(tasks, callbacks);
@@ -333,8 +333,8 @@ final class RegrantingLease implements SelfHealingLease {
 
   private PendingRevocation revocation() {
     return closeByUser()
-        ? new PendingRevocation(id(), leases.revokeClosed(id(), ttl()))
-        : PendingRevocation.none(id());
+        ? new PendingRevocation(calls.scheduler(), id(), leases.revokeClosed(id(), ttl()))
+        : PendingRevocation.none(calls.scheduler(), id());
   }
 
   /** Stops renewing the lease. Returns whether it was renewed before. */

@@ -5,10 +5,10 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.AvoidedEndpoints;
-import dev.rondo.etcd.balancer.internal.Backoff;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Timer;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,7 +16,6 @@ import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,12 +54,11 @@ final class RenewalStreams {
   private @Nullable Timer opening; // of the next stream
 
   /** Creates an owner of streams that opens none before {@link #start}. */
-  RenewalStreams(
-      LeaseRenewer renewer, Calls calls, AvoidedEndpoints avoided, DoubleSupplier random) {
+  RenewalStreams(LeaseRenewer renewer, Calls calls, AvoidedEndpoints avoided) {
     this.renewer = renewer;
     this.calls = calls;
     this.avoided = avoided;
-    this.backoff = new Backoff(random);
+    this.backoff = new Backoff(calls.scheduler());
   }
 
   /** Opens a stream, unless there is one or it is about to be opened. */

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.lease;
 
-import dev.rondo.etcd.balancer.internal.Timer;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import org.jspecify.annotations.Nullable;
 
 /**

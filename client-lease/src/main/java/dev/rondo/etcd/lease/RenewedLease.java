@@ -4,8 +4,8 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Subscription;
-import dev.rondo.etcd.balancer.internal.SerialExecutor;
-import dev.rondo.etcd.balancer.internal.Timer;
+import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -250,8 +250,8 @@ final class RenewedLease implements KeptLease {
 
   private PendingRevocation end() {
     return closeByUser(false) && renewalState.state() != LeaseState.LOST
-        ? new PendingRevocation(id, revoke.get())
-        : PendingRevocation.none(id);
+        ? new PendingRevocation(renewer.tasks().scheduler(), id, revoke.get())
+        : PendingRevocation.none(renewer.tasks().scheduler(), id);
   }
 
   /** Closes this handle, or all on the lease. Returns whether none is open any more. */

@@ -11,6 +11,8 @@ import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
+import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.testing.FakeTime;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
@@ -21,11 +23,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -66,10 +69,20 @@ final class FakeLeaseServer implements Calls {
   boolean reportsOutage;
   long ttl = 12;
   private final FakeTime time;
+  private final Scheduler scheduler;
   private final List<Runnable> forUsers = new ArrayList<>();
   private Set<Endpoint> avoided = Set.of();
 
-  FakeLeaseServer(FakeTime time) {
+  /** Creates a server whose client draws its fractions from {@code fractions}. */
+  FakeLeaseServer(FakeTime time, DoubleSupplier fractions) {
+    var random =
+        new Random(1) {
+          @Override
+          public double nextDouble() {
+            return fractions.getAsDouble();
+          }
+        };
+    this.scheduler = new ExecutorScheduler(time, time::nanoTime, random);
     this.time = time;
   }
 
@@ -269,8 +282,8 @@ final class FakeLeaseServer implements Calls {
   }
 
   @Override
-  public ScheduledExecutorService scheduler() {
-    return time;
+  public Scheduler scheduler() {
+    return scheduler;
   }
 
   @Override

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -90,21 +89,11 @@ class RenewedLeaseTest {
 
   @Test
   void knowsItsStateAfterAPauseBeforeAnyTimerHasRun() {
-    var clock = new AtomicLong();
-    var renewer = new LeaseRenewer(server, clock::get, () -> 0);
-    var lease =
-        new RenewedLease(
-            renewer,
-            RenewerFixture.grant(LEASE, TTL),
-            clock.get(),
-            () -> given.revoke(LEASE),
-            server.executor());
-    lease.start();
-    given.run();
+    RenewedLease lease = given.keep(LEASE);
 
-    clock.set(ofSeconds(8).toNanos());
+    given.time.skip(ofSeconds(8));
     assertThat(lease.status().state()).isEqualTo(LeaseState.AT_RISK);
-    clock.set(TTL.toNanos());
+    given.time.skip(TTL.minusSeconds(8));
     assertThat(lease.status().state()).isEqualTo(LeaseState.EXPIRED_UNCONFIRMED);
   }
 

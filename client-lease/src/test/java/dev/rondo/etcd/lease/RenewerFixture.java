@@ -23,7 +23,7 @@ final class RenewerFixture {
   static final Duration TICK = Duration.ofMillis(1);
 
   final FakeTime time = new FakeTime();
-  final FakeLeaseServer server = new FakeLeaseServer(time);
+  final FakeLeaseServer server;
   final LeaseRenewer renewer;
   final List<LeaseId> revoked = new ArrayList<>();
   final List<Object> heard = new ArrayList<>();
@@ -34,7 +34,8 @@ final class RenewerFixture {
   }
 
   RenewerFixture(DoubleSupplier random) {
-    this.renewer = new LeaseRenewer(server, time::nanoTime, random);
+    this.server = new FakeLeaseServer(time, random);
+    this.renewer = new LeaseRenewer(server);
   }
 
   RenewedLease keep(LeaseId id) {

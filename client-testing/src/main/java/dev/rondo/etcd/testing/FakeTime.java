@@ -69,6 +69,11 @@ public final class FakeTime extends AbstractExecutorService implements Scheduled
     }
   }
 
+  /** Advances the clock without running a task, as a pause of the process does. */
+  public synchronized void skip(Duration pause) {
+    elapsed += pause.toNanos();
+  }
+
   /** Runs the tasks that are due, without advancing the clock. */
   public void runDue() {
     advance(Duration.ZERO);

@@ -57,7 +57,7 @@ final class AttemptSender<Q, R> {
     this.rpc = rpc;
     this.request = request;
     this.result = result;
-    this.deadline = Deadline.after(calls.timeoutNanos(), TimeUnit.NANOSECONDS);
+    this.deadline = calls.scheduler().deadline(calls.timeoutNanos());
   }
 
   /** Makes one attempt, at another endpoint than the avoided ones if there is one. */
@@ -156,7 +156,9 @@ final class AttemptSender<Q, R> {
     DropInSettings dropIn = calls.dropIn();
     boolean isUnsent = failure.isUnprocessed() && failure.endpoint() != null;
     if (dropIn != null && attempt.evictionReason() == null && !isUnsent) {
-      Predicate<Code> limit = Objects.requireNonNullElseGet(retryLimit, dropIn.retryLimit());
+      Predicate<Code> limit =
+          Objects.requireNonNullElseGet(
+              retryLimit, () -> dropIn.retryLimit().apply(calls.scheduler()));
       retryLimit = limit;
       isRetryLimitReached = !limit.test(failure.code());
     }

@@ -4,7 +4,6 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.internal.Timer;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.internal.TokenRenewals;
 import dev.rondo.etcd.balancer.login.Token;
@@ -39,11 +38,10 @@ final class AuthenticatedSender<R> {
       return;
     }
     CompletableFuture<Token> next = tokens.next();
-    if (!Timer.unlessDone(
-        next,
-        sender.nanosLeft(),
-        calls.scheduler(),
-        () -> next.completeExceptionally(timedOut()))) {
+    calls
+        .scheduler()
+        .unlessDone(next, sender.nanosLeft(), () -> next.completeExceptionally(timedOut()));
+    if (calls.scheduler().isClosed()) {
       next.cancel(false); // the connection was closed concurrently
     }
     pendingToken = next;

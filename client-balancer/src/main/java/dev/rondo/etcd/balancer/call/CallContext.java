@@ -6,10 +6,10 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.WriteSettings;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.wire.ResponseHeader;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
 /**
@@ -22,8 +22,7 @@ import java.util.function.Consumer;
  * @param writes the settings for writes
  * @param history detects restored clusters; belongs to the cluster of the channel
  * @param shared objects of which the connection has one each, by type
- * @param scheduler runs timers; tasks must not block
- * @param threads the connection's own threads; tasks may block
+ * @param scheduler has the clock, the timers and the connection's own threads
  * @param callbacks runs the application's code
  * @param events is notified of what happens to calls
  */
@@ -35,8 +34,7 @@ public record CallContext(
     WriteSettings writes,
     RestoreDetector history,
     Map<Class<?>, Object> shared,
-    ScheduledExecutorService scheduler,
-    Executor threads,
+    Scheduler scheduler,
     Executor callbacks,
     Consumer<ConnectionEvent> events) {
   /**

@@ -2,11 +2,15 @@ package dev.rondo.etcd.balancer.call;
 
 import dev.failsafe.Failsafe;
 import dev.failsafe.RetryPolicy;
+import dev.failsafe.spi.DefaultScheduledFuture;
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -33,35 +37,41 @@ public final class FailsafeRetry {
   private FailsafeRetry() {}
 
   /**
-   * Retries an operation whose first attempt has failed.
+   * Retries an operation whose first attempt has failed. The operation has the deadline, because
+   * Failsafe's own limit reads the clock of this machine.
    *
    * @param first the failure of the first attempt
-   * @param within how long new attempts may be started
-   * @throws RejectedExecutionException if the scheduler is shut down
    */
   static <R> CompletableFuture<R> retryAfter(
-      AttemptFailure first,
-      Duration within,
-      ScheduledExecutorService scheduler,
-      RetryableOperation<R> retryableOperation) {
+      AttemptFailure first, Scheduler scheduler, RetryableOperation<R> retryableOperation) {
     RetryPolicy<R> policy =
         RetryPolicy.<R>builder()
             .handleIf(
                 failure ->
                     failure instanceof AttemptFailure ended && retryableOperation.mayRetry(ended))
             .withMaxRetries(-1)
-            .withMaxDuration(within)
             .withDelayFnOn(
                 context -> retryableOperation.backoff((AttemptFailure) context.getLastException()),
                 AttemptFailure.class)
             .build();
     return Failsafe.with(policy)
-        .with(scheduler)
+        .with((task, delay, unit) -> schedule(scheduler, unit.toNanos(delay), task))
         .getStageAsync( // the first execution stands for the attempt that has already failed
             context ->
                 context.getAttemptCount() == 0
                     ? CompletableFuture.failedFuture(first)
                     : retryableOperation.nextAttempt());
+  }
+
+  private static ScheduledFuture<?> schedule(Scheduler scheduler, long nanos, Callable<?> task) {
+    Timer timer = scheduler.after(nanos, Runnable::run, new FutureTask<>(task));
+    return new DefaultScheduledFuture<Void>() {
+      @Override
+      public boolean cancel(boolean mayInterruptIfRunning) {
+        timer.cancel();
+        return true;
+      }
+    };
   }
 
   /**
@@ -71,23 +81,15 @@ public final class FailsafeRetry {
    *
    * @param elsewhere runs the warm-up on a background thread
    */
-  public static void warmUp(Consumer<Runnable> elsewhere, ScheduledExecutorService scheduler) {
+  public static void warmUp(Consumer<Runnable> elsewhere, Scheduler scheduler) {
     if (!wasWarmedUp.getAndSet(true)) {
       elsewhere.accept(() -> runWarmUp(scheduler));
     }
   }
 
-  private static void runWarmUp(ScheduledExecutorService scheduler) {
-    try {
-      var unused =
-          retryAfter(
-              AttemptFailure.withoutToken(Code.UNAVAILABLE, "nothing was sent"),
-              Duration.ofSeconds(1),
-              scheduler,
-              new WarmUpOperation());
-    } catch (RejectedExecutionException e) {
-      wasWarmedUp.set(false); // the connection is already closed
-    }
+  private static void runWarmUp(Scheduler scheduler) {
+    AttemptFailure first = AttemptFailure.withoutToken(Code.UNAVAILABLE, "nothing was sent");
+    var unused = retryAfter(first, scheduler, new WarmUpOperation());
   }
 
   private static final class WarmUpOperation implements RetryableOperation<Boolean> {

@@ -12,8 +12,9 @@ import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
-import dev.rondo.etcd.balancer.internal.Timer;
 import dev.rondo.etcd.balancer.internal.WriteSettings;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.login.TokenSource;
 import io.grpc.CallOptions;
@@ -24,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -161,17 +161,17 @@ public record GrpcCalls(
   }
 
   @Override
-  public ScheduledExecutorService scheduler() {
+  public Scheduler scheduler() {
     return context.scheduler();
   }
 
   @Override
   public Executor executor() {
     return completionMode == CompletionMode.BACKGROUND
-        ? context.threads()
+        ? scheduler().callbacks()
         : settings
             .executor()
-            .<Executor>map(own -> new CallbackExecutor(own, context.threads()))
+            .<Executor>map(own -> new CallbackExecutor(own, scheduler().callbacks()))
             .orElse(context.callbacks());
   }
 

@@ -4,8 +4,10 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.RpcStream;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -18,8 +20,9 @@ public final class InFlightCalls {
 
   private final Runnable onIdle;
   private final AtomicInteger unary = new AtomicInteger();
-  private final Set<UnaryCall<?, ?, ?>> retrying = ConcurrentHashMap.newKeySet();
-  private final Set<RpcStream<?>> streams = ConcurrentHashMap.newKeySet();
+  private final Set<UnaryCall<?, ?, ?>> retrying =
+      Collections.synchronizedSet(new LinkedHashSet<>());
+  private final Set<RpcStream<?>> streams = Collections.synchronizedSet(new LinkedHashSet<>());
   private final AtomicBoolean isClosed = new AtomicBoolean();
   private volatile boolean isClosing;
 
@@ -93,7 +96,7 @@ public final class InFlightCalls {
 
   /** Cancels all streams, and those that are opened later. */
   public void cancelStreams() {
-    streams.forEach(stream -> stream.cancel(CLOSED));
+    List.copyOf(streams).forEach(stream -> stream.cancel(CLOSED));
   }
 
   /** Marks the connection as closed; returns false if it was closed already. */
@@ -108,7 +111,7 @@ public final class InFlightCalls {
 
   /** Ends the calls that wait for their next attempt, whose timers never fire after the close. */
   public void endRetries() {
-    retrying.forEach(UnaryCall::connectionClosed);
+    List.copyOf(retrying).forEach(UnaryCall::connectionClosed);
   }
 
   /** Returns the failure of an {@code operation} that was started after the close. */

@@ -1,15 +1,12 @@
 package dev.rondo.etcd.balancer.call;
 
-import dev.rondo.etcd.balancer.internal.Timer;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
  * Limits the retries of a connection to a burst and then a steady rate, so that thousands of
@@ -23,25 +20,19 @@ public final class RetryBudget {
   private static final double CAPACITY = 1_000;
   private static final double PER_SECOND = 200;
   private static final double PER_SUCCESS = 2;
-  private static final long PERIOD_MILLIS = 50;
+  private static final Duration PERIOD = Duration.ofMillis(50);
 
-  private final ScheduledExecutorService scheduler;
-  private final LongSupplier clock;
+  private final Scheduler scheduler;
   private final Queue<CompletableFuture<Void>> waiting = new ArrayDeque<>(); // guarded by this
   private double tokens = CAPACITY; // guarded by this
   private long refilled; // guarded by this
   private boolean isTimerRunning; // guarded by this
   private volatile boolean isFull = true;
 
-  /**
-   * Creates a full budget.
-   *
-   * @param clock a monotonic clock, in nanoseconds
-   */
-  public RetryBudget(ScheduledExecutorService scheduler, LongSupplier clock) {
+  /** Creates a full budget. */
+  public RetryBudget(Scheduler scheduler) {
     this.scheduler = scheduler;
-    this.clock = clock;
-    this.refilled = clock.getAsLong();
+    this.refilled = scheduler.nanoTime();
   }
 
   /** Returns a future that completes when there is a token, or after {@code limitNanos}. */
@@ -58,7 +49,8 @@ public final class RetryBudget {
       waiting.add(turn);
       startTimer();
     }
-    if (!Timer.unlessDone(turn, limitNanos, scheduler, () -> turn.complete(null))) {
+    scheduler.unlessDone(turn, limitNanos, () -> turn.complete(null));
+    if (scheduler.isClosed()) {
       turn.complete(null); // the connection is closed, which the caller detects itself
     }
     return turn;
@@ -91,7 +83,7 @@ public final class RetryBudget {
 
   /** Called with the lock held. */
   private void refill() {
-    long now = clock.getAsLong();
+    long now = scheduler.nanoTime();
     tokens = Math.min(CAPACITY, tokens + PER_SECOND * (now - refilled) / 1e9);
     refilled = now;
   }
@@ -101,12 +93,8 @@ public final class RetryBudget {
     if (isTimerRunning || waiting.isEmpty()) {
       return;
     }
-    try {
-      var unused = scheduler.schedule(this::onTimer, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
-      isTimerRunning = true;
-    } catch (RejectedExecutionException e) {
-      waiting.clear(); // the connection is closed; each future completes after its own limit
-    }
+    scheduler.after(PERIOD, this::onTimer);
+    isTimerRunning = true;
   }
 
   private void onTimer() {

@@ -4,16 +4,17 @@ import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
-import java.util.random.RandomGenerator;
 
 /**
  * Decides whether and when a failed attempt is retried. The guide to calls has the same rules as a
  * table.
  */
 final class RetryRules {
-  private static final long INITIAL_BACKOFF = Duration.ofMillis(25).toNanos();
-  private static final long MAX_BACKOFF = Duration.ofMillis(250).toNanos();
+  private static final Duration INITIAL_BACKOFF = Duration.ofMillis(25);
+  private static final Duration MAX_BACKOFF = Duration.ofMillis(250);
 
   private RetryRules() {}
 
@@ -36,14 +37,10 @@ final class RetryRules {
   }
 
   /**
-   * Returns how long to wait, in nanoseconds, after all endpoints have been tried: doubled each
-   * time up to a limit, and reduced by a random part of up to one half. The limit is low so that
-   * calls succeed soon after a leader election.
-   *
-   * @param lap how many times all endpoints have been tried, at least 1
+   * Returns how long a call waits each time that all endpoints have been tried. The limit is low so
+   * that calls succeed soon after a leader election.
    */
-  static long backoffNanos(int lap, RandomGenerator random) {
-    long pause = Math.min(INITIAL_BACKOFF << Math.min(lap - 1, 10), MAX_BACKOFF);
-    return pause / 2 + random.nextLong(pause / 2 + 1);
+  static Backoff newBackoff(Scheduler scheduler) {
+    return new Backoff(scheduler, INITIAL_BACKOFF, MAX_BACKOFF, 0.5);
   }
 }

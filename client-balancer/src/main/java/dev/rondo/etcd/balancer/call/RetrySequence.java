@@ -3,12 +3,14 @@ package dev.rondo.etcd.balancer.call;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.time.Backoff;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 
 /**
@@ -21,7 +23,8 @@ final class RetrySequence<R> implements FailsafeRetry.RetryableOperation<R> {
   private final AttemptSender<?, R> sender;
   private final BiConsumer<Set<Endpoint>, AttemptCallback<R>> attempt;
   private Set<Endpoint> visited = Set.of();
-  private int laps;
+  private final Backoff backoff;
+  private boolean isFirstLap = true;
 
   /**
    * Creates the retries of a call whose first attempt has failed.
@@ -37,6 +40,7 @@ final class RetrySequence<R> implements FailsafeRetry.RetryableOperation<R> {
     this.rpc = rpc;
     this.sender = sender;
     this.attempt = attempt;
+    this.backoff = RetryRules.newBackoff(calls.scheduler());
   }
 
   @Override
@@ -70,14 +74,15 @@ final class RetrySequence<R> implements FailsafeRetry.RetryableOperation<R> {
       }
     }
     visited = Set.of();
-    laps++;
-    return Duration.ofNanos(RetryRules.backoffNanos(laps, ThreadLocalRandom.current()));
+    isFirstLap = false;
+    Duration left = Duration.ofNanos(Math.max(0, sender.nanosLeft()));
+    return Collections.min(List.of(backoff.next(), left));
   }
 
   /** The first lap is free; later attempts count against the connection's budget. */
   @Override
   public CompletableFuture<R> nextAttempt() {
-    return laps == 0
+    return isFirstLap
         ? startAttempt()
         : calls.context().budget().acquire(sender.nanosLeft()).thenCompose(none -> startAttempt());
   }

@@ -8,12 +8,11 @@ import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.CallerFuture;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.login.TokenSource;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -76,14 +75,7 @@ final class UnaryCall<Q, R, T> extends CallerFuture<T>
       end(null, first);
       return;
     }
-    Duration within = Duration.ofNanos(Math.max(1, sender.nanosLeft()));
-    CompletableFuture<R> rest;
-    try {
-      rest = FailsafeRetry.retryAfter(first, within, calls.scheduler(), retries);
-    } catch (RejectedExecutionException e) {
-      end(null, first); // the connection was closed concurrently
-      return;
-    }
+    CompletableFuture<R> rest = FailsafeRetry.retryAfter(first, calls.scheduler(), retries);
     pendingRetry = rest;
     var unused =
         rest.whenComplete(
@@ -159,5 +151,10 @@ final class UnaryCall<Q, R, T> extends CallerFuture<T>
   @Override
   public long nanosLeft() {
     return sender.nanosLeft();
+  }
+
+  @Override
+  public Scheduler scheduler() {
+    return calls.scheduler();
   }
 }

@@ -116,7 +116,7 @@ final class AddressAttempt {
   private void identifyMember() {
     isUp = true;
     if (!isOver) {
-      probeStartNanos = System.nanoTime();
+      probeStartNanos = context.scheduler().nanoTime();
       context
           .probes()
           .status(
@@ -131,7 +131,7 @@ final class AddressAttempt {
     if (isOver) {
       return;
     }
-    Duration took = Duration.ofNanos(System.nanoTime() - probeStartNanos);
+    Duration took = context.scheduler().since(probeStartNanos);
     if (said != null) {
       timeout.cancel(); // the member has responded, but may have to wait for others
       context

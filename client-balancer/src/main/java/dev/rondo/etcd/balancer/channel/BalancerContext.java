@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.channel;
 
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.transport.ContextTimers;
 import dev.rondo.etcd.balancer.transport.LivenessMonitor;
 import io.grpc.LoadBalancer.Helper;
@@ -16,11 +17,16 @@ import io.grpc.SynchronizationContext;
 record BalancerContext(
     Helper helper,
     ChannelContext channel,
+    Transport transport,
     ContextTimers timers,
     MemberProbes probes,
     LivenessMonitor livenessMonitor,
     KnownCluster cluster,
     ClusterAdmission admission) {
+  Scheduler scheduler() {
+    return channel.scheduler();
+  }
+
   /** Returns the context in which all changes to endpoints run. */
   SynchronizationContext synchronization() {
     return helper.getSynchronizationContext();

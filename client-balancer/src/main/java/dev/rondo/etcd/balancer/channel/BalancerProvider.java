@@ -8,7 +8,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import java.time.Duration;
 import java.util.List;
-import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,11 @@ final class BalancerProvider extends LoadBalancerProvider {
   /** How long gRPC may take to end the remaining calls of a channel that is over. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
-  private final String name = "dev.rondo.etcd-" + UUID.randomUUID();
+  /** Tells channels apart whose schedulers are simulated, and draw the same ids. */
+  private static final AtomicLong CHANNELS = new AtomicLong();
+
+  private final String name;
+  private final Transport transport;
   private final ChannelContext context;
   private final MemberProbes probes;
   private final KnownCluster cluster;
@@ -38,10 +42,14 @@ final class BalancerProvider extends LoadBalancerProvider {
    */
   BalancerProvider(
       ChannelContext context,
+      Transport transport,
       MemberProbes probes,
       KnownCluster cluster,
       Consumer<BalancerProvider> onOver) {
+    this.name =
+        "dev.rondo.etcd-" + context.scheduler().uniqueId() + "-" + CHANNELS.incrementAndGet();
     this.context = context;
+    this.transport = transport;
     this.probes = probes;
     this.cluster = cluster;
     this.onOver = onOver;
@@ -84,7 +92,8 @@ final class BalancerProvider extends LoadBalancerProvider {
   public LoadBalancer newLoadBalancer(LoadBalancer.Helper helper) {
     try {
       EndpointBalancer made =
-          new EndpointBalancer(helper, context, probes, cluster, () -> onOver.accept(this));
+          new EndpointBalancer(
+              helper, context, transport, probes, cluster, () -> onOver.accept(this));
       balancer = made;
       return made;
     } catch (RuntimeException | Error e) {
@@ -130,7 +139,7 @@ final class BalancerProvider extends LoadBalancerProvider {
    */
   void endLeftoverCalls() {
     try {
-      Thread.sleep(GRACE.toMillis());
+      context.scheduler().sleep(GRACE);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

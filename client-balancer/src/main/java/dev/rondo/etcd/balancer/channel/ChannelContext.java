@@ -4,9 +4,9 @@ import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.dns.HostLookup;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import io.grpc.Metadata;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -30,7 +30,7 @@ public record ChannelContext(
     ChannelListener listener,
     HostLookup hosts,
     Executor blockingExecutor,
-    ScheduledExecutorService scheduler,
+    Scheduler scheduler,
     Consumer<Metadata> addToken,
     boolean allowsNewCluster) {
   public ChannelContext {

@@ -3,8 +3,8 @@ package dev.rondo.etcd.balancer.channel;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.ClusterChanged;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.transport.ContextTimers;
-import io.grpc.SynchronizationContext.ScheduledHandle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,7 @@ final class ClusterAdmission {
   private final List<Applicant> applicants = new ArrayList<>();
   private Map<Endpoint, EndpointConnector> connectors = Map.of();
   private ClusterVote vote = new ClusterVote(Set.of()); // empty unless a vote is under way
-  private @Nullable ScheduledHandle tick;
+  private @Nullable Timer tick;
 
   /**
    * Creates an admission without endpoints.
@@ -72,7 +72,7 @@ final class ClusterAdmission {
     cluster.endpointsChanged(changed.keySet());
     applicants.removeIf(applicant -> !changed.containsKey(applicant.endpoint()));
     vote = vote.among(changed.keySet());
-    ContextTimers.cancel(tick);
+    Timer.stop(tick);
     if (!vote.isEmpty()) {
       countDown(VOTE_TICKS);
     }
@@ -212,7 +212,7 @@ final class ClusterAdmission {
   }
 
   private void endVote() {
-    ContextTimers.cancel(tick);
+    Timer.stop(tick);
     vote = new ClusterVote(Set.of());
   }
 

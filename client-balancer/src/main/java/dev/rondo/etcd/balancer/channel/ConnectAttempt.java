@@ -2,10 +2,9 @@ package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.balancer.dns.HostLookup;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.transport.ContextTimers;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import io.grpc.Status;
-import io.grpc.SynchronizationContext.ScheduledHandle;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -36,7 +35,7 @@ final class ConnectAttempt {
   private final @Nullable HttpProxy proxy;
   private final Queue<SocketAddress> untried = new ArrayDeque<>();
   private final List<AddressAttempt> tried = new ArrayList<>(); // those in flight
-  private @Nullable ScheduledHandle next;
+  private @Nullable Timer next;
   private @Nullable Status failure; // the most informative one
   private boolean isOver;
 
@@ -57,7 +56,7 @@ final class ConnectAttempt {
 
   private void lookUp() {
     try {
-      List<SocketAddress> found = context.channel().hosts().addresses(peer);
+      List<SocketAddress> found = context.transport().addresses(peer);
       inContext(() -> connect(found));
     } catch (UnknownHostException e) {
       inContext(
@@ -85,7 +84,7 @@ final class ConnectAttempt {
   }
 
   private void tryNext() {
-    ContextTimers.cancel(next);
+    Timer.stop(next);
     SocketAddress address = untried.remove();
     if (!untried.isEmpty()) {
       next = context.timers().schedule(this::tryNext, ATTEMPT_DELAY);
@@ -134,7 +133,7 @@ final class ConnectAttempt {
   /** Cancels the attempt. */
   void cancel(Status why) {
     isOver = true;
-    ContextTimers.cancel(next);
+    Timer.stop(next);
     tried.forEach(attempt -> attempt.cancel(why));
   }
 }

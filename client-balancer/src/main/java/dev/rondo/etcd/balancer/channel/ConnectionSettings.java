@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
+import dev.rondo.etcd.balancer.internal.Environment;
 import dev.rondo.etcd.balancer.internal.WriteSettings;
 import dev.rondo.etcd.balancer.login.UserCredentials;
 import dev.rondo.etcd.balancer.transport.LivenessSettings;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param proxy null for none
  * @param dnsServers empty for those of the operating system
  * @param dropIn null unless the connection takes the place of another client library
+ * @param environment null unless the connection is simulated
  */
 public record ConnectionSettings(
     CallSettings calls,
@@ -34,4 +36,5 @@ public record ConnectionSettings(
     @Nullable HttpProxy proxy,
     List<InetSocketAddress> dnsServers,
     String userAgent,
-    @Nullable DropInSettings dropIn) {}
+    @Nullable DropInSettings dropIn,
+    @Nullable Environment environment) {}

@@ -7,6 +7,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.pick.EndpointPicker;
 import dev.rondo.etcd.balancer.pick.PickStrategy;
 import dev.rondo.etcd.balancer.pick.PickTargets;
@@ -26,7 +27,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +70,7 @@ final class EndpointBalancer extends LoadBalancer {
   EndpointBalancer(
       Helper helper,
       ChannelContext channel,
+      Transport transport,
       MemberProbes probes,
       KnownCluster cluster,
       Runnable onOver) {
@@ -89,16 +90,17 @@ final class EndpointBalancer extends LoadBalancer {
         new ClusterAdmission(
             cluster, timers, channel.allowsNewCluster(), dropIn != null, this::clusterChanged);
     context =
-        new BalancerContext(helper, channel, timers, probes, livenessMonitor, cluster, admission);
+        new BalancerContext(
+            helper, channel, transport, timers, probes, livenessMonitor, cluster, admission);
     for (RequiredMember requiredMember :
         RequiredMember.values()) { // separate cursors, so that calls of each kind are spread evenly
-      strategies.put(requiredMember, strategy(channel.settings().policy()));
+      strategies.put(requiredMember, strategy(channel.settings().policy(), channel.scheduler()));
     }
   }
 
-  private static PickStrategy strategy(PickPolicy policy) {
+  private static PickStrategy strategy(PickPolicy policy, Scheduler scheduler) {
     return switch (policy) {
-      case LEAST_BUSY -> PickStrategy.leastBusyOfTwo();
+      case LEAST_BUSY -> PickStrategy.leastBusyOfTwo(scheduler);
       case ROUND_ROBIN, LEADER_FIRST, LEADER_FOR_WRITES ->
           PickStrategy.roundRobin(); // see pickTargets for the leader
     };
@@ -189,7 +191,12 @@ final class EndpointBalancer extends LoadBalancer {
     }
     Status misconfiguration = isMisconfigured() ? Reachability.misconfiguration(statuses()) : null;
     return new EndpointPicker(
-        targets, failures, failures.size() == connectors.size(), misconfiguration, strategies);
+        targets,
+        failures,
+        failures.size() == connectors.size(),
+        misconfiguration,
+        strategies,
+        channel.scheduler());
   }
 
   /** Returns whether no endpoint was ever reached, and waiting will not change that. */
@@ -210,16 +217,15 @@ final class EndpointBalancer extends LoadBalancer {
    */
   void pickAgain() {
     if (isPickDue.compareAndSet(false, true)) {
-      var unused =
-          timers.schedule(
-              () -> {
-                isPickDue.set(false);
-                if (published != null) {
-                  published = null;
-                  publish();
-                }
-              },
-              Duration.ZERO);
+      timers.schedule(
+          () -> {
+            isPickDue.set(false);
+            if (published != null) {
+              published = null;
+              publish();
+            }
+          },
+          Duration.ZERO);
     }
   }
 
@@ -246,7 +252,7 @@ final class EndpointBalancer extends LoadBalancer {
   }
 
   private Map<Endpoint, Status> failures() {
-    Map<Endpoint, Status> failures = new HashMap<>();
+    Map<Endpoint, Status> failures = new LinkedHashMap<>();
     for (EndpointConnector connector : connectors.values()) {
       Status failure = connector.failure();
       if (failure != null) {

@@ -1,36 +1,26 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.dns.EventLoops;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
-import dev.rondo.etcd.balancer.internal.Backoff;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
+import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.transport.FailureReason;
-import dev.rondo.etcd.balancer.transport.NettyView;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.ChannelCredentials;
 import io.grpc.ClientCall;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.socket.nio.NioDomainSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
-import java.net.InetSocketAddress;
-import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +44,7 @@ public final class EndpointChannel extends Channel {
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
 
   /** How soon a channel that is over is replaced if no call needs it. */
-  private static final long IDLE_REPLACE_MILLIS = 100;
+  private static final Duration IDLE_REPLACE_DELAY = Duration.ofMillis(100);
 
   /**
    * A {@link ManagedChannel} with all that belongs to it.
@@ -70,9 +60,6 @@ public final class EndpointChannel extends Channel {
       @Nullable EventLoopGroup ownLoops,
       long made,
       Duration replaceableAfter) {
-    boolean isOlderThan(Duration age) {
-      return System.nanoTime() - made >= age.toNanos();
-    }
 
     /** Starts to connect. */
     void start() {
@@ -105,9 +92,9 @@ public final class EndpointChannel extends Channel {
   private final ChannelContext context;
   private final KnownCluster cluster = new KnownCluster();
   private final ReentrantLock lock = new ReentrantLock();
-  private final Backoff backoff = // guarded by the lock
-      new Backoff(MAX_BACKOFF, () -> ThreadLocalRandom.current().nextDouble());
-  private final @Nullable SharedEventLoops sharedLoops; // null for Unix domain sockets
+  private final Scheduler scheduler;
+  private final Backoff backoff; // guarded by the lock
+  private final Transport transport;
   private volatile List<Endpoint> endpoints;
   private volatile Generation current; // written under the lock
   private volatile boolean isClosed; // written under the lock
@@ -121,34 +108,35 @@ public final class EndpointChannel extends Channel {
   public EndpointChannel(ChannelContext context, List<Endpoint> endpoints) {
     this.context = context;
     this.endpoints = endpoints;
-    boolean isSocketFile = context.scheme().isSocketFile();
-    this.sharedLoops = isSocketFile ? null : SharedEventLoops.open();
+    this.scheduler = context.scheduler();
+    this.backoff = new Backoff(scheduler, MAX_BACKOFF);
+    this.transport = Transport.open(context);
     try {
-      this.current = open(isSocketFile ? EventLoops.one("rondo-socket-file") : null, Duration.ZERO);
+      this.current = open(false, Duration.ZERO);
     } catch (RuntimeException | Error e) {
-      if (sharedLoops != null) {
-        sharedLoops.close();
-      }
+      transport.close();
       throw e;
     }
   }
 
-  private Generation open(@Nullable EventLoopGroup ownLoops, Duration replaceableAfter) {
-    MemberProbes probes = new MemberProbes(context.scheduler(), context.addToken());
-    BalancerProvider balancer = new BalancerProvider(context, probes, cluster, this::over);
-    boolean isSocketFile = context.scheme().isSocketFile();
-    NettyChannelBuilder builder = builder();
-    if (isSocketFile) {
-      builder
-          .eventLoopGroup(ownLoops)
-          .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
-          .withOption(
-              ChannelOption.SO_KEEPALIVE, null); // gRPC sets it, which makes Netty log a warning
-    } else {
-      Objects.requireNonNull(sharedLoops).addTo(builder);
-      builder.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, 3_000);
-    }
+  private Generation open(boolean needsOwnLoops, Duration replaceableAfter) {
+    MemberProbes probes = new MemberProbes(scheduler, context.addToken());
+    BalancerProvider balancer =
+        new BalancerProvider(context, transport, probes, cluster, this::over);
+    Transport.ChannelSetup setup = transport.setUp("rondo:///etcd", this::configure, needsOwnLoops);
+    ManagedChannel channel = ContextClassLoaderGuard.start(() -> balancer.build(setup.builder()));
+    Channel intercepted =
+        new InterceptedChannel(
+            channel, context.settings().tuning().interceptors(), () -> eventLoopEnded(balancer));
+    probes.setChannel(intercepted);
+    return new Generation(
+        channel, intercepted, balancer, setup.ownLoops(), scheduler.nanoTime(), replaceableAfter);
+  }
+
+  @SuppressWarnings("deprecation") // nameResolverFactory has no replacement before gRPC 1.83
+  private void configure(ManagedChannelBuilder<?> builder) {
     builder
+        .nameResolverFactory(new EndpointResolver.Provider(() -> endpoints))
         .userAgent(context.settings().userAgent())
         .disableServiceConfigLookUp()
         .disableRetry() // see RetryRules; gRPC's own layer takes 1.4 kB for each call
@@ -156,33 +144,6 @@ public final class EndpointChannel extends Channel {
         .offloadExecutor(context.blockingExecutor())
         .idleTimeout(Integer.MAX_VALUE, TimeUnit.DAYS) // endpoints stay connected between calls
         .maxInboundMessageSize(context.settings().maxResponseBytes());
-    context.settings().tuning().channel().accept(builder);
-    if (ownLoops != null && !isSocketFile) { // the shared ones have ended or are blocked
-      builder.eventLoopGroup(ownLoops).channelType(NioSocketChannel.class, InetSocketAddress.class);
-    }
-    ManagedChannel channel = ContextClassLoaderGuard.start(() -> balancer.build(builder));
-    Channel intercepted =
-        new InterceptedChannel(
-            channel, context.settings().tuning().interceptors(), () -> eventLoopEnded(balancer));
-    probes.setChannel(intercepted);
-    return new Generation(
-        channel, intercepted, balancer, ownLoops, System.nanoTime(), replaceableAfter);
-  }
-
-  /**
-   * Returns a builder that bypasses gRPC's transport registry, which may prefer another transport
-   * on the class path.
-   */
-  @SuppressWarnings("deprecation") // the replacement is missing before gRPC 1.83
-  private NettyChannelBuilder builder() {
-    ChannelCredentials credentials =
-        NettyView.observedBy(CredentialBundle.following(context.credentials()));
-    HttpProxy proxy = context.settings().proxy();
-    if (proxy != null) {
-      credentials = ProxyHandshake.before(credentials, proxy);
-    }
-    return NettyChannelBuilder.forTarget("rondo:///etcd", credentials)
-        .nameResolverFactory(new EndpointResolver.Provider(() -> endpoints));
   }
 
   /** Starts to connect all endpoints. */
@@ -219,12 +180,7 @@ public final class EndpointChannel extends Channel {
             replaceLater(gone);
           }
         };
-    try {
-      var unused =
-          context.scheduler().schedule(replace, IDLE_REPLACE_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException e) {
-      // the connection is closed, and needs no channel
-    }
+    scheduler.after(IDLE_REPLACE_DELAY, replace);
   }
 
   /**
@@ -251,16 +207,13 @@ public final class EndpointChannel extends Channel {
     Generation next;
     lock.lock();
     try {
-      if (!current.equals(gone) || isClosed || !gone.isOlderThan(gone.replaceableAfter())) {
+      if (!current.equals(gone) || isClosed || !isOlderThan(gone, gone.replaceableAfter())) {
         return current;
       }
-      if (gone.isOlderThan(STABLE)) {
+      if (isOlderThan(gone, STABLE)) {
         backoff.reset();
       }
-      next =
-          open(
-              needsLoops || gone.ownLoops() != null ? EventLoops.one("rondo-loop") : null,
-              backoff.next());
+      next = open(needsLoops || gone.ownLoops() != null, backoff.next());
       current = next;
     } finally {
       lock.unlock();
@@ -271,6 +224,10 @@ public final class EndpointChannel extends Channel {
     gone.shutDown();
     EventLoops.close(gone.ownLoops());
     return next;
+  }
+
+  private boolean isOlderThan(Generation generation, Duration age) {
+    return scheduler.since(generation.made()).compareTo(age) >= 0;
   }
 
   /**
@@ -354,7 +311,7 @@ public final class EndpointChannel extends Channel {
    */
   public void replaceStuck(long nanos) {
     Generation now = current;
-    if (System.nanoTime() - now.made() > nanos) {
+    if (scheduler.nanoTime() - now.made() > nanos) {
       replace(now, true);
     }
   }
@@ -412,8 +369,6 @@ public final class EndpointChannel extends Channel {
     current.awaitTermination();
     EventLoops.close(current.ownLoops());
     EventLoops.awaitEnd(current.ownLoops());
-    if (sharedLoops != null) {
-      sharedLoops.close();
-    }
+    transport.close();
   }
 }

@@ -5,19 +5,18 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
-import dev.rondo.etcd.balancer.internal.Backoff;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
-import dev.rondo.etcd.balancer.transport.ContextTimers;
+import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import io.grpc.Status;
-import io.grpc.SynchronizationContext.ScheduledHandle;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -66,26 +65,31 @@ final class EndpointConnector {
   private final BalancerContext context;
   private final EndpointBalancer balancer;
   private final SchemeProbe schemeProbe;
-  private final Backoff backoff =
-      new Backoff(MAX_BACKOFF, () -> ThreadLocalRandom.current().nextDouble());
+  private final Backoff backoff;
+  private final Scheduler scheduler;
   private @Nullable EndpointConnection connection; // null while the endpoint is not connected
   private @Nullable MemberReport report; // of the connected member
   private @Nullable ConnectAttempt attempt; // the one in flight
-  private @Nullable ScheduledHandle retry; // starts the next attempt
+  private @Nullable Timer retry; // starts the next attempt
   private @Nullable Status lastFailure; // since the last successful attempt
   private Runnable onReplaced = () -> {};
-  private long connectedUntil = System.nanoTime(); // the last disconnect, or the beginning
+  private long connectedUntil; // the last disconnect, or the beginning
   private boolean isPromotionWatched;
   private boolean isProbedWithToken; // such a probe is in flight
-  private volatile long leaderlessUntil = System.nanoTime();
-  private volatile ConnectorStatus connectorStatus =
-      new ConnectorStatus(State.CONNECTING, Instant.now(), Optional.empty(), null, null);
+  private volatile long leaderlessUntil;
+  private volatile ConnectorStatus connectorStatus;
 
   EndpointConnector(Endpoint endpoint, BalancerContext context, EndpointBalancer balancer) {
     this.endpoint = endpoint;
     this.context = context;
     this.balancer = balancer;
     this.schemeProbe = new SchemeProbe(endpoint, context.channel());
+    this.scheduler = context.scheduler();
+    this.backoff = new Backoff(scheduler, MAX_BACKOFF);
+    this.connectedUntil = scheduler.nanoTime();
+    this.leaderlessUntil = connectedUntil;
+    this.connectorStatus =
+        new ConnectorStatus(State.CONNECTING, scheduler.now(), Optional.empty(), null, null);
   }
 
   Endpoint endpoint() {
@@ -131,11 +135,11 @@ final class EndpointConnector {
 
   /** Returns whether the member has lately said that it sees no leader. Called on any thread. */
   boolean isLeaderless() {
-    return System.nanoTime() - leaderlessUntil < 0;
+    return scheduler.nanoTime() - leaderlessUntil < 0;
   }
 
   private void setLeaderless(boolean isLeaderless) {
-    leaderlessUntil = System.nanoTime() + (isLeaderless ? LEADERLESS_NANOS : 0);
+    leaderlessUntil = scheduler.nanoTime() + (isLeaderless ? LEADERLESS_NANOS : 0);
   }
 
   private void setReport(@Nullable MemberReport said) {
@@ -169,7 +173,7 @@ final class EndpointConnector {
   }
 
   private void stopTrying(Status why) {
-    ContextTimers.cancel(retry);
+    Timer.stop(retry);
     retry = null;
     if (attempt != null) {
       attempt.cancel(why);
@@ -215,7 +219,7 @@ final class EndpointConnector {
   /** Handles a failed attempt. */
   void failed(Status reason) {
     attemptEnded();
-    Status why = context.channel().credentials().get().explain(reason);
+    Status why = context.channel().credentials().get().explain(reason, scheduler.now());
     if (connection != null) {
       keepCurrent(why);
       return;
@@ -231,7 +235,7 @@ final class EndpointConnector {
     DropInSettings dropIn = context.channel().settings().dropIn();
     return dropIn != null
         && FailureKind.UNRESPONSIVE.matches(FailureReason.failure(endpoint, why))
-        && System.nanoTime() - connectedUntil < dropIn.patience().toNanos();
+        && scheduler.nanoTime() - connectedUntil < dropIn.patience().toNanos();
   }
 
   private void attemptEnded() {
@@ -282,7 +286,7 @@ final class EndpointConnector {
   private void disconnect(Status why) {
     MemberReport said = report;
     connection = null;
-    connectedUntil = System.nanoTime();
+    connectedUntil = scheduler.nanoTime();
     report = null;
     disconnected(why, true);
     setState(State.CONNECTING);
@@ -344,14 +348,14 @@ final class EndpointConnector {
   /** Likewise, over the current connection or an earlier one. */
   void probe(EndpointConnection asked) {
     if (asked.tryStartProbe()) {
-      long start = System.nanoTime();
+      long start = scheduler.nanoTime();
       context
           .probes()
           .status(
               asked,
               context.channel().settings().liveness().maxProbeTimeout(),
               (said, status) -> {
-                Duration took = Duration.ofNanos(System.nanoTime() - start);
+                Duration took = scheduler.since(start);
                 context.synchronization().execute(() -> probeCompleted(asked, said, took));
               });
     }
@@ -446,15 +450,14 @@ final class EndpointConnector {
   private void watchPromotion() {
     if (!isVoter() && !isPromotionWatched) {
       isPromotionWatched = true;
-      var unused =
-          context
-              .timers()
-              .schedule(
-                  () -> {
-                    isPromotionWatched = false;
-                    probe(); // its response leads here again
-                  },
-                  LEARNER_PROBE_INTERVAL);
+      context
+          .timers()
+          .schedule(
+              () -> {
+                isPromotionWatched = false;
+                probe(); // its response leads here again
+              },
+              LEARNER_PROBE_INTERVAL);
     }
   }
 
@@ -463,7 +466,7 @@ final class EndpointConnector {
     connectorStatus =
         new ConnectorStatus(
             state,
-            state == before.state() ? before.since() : Instant.now(),
+            state == before.state() ? before.since() : scheduler.now(),
             Optional.ofNullable(lastFailure).map(why -> FailureReason.failure(endpoint, why)),
             connection,
             report);

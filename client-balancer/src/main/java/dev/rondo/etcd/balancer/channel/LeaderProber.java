@@ -1,8 +1,8 @@
 package dev.rondo.etcd.balancer.channel;
 
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.transport.ContextTimers;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
-import io.grpc.SynchronizationContext.ScheduledHandle;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.function.Supplier;
@@ -25,7 +25,7 @@ final class LeaderProber {
   private final Runnable onFound;
   private boolean isUrgent; // calls wait for a leader
   private boolean isStopped;
-  private @Nullable ScheduledHandle next;
+  private @Nullable Timer next;
 
   /**
    * Creates a prober that has not started.
@@ -69,7 +69,7 @@ final class LeaderProber {
   }
 
   private void cancelNext() {
-    ContextTimers.cancel(next);
+    Timer.stop(next);
     next = null;
   }
 

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.channel;
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.MemberProbe;
 import dev.rondo.etcd.wire.KVGrpc;
@@ -15,14 +16,13 @@ import dev.rondo.etcd.wire.WatchGrpc;
 import dev.rondo.etcd.wire.WatchRequest;
 import dev.rondo.etcd.wire.WatchResponse;
 import io.grpc.Channel;
+import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +50,7 @@ final class MemberProbes {
       Set.of(
           Status.Code.INVALID_ARGUMENT, Status.Code.UNAUTHENTICATED, Status.Code.PERMISSION_DENIED);
 
-  private final Executor scheduler;
+  private final Scheduler scheduler;
   private final Consumer<Metadata> addToken;
   private volatile @Nullable Channel channel;
 
@@ -59,7 +59,7 @@ final class MemberProbes {
    *
    * @param addToken adds the token of the connection's user to headers, if there is one
    */
-  MemberProbes(Executor scheduler, Consumer<Metadata> addToken) {
+  MemberProbes(Scheduler scheduler, Consumer<Metadata> addToken) {
     this.scheduler = scheduler;
     this.addToken = addToken;
   }
@@ -174,11 +174,14 @@ final class MemberProbes {
       Duration limit,
       BiConsumer<@Nullable R, Status> then) {
     Channel over = Objects.requireNonNull(channel);
-    try {
-      scheduler.execute(
-          () -> MemberProbe.send(over, connection, method, request, headers, limit, then));
-    } catch (RejectedExecutionException e) {
-      then.accept(null, Status.CANCELLED.withDescription("the client was closed"));
-    }
+    scheduler.execute(
+        () -> {
+          if (scheduler.isClosed()) {
+            then.accept(null, Status.CANCELLED.withDescription("the client was closed"));
+          } else {
+            Deadline deadline = scheduler.deadline(limit.toNanos());
+            MemberProbe.send(over, connection, method, request, headers, deadline, then);
+          }
+        });
   }
 }

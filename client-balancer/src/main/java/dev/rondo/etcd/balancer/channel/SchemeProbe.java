@@ -39,12 +39,13 @@ final class SchemeProbe {
 
   private final Endpoint endpoint;
   private final ChannelContext channel;
-  private long nextProbe = System.nanoTime();
+  private long nextProbe;
   private volatile boolean isSchemeWrong;
 
   SchemeProbe(Endpoint endpoint, ChannelContext channel) {
     this.endpoint = endpoint;
     this.channel = channel;
+    this.nextProbe = channel.scheduler().nanoTime();
   }
 
   /** Returns a failure with what the last probe has found, and starts another one if it is due. */
@@ -53,7 +54,7 @@ final class SchemeProbe {
     if (!isDirectTcp || !FailureReason.isClosedWithoutResponse(failure)) {
       return failure;
     }
-    long now = System.nanoTime();
+    long now = channel.scheduler().nanoTime();
     if (now - nextProbe >= 0) {
       nextProbe = now + INTERVAL;
       channel.blockingExecutor().execute(() -> isSchemeWrong = speaksOtherScheme());

@@ -142,7 +142,7 @@ public final class CredentialBundle {
    * because the TLS alert does not give the reason. Also says if the JDK has refused a host name as
    * such.
    */
-  public Status explain(Status failure) {
+  public Status explain(Status failure, Instant now) {
     if (hasCause(failure.getCause(), CertificateException.class, ILLEGAL_NAME)) {
       return failure.withDescription(
           "No name matching this host is valid for the JDK, which refuses underscores, for example");
@@ -154,7 +154,7 @@ public final class CredentialBundle {
     return failure.withDescription(
         failure.getDescription()
             + "; "
-            + (ours == null ? "we showed no certificate" : ours.describe(Instant.now())));
+            + (ours == null ? "we showed no certificate" : ours.describe(now)));
   }
 
   /** Returns whether a server has refused the client certificate, or that there was none. */

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.credentials;
 import dev.rondo.etcd.balancer.endpoint.ClientCertificate;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.HashSet;
@@ -11,9 +12,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +29,7 @@ public final class CredentialReloader {
 
   private final CredentialBundle bundle;
   private final Duration interval;
-  private final ScheduledExecutorService scheduler;
+  private final Scheduler scheduler;
   private final Executor readExecutor;
   private final Consumer<ConnectionEvent> onReloaded;
   private final Set<String> problems = new HashSet<>(); // those already logged
@@ -52,7 +50,7 @@ public final class CredentialReloader {
       @Nullable FileBacked<Identity> identity,
       CredentialBundle bundle,
       Duration interval,
-      ScheduledExecutorService scheduler,
+      Scheduler scheduler,
       Executor readExecutor,
       Consumer<ConnectionEvent> onReloaded) {
     this.trusted = trusted;
@@ -89,15 +87,7 @@ public final class CredentialReloader {
   }
 
   private void scheduleNext() {
-    try {
-      var unused =
-          scheduler.schedule(
-              () -> readExecutor.execute(this::reloadAndScheduleNext),
-              TimeUnit.NANOSECONDS.convert(interval),
-              TimeUnit.NANOSECONDS);
-    } catch (RejectedExecutionException e) {
-      log.debug("the connection was closed, so its credentials are no longer checked");
-    }
+    scheduler.after(interval, () -> readExecutor.execute(this::reloadAndScheduleNext));
   }
 
   private void reloadIfChanged() {

@@ -8,6 +8,8 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.wire.MemberListResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,10 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,18 +42,18 @@ public final class Discovery {
   private static final Duration INTERVAL_WITHOUT_ENDPOINTS = Duration.ofSeconds(1);
 
   private final Calls calls;
-  private final ScheduledExecutorService scheduler;
+  private final Scheduler scheduler;
   private final Executor lookups;
   private final EndpointChannel channel;
   private final Consumer<ConnectionEvent> events;
   private final List<PeriodicRefresh> refreshes = new ArrayList<>();
 
-  private final ActiveEndpointGroups groups = new ActiveEndpointGroups(System.nanoTime());
+  private final ActiveEndpointGroups groups;
   private final Map<String, String> failures = new HashMap<>(); // by source, since its last success
   private List<Endpoint> members = List.of();
   private List<Endpoint> installed;
 
-  private volatile @Nullable Future<?> timer;
+  private volatile @Nullable Timer timer;
   private volatile @Nullable Future<?> pendingMemberList;
   private volatile List<List<Endpoint>> seeds;
   private volatile String dnsFailure;
@@ -78,17 +76,17 @@ public final class Discovery {
       Consumer<ConnectionEvent> events) {
     this.calls = calls;
     this.scheduler = calls.scheduler();
+    this.groups = new ActiveEndpointGroups(scheduler.nanoTime());
     this.lookups = lookups;
     this.channel = channel;
     this.events = events;
     this.installed = source.fixed();
     this.seeds = List.of(source.fixed());
-    groups.groups(seeds, System.nanoTime());
+    groups.groups(seeds, scheduler.nanoTime());
     EndpointSource.Srv srv = source.srv();
     this.dnsFailure = srv == null ? "" : srv.service() + " is still being looked up";
     if (srv != null) {
-      SrvLookup lookup =
-          new SrvLookup(srv, source.scheme(), dns, ThreadLocalRandom.current().nextLong());
+      SrvLookup lookup = new SrvLookup(srv, source.scheme(), dns, scheduler.random().nextLong());
       refreshes.add(refresh(INTERVAL_WHILE_DISCONNECTED, () -> queryDns(srv, lookup)));
     }
     if (source.members() != null) {
@@ -101,9 +99,9 @@ public final class Discovery {
     }
   }
 
-  private static PeriodicRefresh refresh(
+  private PeriodicRefresh refresh(
       Duration disconnectedInterval, Supplier<CompletableFuture<Duration>> request) {
-    return new PeriodicRefresh(disconnectedInterval, request, System.nanoTime());
+    return new PeriodicRefresh(disconnectedInterval, request, scheduler.nanoTime());
   }
 
   private static Duration shorter(Duration one, Duration other) {
@@ -117,7 +115,8 @@ public final class Discovery {
   /** Starts, if the endpoints are discovered. The channel must have been started. */
   public void start() {
     if (!refreshes.isEmpty()) {
-      timer = scheduler.scheduleWithFixedDelay(this::update, 0, 1, TimeUnit.SECONDS);
+      onScheduler(this::update);
+      timer = scheduler.every(Duration.ofSeconds(1), Runnable::run, this::update);
     }
   }
 
@@ -127,7 +126,7 @@ public final class Discovery {
    */
   public synchronized void stop() {
     isStopped = true;
-    cancel(timer);
+    Timer.stop(timer);
     cancel(pendingMemberList);
   }
 
@@ -156,18 +155,14 @@ public final class Discovery {
     List<EndpointStatus> statuses = channel.statuses();
     boolean isDisconnected =
         statuses.stream().anyMatch(status -> status.state() != EndpointStatus.State.CONNECTED);
-    long now = System.nanoTime();
+    long now = scheduler.nanoTime();
     groups.updateStatuses(statuses, now);
     refreshes.forEach(refresh -> refresh.update(isDisconnected, now));
     install();
   }
 
   private void onScheduler(Runnable task) {
-    try {
-      scheduler.execute(task);
-    } catch (RejectedExecutionException e) {
-      log.debug("the connection was closed, so its endpoints do not change");
-    }
+    scheduler.after(Duration.ZERO, task); // not after the close
   }
 
   private CompletableFuture<Duration> queryDns(EndpointSource.Srv srv, SrvLookup lookup) {
@@ -246,7 +241,7 @@ public final class Discovery {
     List<List<Endpoint>> all = new ArrayList<>();
     all.add(members);
     all.addAll(seeds);
-    groups.groups(all, System.nanoTime());
+    groups.groups(all, scheduler.nanoTime());
     install();
   }
 

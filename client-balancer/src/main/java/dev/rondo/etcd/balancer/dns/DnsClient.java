@@ -73,12 +73,9 @@ public final class DnsClient implements AutoCloseable {
    *
    * @param servers the DNS servers, which get names without a search list; empty for the servers
    *     and the search list of the operating system
+   * @param nanoTime a monotonic clock
    */
-  public DnsClient(List<InetSocketAddress> servers) {
-    this(servers, System::nanoTime);
-  }
-
-  DnsClient(List<InetSocketAddress> servers, LongSupplier nanoTime) {
+  public DnsClient(List<InetSocketAddress> servers, LongSupplier nanoTime) {
     this.servers = new DnsServers(servers);
     this.nanoTime = nanoTime;
   }

@@ -3,14 +3,15 @@ package dev.rondo.etcd.balancer.internal;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /** Waits for calls on the caller's thread. All blocking methods use this class. */
 public final class Blocking {
@@ -51,19 +52,16 @@ public final class Blocking {
 
   private static <T> T get(CompletableFuture<T> future)
       throws InterruptedException, ExecutionException, TimeoutException {
-    if (!(future instanceof Awaited awaited) || awaited.nanosLeft() == Long.MAX_VALUE) {
-      return future.get();
-    }
-    while (true) {
-      long left = awaited.nanosLeft();
-      try {
-        return future.get(left > 0 ? left : GRACE.toNanos(), TimeUnit.NANOSECONDS);
-      } catch (TimeoutException e) {
-        if (left <= 0 && awaited.nanosLeft() <= 0) { // else a chained call has started
-          throw e;
-        }
+    Scheduler scheduler = future instanceof Awaited awaited ? awaited.scheduler() : null;
+    while (scheduler != null && !future.isDone()) {
+      long left = ((Awaited) future).nanosLeft();
+      scheduler.await(future, left > 0 ? Duration.ofNanos(left) : GRACE);
+      // A chained call may have started meanwhile.
+      if (!future.isDone() && left <= 0 && ((Awaited) future).nanosLeft() <= 0) {
+        throw new TimeoutException();
       }
     }
+    return future.get();
   }
 
   /**
@@ -103,6 +101,11 @@ public final class Blocking {
 
   /** A future that creates the exception for a caller that has stopped waiting. */
   public interface Awaited {
+    /** Returns the scheduler on whose clock the caller waits; null to wait without a limit. */
+    default @Nullable Scheduler scheduler() {
+      return null;
+    }
+
     /** Returns the exception for the caller. */
     EtcdException abandoned(Code code, String detail, Throwable cause);
 

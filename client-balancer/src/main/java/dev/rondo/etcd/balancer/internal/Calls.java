@@ -6,12 +6,12 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -131,8 +131,8 @@ public interface Calls {
   /** Returns the detector that sees the responses of all calls over this connection. */
   RestoreDetector history();
 
-  /** Returns the connection's scheduler. Its tasks must not block. */
-  ScheduledExecutorService scheduler();
+  /** Returns the connection's clock, timers, random numbers and threads. */
+  Scheduler scheduler();
 
   /**
    * Returns the executor for listeners, whose tasks may block: by default, the application's

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.internal;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -141,5 +142,10 @@ public final class ChainedCall<T> extends CallerFuture<T> implements Blocking.Aw
   @Override
   public long nanosLeft() {
     return current instanceof Blocking.Awaited call ? call.nanosLeft() : Long.MAX_VALUE;
+  }
+
+  @Override
+  public @Nullable Scheduler scheduler() {
+    return current instanceof Blocking.Awaited call ? call.scheduler() : null;
   }
 }

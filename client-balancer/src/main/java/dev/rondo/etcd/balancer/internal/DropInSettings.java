@@ -1,9 +1,10 @@
 package dev.rondo.etcd.balancer.internal;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,4 +23,4 @@ public record DropInSettings(
     Duration patience,
     Duration keepWarm,
     @Nullable String authority,
-    Supplier<Predicate<Code>> retryLimit) {}
+    Function<Scheduler, Predicate<Code>> retryLimit) {}

@@ -5,7 +5,6 @@ import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Sends the calls that add, promote, update or remove a member. */
@@ -23,14 +22,14 @@ public final class MemberChanges {
    */
   public static <Q, R, T> CompletableFuture<T> call(
       Calls calls, Rpc<Q, R> rpc, Q request, Function<R, T> result) {
-    long start = System.nanoTime();
+    long start = calls.scheduler().nanoTime();
     Duration timeout = calls.settings().timeout();
     var read = Rpc.read(rpc.operation(), KVGrpc.getRangeMethod(), answer -> answer.getHeader());
     return ChainedCall.of(
         rpc.operation(),
         calls.within(timeout.dividedBy(4)).background().call(read, ANY_READ, Function.identity()),
         (response, failure) -> {
-          long spent = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+          long spent = calls.scheduler().since(start).toMillis();
           return calls.within(timeout.minusMillis(spent)).call(rpc, request, result);
         });
   }

@@ -4,13 +4,12 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,11 +26,11 @@ final class CredentialsReader<T> {
 
   private final Supplier<T> supplier;
   private final Executor threads;
-  private final ScheduledExecutorService scheduler;
+  private final Scheduler scheduler;
   private @Nullable Thread reading; // guarded by this
   private boolean isClosed; // guarded by this
 
-  CredentialsReader(Supplier<T> supplier, Executor threads, ScheduledExecutorService scheduler) {
+  CredentialsReader(Supplier<T> supplier, Executor threads, Scheduler scheduler) {
     this.supplier = supplier;
     this.threads = threads;
     this.scheduler = scheduler;
@@ -43,7 +42,7 @@ final class CredentialsReader<T> {
   }
 
   private T readNow() {
-    Future<?> timer = begin();
+    Timer timer = begin();
     try {
       return supplier.get();
     } catch (Throwable e) {
@@ -53,17 +52,17 @@ final class CredentialsReader<T> {
     }
   }
 
-  private synchronized Future<?> begin() {
+  private synchronized Timer begin() {
     if (isClosed) {
       throw new RejectedExecutionException("the client was closed");
     }
-    Future<?> timer = scheduler.schedule(this::timedOut, TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+    Timer timer = scheduler.after(TIMEOUT, this::timedOut);
     reading = Thread.currentThread();
     return timer;
   }
 
-  private synchronized void end(Future<?> timer) {
-    timer.cancel(false);
+  private synchronized void end(Timer timer) {
+    timer.cancel();
     reading = null;
     Thread.interrupted(); // an interrupt was meant for the supplier only
   }

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.login;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,10 +13,6 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,8 +39,7 @@ public final class Login implements TokenSource {
 
   private final Authenticator authenticator;
   private final LoginRules rules;
-  private final ScheduledExecutorService scheduler;
-  private final LongSupplier nanoTime;
+  private final Scheduler scheduler;
   private final Runnable onToken;
 
   private final Object lock = new Object();
@@ -57,16 +53,10 @@ public final class Login implements TokenSource {
   private long refusedAt;
   private boolean isClosed;
 
-  Login(
-      Authenticator authenticator,
-      LoginRules rules,
-      ScheduledExecutorService scheduler,
-      LongSupplier nanoTime,
-      Runnable onToken) {
+  Login(Authenticator authenticator, LoginRules rules, Scheduler scheduler, Runnable onToken) {
     this.authenticator = authenticator;
     this.rules = rules;
     this.scheduler = scheduler;
-    this.nanoTime = nanoTime;
     this.onToken = onToken;
   }
 
@@ -101,7 +91,7 @@ public final class Login implements TokenSource {
       }
       if (refusal != null
           && !rules.waitsAfter(refusal.code())
-          && nanoTime.getAsLong() - refusedAt < REFUSAL_DELAY) {
+          && scheduler.nanoTime() - refusedAt < REFUSAL_DELAY) {
         return CompletableFuture.failedFuture(refusal);
       }
       waiting.add(token);
@@ -157,25 +147,21 @@ public final class Login implements TokenSource {
     }
     if (pause <= 0) {
       authenticate();
-      return;
-    }
-    try {
-      var unused = scheduler.schedule(this::authenticate, pause, TimeUnit.NANOSECONDS);
-    } catch (RejectedExecutionException e) {
-      fail(e); // the connection was closed concurrently
+    } else {
+      scheduler.after(Duration.ofNanos(pause), this::authenticate); // a close ends the wait
     }
   }
 
   private long nanosUntilNextLogin() {
     if (refusal != null) {
-      return refusedAt + REFUSAL_DELAY - nanoTime.getAsLong();
+      return refusedAt + REFUSAL_DELAY - scheduler.nanoTime();
     }
-    return startedAt == null ? 0 : startedAt + rules.interval().toNanos() - nanoTime.getAsLong();
+    return startedAt == null ? 0 : startedAt + rules.interval().toNanos() - scheduler.nanoTime();
   }
 
   private void authenticate() {
     synchronized (lock) {
-      startedAt = nanoTime.getAsLong();
+      startedAt = scheduler.nanoTime();
     }
     var unused = authenticator.authenticate().whenComplete(this::end);
   }
@@ -220,7 +206,7 @@ public final class Login implements TokenSource {
       }
       isNews = refusal == null || refusal.code() != failure.code();
       refusal = failure;
-      refusedAt = nanoTime.getAsLong();
+      refusedAt = scheduler.nanoTime();
       isInFlight = false;
     }
     if (isNews) {
@@ -236,7 +222,7 @@ public final class Login implements TokenSource {
         return;
       }
       refusal = failure instanceof EtcdException known && isPermanent(known.code()) ? known : null;
-      refusedAt = nanoTime.getAsLong();
+      refusedAt = scheduler.nanoTime();
       failed = finish();
     }
     log.debug("the login failed", failure);

@@ -88,8 +88,7 @@ public record UserCredentials(String name, BiFunction<Calls, Runnable, TokenSour
     return new UserCredentials(
         name,
         (calls, onToken) ->
-            new Login(
-                authenticator.apply(calls), rules, calls.scheduler(), System::nanoTime, onToken));
+            new Login(authenticator.apply(calls), rules, calls.scheduler(), onToken));
   }
 
   private static <T> T supplied(@Nullable T value) {

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.pick;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.MemberProbe;
@@ -14,7 +15,6 @@ import io.grpc.Status;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +32,7 @@ public final class EndpointPicker extends SubchannelPicker {
   private final @Nullable Status outageStatus;
   private final @Nullable Status misconfiguration;
   private final Map<RequiredMember, PickStrategy> strategies;
+  private final Scheduler scheduler;
 
   /**
    * Creates a picker.
@@ -48,12 +49,14 @@ public final class EndpointPicker extends SubchannelPicker {
       Map<Endpoint, Status> failures,
       boolean isOutage,
       @Nullable Status misconfiguration,
-      Map<RequiredMember, PickStrategy> strategies) {
+      Map<RequiredMember, PickStrategy> strategies,
+      Scheduler scheduler) {
     this.targets = targets;
     this.failures = Map.copyOf(failures);
     this.outageStatus = isOutage ? failures.values().stream().findAny().orElse(null) : null;
     this.misconfiguration = misconfiguration;
     this.strategies = strategies;
+    this.scheduler = scheduler;
   }
 
   @Override
@@ -103,7 +106,7 @@ public final class EndpointPicker extends SubchannelPicker {
     List<EndpointConnection> others =
         prefer(connections, connection -> !request.avoided().contains(connection.endpoint()));
     List<EndpointConnection> suitable = withFreeStream(others, attempt);
-    return suitable.get(ThreadLocalRandom.current().nextInt(suitable.size()));
+    return suitable.get(scheduler.random().nextInt(suitable.size()));
   }
 
   /** Returns the connections where the attempt need not wait for a stream, or all if it has to. */

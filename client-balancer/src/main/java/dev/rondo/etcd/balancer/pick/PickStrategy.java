@@ -1,9 +1,10 @@
 package dev.rondo.etcd.balancer.pick;
 
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.random.RandomGenerator;
 
 /** Chooses one of several suitable connections. Thread-safe. */
 @FunctionalInterface
@@ -25,9 +26,9 @@ public interface PickStrategy {
    * Returns a strategy that selects two connections at random and uses the one with fewer attempts
    * in flight.
    */
-  static PickStrategy leastBusyOfTwo() {
+  static PickStrategy leastBusyOfTwo(Scheduler scheduler) {
     return connections -> {
-      ThreadLocalRandom random = ThreadLocalRandom.current();
+      RandomGenerator random = scheduler.random();
       int size = connections.size();
       int index = random.nextInt(size);
       EndpointConnection one = connections.get(index);

@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,7 @@ public final class CallAttempt extends ClientStreamTracer {
   private volatile int requestBytes; // 0 once the response begins
   private volatile int receivingSince =
       -1; // the tick in which the current message began to arrive; -1 for none
+  private volatile int number; // 0 until the attempt has started
   private int evictionAttempts; // used in the synchronization context
 
   /** Creates an attempt that is never taken for a lost write. */
@@ -206,6 +208,14 @@ public final class CallAttempt extends ClientStreamTracer {
 
   @Nullable PendingWrite write() {
     return write;
+  }
+
+  /** Returns the number of this attempt, which it draws when it first starts. */
+  int number(AtomicInteger numbers) {
+    if (number == 0) {
+      number = numbers.incrementAndGet() | Integer.MIN_VALUE;
+    }
+    return number;
   }
 
   Kind kind() {

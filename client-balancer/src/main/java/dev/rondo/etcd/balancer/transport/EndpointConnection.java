@@ -7,7 +7,8 @@ import io.grpc.LoadBalancer.Subchannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.time.Duration;
-import java.util.Set;
+import java.util.Collection;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -30,7 +31,8 @@ public final class EndpointConnection {
   private final Subchannel subchannel;
   private final LivenessContext context;
   private final PickResult pick;
-  private final Set<CallAttempt> attempts = ConcurrentHashMap.newKeySet();
+  private final Map<Integer, CallAttempt> numbered = new ConcurrentHashMap<>();
+  private final Collection<CallAttempt> attempts = numbered.values();
   private final AtomicInteger blocking =
       new AtomicInteger(); // the number of attempts that block the member
   private final LivenessState liveness;
@@ -184,14 +186,16 @@ public final class EndpointConnection {
   }
 
   void add(CallAttempt attempt) {
-    if (attempts.add(attempt) && attempt.kind() == CallAttempt.Kind.BLOCKING) {
+    if (numbered.put(attempt.number(context.numbers()), attempt) == null
+        && attempt.kind() == CallAttempt.Kind.BLOCKING) {
       blocking.incrementAndGet();
     }
     context.clock().start();
   }
 
   void remove(CallAttempt attempt, Status status) {
-    if (attempts.remove(attempt) && attempt.kind() == CallAttempt.Kind.BLOCKING) {
+    if (numbered.remove(attempt.number(context.numbers())) != null
+        && attempt.kind() == CallAttempt.Kind.BLOCKING) {
       blocking.decrementAndGet();
     }
     if (permits.areLimited()) {

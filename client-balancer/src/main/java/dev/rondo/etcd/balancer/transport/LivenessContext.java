@@ -1,8 +1,15 @@
 package dev.rondo.etcd.balancer.transport;
 
-/** The limits and measurements that all connections of one channel share. */
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The limits and measurements that all connections of one channel share.
+ *
+ * @param numbers numbers the attempts, so that their order does not depend on identity hash codes
+ */
 record LivenessContext(
     LivenessSettings limits,
     TickClock clock,
     SlowReadThreshold slowReads,
-    RequestThroughput throughput) {}
+    RequestThroughput throughput,
+    AtomicInteger numbers) {}

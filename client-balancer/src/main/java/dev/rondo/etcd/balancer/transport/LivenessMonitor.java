@@ -1,15 +1,16 @@
 package dev.rondo.etcd.balancer.transport;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import io.grpc.LoadBalancer.Subchannel;
 import io.grpc.Status;
-import io.grpc.SynchronizationContext.ScheduledHandle;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +32,7 @@ public final class LivenessMonitor {
   private final LivenessContext context;
   private final SlowReadMover slowReads;
   private final LostWriteDetector lostWrites;
-  private @Nullable ScheduledHandle warmTimer;
+  private @Nullable Timer warmTimer;
 
   /** Creates a monitor without connections. */
   public LivenessMonitor(
@@ -44,7 +45,8 @@ public final class LivenessMonitor {
     this.actions = actions;
     TickClock clock = new TickClock(timers, this::checkAll, this::isIdle);
     this.context =
-        new LivenessContext(limits, clock, new SlowReadThreshold(), new RequestThroughput());
+        new LivenessContext(
+            limits, clock, new SlowReadThreshold(), new RequestThroughput(), new AtomicInteger());
     this.slowReads = new SlowReadMover(context, connections, actions::probeQuorum);
     this.lostWrites = new LostWriteDetector(context, actions::probeQuorum);
   }
@@ -109,7 +111,7 @@ public final class LivenessMonitor {
   /** Stops the ticks, because the channel is closed. */
   public void stop() {
     context.clock().stop();
-    ContextTimers.cancel(warmTimer);
+    Timer.stop(warmTimer);
     connections.forEach(EndpointConnection::close);
   }
 

@@ -4,11 +4,10 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientStreamTracer;
+import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +32,6 @@ public final class MemberProbe<R> extends ClientCall.Listener<R> {
   /**
    * Sends a probe. If the method is streaming, its first message is the response.
    *
-   * @param limit the timeout of the probe
    * @param then receives the response, or null if there is none, and the status of the call; called
    *     on a gRPC thread
    */
@@ -43,16 +41,13 @@ public final class MemberProbe<R> extends ClientCall.Listener<R> {
       MethodDescriptor<Q, R> method,
       Q request,
       Metadata headers,
-      Duration limit,
+      Deadline deadline,
       BiConsumer<@Nullable R, Status> then) {
     MemberProbe<R> probe = new MemberProbe<>(connection, then);
     ClientCall<Q, R> call =
         channel.newCall(
             method,
-            CallOptions.DEFAULT
-                .withWaitForReady()
-                .withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS)
-                .withOption(KEY, probe));
+            CallOptions.DEFAULT.withWaitForReady().withDeadline(deadline).withOption(KEY, probe));
     call.start(probe, headers);
     call.request(2); // one response, and the end of the call
     call.sendMessage(request);

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer.transport;
 
-import io.grpc.SynchronizationContext.ScheduledHandle;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
@@ -20,7 +20,7 @@ final class TickClock {
   private final BooleanSupplier isIdle;
   private final AtomicBoolean isRunning = new AtomicBoolean();
   private long lastNanos;
-  private @Nullable ScheduledHandle timer;
+  private @Nullable Timer timer;
   private boolean isStopped;
   private volatile int now;
 
@@ -48,7 +48,7 @@ final class TickClock {
           .context()
           .execute(
               () -> {
-                lastNanos = System.nanoTime();
+                lastNanos = timers.scheduler().nanoTime();
                 next();
               });
     }
@@ -57,7 +57,7 @@ final class TickClock {
   /** Stops permanently. */
   void stop() {
     isStopped = true;
-    ContextTimers.cancel(timer);
+    Timer.stop(timer);
   }
 
   private void next() {
@@ -67,7 +67,7 @@ final class TickClock {
   }
 
   private void tick() {
-    long nanos = System.nanoTime();
+    long nanos = timers.scheduler().nanoTime();
     boolean isLate = nanos - lastNanos > 2 * TICK_NANOS;
     lastNanos = nanos;
     if (!isLate) {

@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
 import dev.rondo.etcd.testing.FakeTime;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +16,8 @@ class RetryBudgetTest {
   private static final long LONG = Duration.ofMinutes(10).toNanos();
 
   private final FakeTime time = new FakeTime();
-  private final RetryBudget budget = new RetryBudget(time, time::nanoTime);
+  private final RetryBudget budget =
+      new RetryBudget(new ExecutorScheduler(time, time::nanoTime, () -> 0));
 
   private List<CompletableFuture<Void>> turns(int count) {
     return IntStream.range(0, count).mapToObj(i -> budget.acquire(LONG)).toList();

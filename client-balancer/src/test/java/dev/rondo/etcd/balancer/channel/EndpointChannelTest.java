@@ -16,6 +16,7 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.WriteSettings;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.transport.LivenessSettings;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.ScriptedServer;
@@ -30,8 +31,6 @@ import io.grpc.stub.ClientCalls;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Filter;
 import java.util.logging.LogRecord;
@@ -46,8 +45,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(CapturedLog.class)
 class EndpointChannelTest {
   private final ScriptedServer server = ScriptedServer.start();
-  private final ScheduledExecutorService threads = Executors.newScheduledThreadPool(2);
-  private final DnsClient dns = new DnsClient(List.of());
+  private final Scheduler scheduler = Scheduler.start();
+  private final DnsClient dns = new DnsClient(List.of(), System::nanoTime);
   private final List<ConnectionEvent> events = new CopyOnWriteArrayList<>();
   private volatile @Nullable Runnable onNextChange; // in gRPC's synchronization context
 
@@ -66,13 +65,14 @@ class EndpointChannelTest {
                   null,
                   List.of(),
                   "test",
+                  null,
                   null),
               Endpoint.Scheme.HTTP,
               CredentialBundle::plaintext,
               new Listener(),
               new HostLookup(dns),
-              threads,
-              threads,
+              scheduler::executeBlocking,
+              scheduler,
               headers -> {},
               false),
           List.of(Endpoint.parse(server.endpoint())));
@@ -97,7 +97,7 @@ class EndpointChannelTest {
   void close() {
     channel.close();
     dns.close();
-    threads.shutdown();
+    scheduler.close();
     server.close();
   }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which endpoints SRV records name, and for how long. */
 class SrvLookupTest {
-  private final DnsClient dns = new DnsClient(List.of());
+  private final DnsClient dns = new DnsClient(List.of(), System::nanoTime);
 
   @AfterEach
   void close() {

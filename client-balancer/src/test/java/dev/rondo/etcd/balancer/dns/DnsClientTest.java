@@ -33,7 +33,7 @@ class DnsClientTest {
     try (DnsServer dns = DnsServer.start(new DnsRecords().host(HOST, "127.0.0.1"))) {
       dns.pause();
       for (int i = 0; i < 30; i++) {
-        DnsClient client = new DnsClient(List.of(dns.address()));
+        DnsClient client = new DnsClient(List.of(dns.address()), System::nanoTime);
         CompletableFuture<Void> query =
             CompletableFuture.runAsync(
                 () ->

@@ -13,7 +13,7 @@ class HostLookupTest {
   @ParameterizedTest
   @CsvSource({"%7, 7", "%25, 25", "%25987654, 987654"})
   void aZoneMayBeAnIndexInBothForms(String zone, int index) throws UnknownHostException {
-    try (DnsClient dns = new DnsClient(List.of())) {
+    try (DnsClient dns = new DnsClient(List.of(), System::nanoTime)) {
       Endpoint endpoint = Endpoint.parse("http://[fe80::1" + zone + "]:1");
 
       var found = (InetSocketAddress) new HostLookup(dns).addresses(endpoint).get(0);

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.FakeTime;
 import io.grpc.Metadata;
@@ -24,9 +26,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class LoginTest {
 
   private final FakeTime time = new FakeTime();
+  private final Scheduler scheduler = new ExecutorScheduler(time, time::nanoTime, () -> 0);
   private final FakeAuthenticator fakeAuthenticator = new FakeAuthenticator();
   private final Login login =
-      new Login(fakeAuthenticator, LoginRules.FIXED_PASSWORD, time, time::nanoTime, () -> {});
+      new Login(fakeAuthenticator, LoginRules.FIXED_PASSWORD, scheduler, () -> {});
 
   private static EtcdException failure(Code code) {
     return EtcdException.of(
@@ -178,8 +181,7 @@ class LoginTest {
 
   @Test
   void aPasswordThatRotatesIsTriedEveryHalfSecondWhileSomebodyWaits() {
-    var rotating =
-        new Login(fakeAuthenticator, LoginRules.ROTATING_PASSWORD, time, time::nanoTime, () -> {});
+    var rotating = new Login(fakeAuthenticator, LoginRules.ROTATING_PASSWORD, scheduler, () -> {});
     var waiting = rotating.next();
 
     fakeAuthenticator.fail(failure(Code.AUTH_FAILED));
@@ -204,7 +206,7 @@ class LoginTest {
           return Thread.currentThread().isInterrupted();
         };
 
-    var wasInterrupted = new CredentialsReader<>(slow, Runnable::run, time).read();
+    var wasInterrupted = new CredentialsReader<>(slow, Runnable::run, scheduler).read();
 
     assertThat(wasInterrupted).isCompletedWithValue(true);
     assertThat(Thread.interrupted()).as("the thread after the read").isFalse();

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
 import dev.rondo.etcd.testing.FakeTime;
 import io.grpc.SynchronizationContext;
 import java.time.Duration;
@@ -22,7 +23,7 @@ class LivenessMonitorTest {
   private final List<EndpointConnection> unresponsive = new ArrayList<>();
   private final LivenessMonitor monitor =
       new LivenessMonitor(
-          new ContextTimers(context, time),
+          new ContextTimers(context, new ExecutorScheduler(time, time::nanoTime, () -> 0)),
           LivenessSettings.DEFAULT,
           LivenessMonitor.KEEP_WARM_INTERVAL,
           new RecordedActions());

@@ -3,10 +3,12 @@ package dev.rondo.etcd.balancer.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
 import dev.rondo.etcd.testing.FakeTime;
 import io.grpc.SynchronizationContext;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,9 +28,14 @@ class LostWriteDetectorTest {
   private final LivenessContext context =
       new LivenessContext(
           LivenessSettings.DEFAULT,
-          new TickClock(new ContextTimers(synchronization, time), this::check, () -> false),
+          new TickClock(
+              new ContextTimers(
+                  synchronization, new ExecutorScheduler(time, time::nanoTime, () -> 0)),
+              this::check,
+              () -> false),
           new SlowReadThreshold(),
-          new RequestThroughput());
+          new RequestThroughput(),
+          new AtomicInteger());
   private final EndpointConnection connection =
       new EndpointConnection(
           Endpoint.parse("http://member:2379"),

@@ -11,12 +11,11 @@ import dev.rondo.etcd.balancer.internal.CallerFuture;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
-import dev.rondo.etcd.balancer.internal.SerialExecutor;
 import dev.rondo.etcd.balancer.internal.StreamListener;
-import dev.rondo.etcd.balancer.internal.Timer;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.internal.TokenRenewals;
 import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
 import dev.rondo.etcd.wire.SnapshotRequest;
 import dev.rondo.etcd.wire.SnapshotResponse;
@@ -27,8 +26,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -73,11 +70,7 @@ final class SnapshotDownload extends CallerFuture<Snapshot>
   /** Opens the stream. Must be called only once. */
   void start() {
     open();
-    try {
-      checkProgressLater(NOTHING);
-    } catch (RejectedExecutionException e) {
-      // The connection was closed, which also ends the stream: onEnd follows.
-    }
+    checkProgressLater(NOTHING);
   }
 
   private void open() {
@@ -101,12 +94,12 @@ final class SnapshotDownload extends CallerFuture<Snapshot>
    * Fails the download if the same piece is still awaited after another timeout. While a piece is
    * written, none is awaited, so a slow disk is not mistaken for an unresponsive server.
    */
-  @SuppressWarnings("FutureReturnValueIgnored") // the task reports failures through this future
   private void checkProgressLater(long seen) {
     Duration timeout = calls.settings().timeout();
     calls
         .scheduler()
-        .schedule(
+        .after(
+            timeout,
             () -> {
               long now = awaited;
               if (isDone()) {
@@ -117,9 +110,7 @@ final class SnapshotDownload extends CallerFuture<Snapshot>
               } else {
                 calls.background().executor().execute(() -> fail(timedOut(timeout)));
               }
-            },
-            Timer.nanos(timeout),
-            TimeUnit.NANOSECONDS);
+            });
   }
 
   @Override

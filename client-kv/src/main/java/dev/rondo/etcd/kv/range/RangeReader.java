@@ -12,7 +12,6 @@ import dev.rondo.etcd.balancer.internal.ChainedCall;
 import dev.rondo.etcd.balancer.internal.MalformedResponse;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.Rpc;
-import dev.rondo.etcd.balancer.internal.UniqueIds;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -85,7 +84,7 @@ public final class RangeReader {
             .setKeysOnly(isKeysOnly)
             .setRevision(revision.value())
             .build();
-    long start = System.nanoTime();
+    long start = calls.scheduler().nanoTime();
     CompletableFuture<Page> page =
         calls.call(rpc, request, response -> page(range, revision, response, size, start));
     return ChainedCall.of(
@@ -116,7 +115,7 @@ public final class RangeReader {
 
   private Page page(
       KeyRange range, Revision asked, RangeResponse response, PageSize size, long start) {
-    Duration took = Duration.ofNanos(System.nanoTime() - start);
+    Duration took = calls.scheduler().since(start);
     Revision revision = revisionOf(response, asked);
     List<KeyValue> kvs =
         response.getKvsList().stream()
@@ -165,7 +164,8 @@ public final class RangeReader {
         request(namespace, KeyRange.key(key))
             .setSerializable(true)
             .setCountOnly(true)
-            .setLimit(UniqueIds.next() >>> 2) // gets past the cache of etcd's gRPC proxy
+            .setLimit(
+                calls.scheduler().uniqueId() >>> 2) // gets past the cache of etcd's gRPC proxy
             .build();
     return calls.call(
         Rpc.localRead(rpc.operation(), rpc.method(), rpc.header()),

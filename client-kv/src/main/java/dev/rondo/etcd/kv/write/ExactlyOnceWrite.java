@@ -4,7 +4,6 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Rpc;
-import dev.rondo.etcd.balancer.internal.UniqueIds;
 import dev.rondo.etcd.kv.write.WriteSlot.SlotReading;
 import dev.rondo.etcd.kv.write.WriteSlot.SlotState;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
@@ -53,7 +52,7 @@ final class ExactlyOnceWrite {
     this.txn = gap.cut(original);
     this.pool = SlotPool.of(sender.calls());
     this.maxSize = sender.calls().writeSettings().maxTxnOps();
-    this.id = UniqueIds.next() ^ original.hashCode();
+    this.id = sender.calls().scheduler().uniqueId() ^ original.hashCode();
   }
 
   void start() {

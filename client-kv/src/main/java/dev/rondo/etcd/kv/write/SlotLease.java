@@ -4,7 +4,6 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
-import dev.rondo.etcd.balancer.internal.UniqueIds;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
 import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
@@ -22,8 +21,12 @@ final class SlotLease {
   /** Nobody waits for the expiry, so a shorter time would only lose slots in an outage. */
   static final Duration TTL = Duration.ofMinutes(1);
 
-  private final long id = UniqueIds.next();
+  private final long id;
   private volatile boolean isGranted;
+
+  SlotLease(long id) {
+    this.id = id;
+  }
 
   long id() {
     return id;

@@ -14,10 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -75,15 +71,8 @@ final class SlotPool implements BeforeClose {
   }
 
   private SlotPool renewing() {
-    long interval = RENEWAL_INTERVAL.toNanos();
-    try {
-      var unused =
-          calls
-              .scheduler()
-              .scheduleWithFixedDelay(this::renew, interval, interval, TimeUnit.NANOSECONDS);
-    } catch (RejectedExecutionException e) {
-      isClosed = true;
-    }
+    calls.scheduler().every(RENEWAL_INTERVAL, Runnable::run, this::renew);
+    isClosed = calls.scheduler().isClosed();
     return this;
   }
 
@@ -126,7 +115,7 @@ final class SlotPool implements BeforeClose {
         leases(LeaseFate.KEEP::equals).stream()
             .filter(kept -> use(kept).made < MAX_SLOTS_PER_LEASE)
             .findFirst()
-            .orElseGet(SlotLease::new);
+            .orElseGet(() -> new SlotLease(calls.scheduler().uniqueId()));
     int number = leases.computeIfAbsent(lease, absent -> new LeaseUse()).made++;
     Bytes name = Bytes.utf8(Long.toHexString(lease.id()) + "-" + number);
     return new WriteSlot(
@@ -236,16 +225,18 @@ final class SlotPool implements BeforeClose {
   public void beforeClose() {
     isClosed = true;
     boolean wasInterrupted = Thread.interrupted();
+    CompletableFuture<?> revoked =
+        CompletableFuture.allOf(
+            leases(fate -> fate != LeaseFate.LEAVE).stream()
+                .map(lease -> lease.revoke(calls.followUp()))
+                .toArray(CompletableFuture<?>[]::new));
     try {
-      CompletableFuture.allOf(
-              leases(fate -> fate != LeaseFate.LEAVE).stream()
-                  .map(lease -> lease.revoke(calls.followUp()))
-                  .toArray(CompletableFuture<?>[]::new))
-          .get(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+      calls.scheduler().await(revoked, CLOSE_TIMEOUT);
     } catch (InterruptedException e) {
       wasInterrupted = true;
-    } catch (ExecutionException | TimeoutException e) {
-      log.debug("the slots stay until their lease expires", e);
+    }
+    if (!revoked.isDone() || revoked.isCompletedExceptionally()) {
+      log.debug("the slots stay until their lease expires");
     }
     if (wasInterrupted) {
       Thread.currentThread().interrupt();

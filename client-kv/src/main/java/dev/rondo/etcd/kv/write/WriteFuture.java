@@ -7,7 +7,8 @@ import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.CallerFuture;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Timer;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.wire.TxnResponse;
 import java.time.Duration;
 import java.util.Collections;
@@ -40,7 +41,7 @@ final class WriteFuture<T> extends CallerFuture<T> implements Blocking.Awaited {
     this.calls = calls;
     this.operation = operation;
     this.result = result;
-    this.deadline = System.nanoTime() + Timer.nanos(calls.settings().timeout());
+    this.deadline = calls.scheduler().nanoTime() + Timer.nanos(calls.settings().timeout());
   }
 
   /** Returns false, and fails, if the connection accepts no more calls. */
@@ -130,8 +131,8 @@ final class WriteFuture<T> extends CallerFuture<T> implements Blocking.Awaited {
                 notApplied(
                     Code.DEADLINE_EXCEEDED,
                     calls.withReason(reason + " for " + calls.settings().timeout(), null)));
-    // Without a scheduler the connection is closed, which ends what the step waits for.
-    Timer.unlessDone(step, nanosLeft(), calls.scheduler(), timeOut);
+    // A close drops the timer, but ends what the step waits for.
+    calls.scheduler().unlessDone(step, nanosLeft(), timeOut);
     return cancellable(step);
   }
 
@@ -219,6 +220,11 @@ final class WriteFuture<T> extends CallerFuture<T> implements Blocking.Awaited {
 
   @Override
   public long nanosLeft() {
-    return deadline - System.nanoTime();
+    return deadline - calls.scheduler().nanoTime();
+  }
+
+  @Override
+  public Scheduler scheduler() {
+    return calls.scheduler();
   }
 }

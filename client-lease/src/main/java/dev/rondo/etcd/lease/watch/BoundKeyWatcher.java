@@ -6,12 +6,12 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.internal.AvoidedEndpoints;
-import dev.rondo.etcd.balancer.internal.Backoff;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
-import dev.rondo.etcd.balancer.internal.TaskLoop;
-import dev.rondo.etcd.balancer.internal.Timer;
 import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,9 +51,9 @@ public final class BoundKeyWatcher implements AutoCloseable {
     void onDoubt();
   }
 
-  private static final class WatchedKey {
+  private final class WatchedKey {
     final List<KeyListener> listeners = new ArrayList<>(1);
-    final Backoff refusals = new Backoff(MAX_BACKOFF_AFTER_REFUSAL, BoundKeyWatcher::random);
+    final Backoff refusals = new Backoff(calls.scheduler(), MAX_BACKOFF_AFTER_REFUSAL);
     boolean isRefused; // and not read since
     boolean isDenialLogged;
   }
@@ -65,12 +64,13 @@ public final class BoundKeyWatcher implements AutoCloseable {
   // Used by tasks only.
   private final Map<Bytes, WatchedKey> keys = new LinkedHashMap<>();
   private final AvoidedEndpoints avoided = new AvoidedEndpoints();
-  private final Backoff backoff = new Backoff(BoundKeyWatcher::random);
+  private final Backoff backoff;
   private @Nullable BoundKeyStream stream; // null without keys, and during a backoff
   private @Nullable Timer timer; // ends the backoff, or resets it once the stream is stable
 
   private BoundKeyWatcher(Calls calls) {
     this.calls = calls;
+    this.backoff = new Backoff(calls.scheduler());
     this.tasks = new TaskLoop(calls.scheduler(), this::close);
   }
 
@@ -79,10 +79,6 @@ public final class BoundKeyWatcher implements AutoCloseable {
     return calls.shared(
         BoundKeyWatcher.class,
         () -> new BoundKeyWatcher(calls.with(CallSettings.DEFAULT).background()));
-  }
-
-  private static double random() {
-    return ThreadLocalRandom.current().nextDouble();
   }
 
   /** Notifies {@code listener} about {@code key} from now on, beginning with a doubt. */
@@ -226,7 +222,7 @@ public final class BoundKeyWatcher implements AutoCloseable {
   /** Called when the connection closes. */
   @Override
   public void close() {
-    tasks.executeInline( // the scheduler may discard pending tasks
+    tasks.executeInline(
         () -> {
           keys.clear();
           closeStream();

@@ -42,6 +42,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -87,6 +88,30 @@ class ArchitectureTest {
     ESCAPE_HATCH,
     WIRE
   };
+
+  private static final String TIME = ROOT + ".balancer.internal.time";
+
+  /** What reads a clock, draws a number, sets a timer or makes a thread. */
+  private static final Pattern MACHINE =
+      Pattern.compile(
+          String.join(
+              "|",
+              "System\\.(nanoTime|currentTimeMillis)",
+              "(Instant|\\w*Date|\\w*Time)\\.now|(Clock|InstantSource)\\.system\\w*",
+              "\\w*Random\\.(<init>|current)|Math\\.random|UUID\\.randomUUID",
+              "Deadline\\.after|CallOptions\\.withDeadlineAfter",
+              "\\w*(ExecutorService|SynchronizationContext)\\.schedule\\w*",
+              "CompletableFuture\\.(delayedExecutor|orTimeout|completeOnTimeout)",
+              "(Thread|TimeUnit)\\.sleep|ForkJoinPool\\..*|Executors\\..*",
+              "(Thread|\\w*PoolExecutor|\\w*EventLoopGroup)\\.<init>"));
+
+  private static final Set<String> MAY_USE_THE_MACHINE =
+      Set.of(
+          "OutageWait ScheduledExecutorService.schedule", // one that the application gives it
+          "SrvLookup Random.<init>", // with a seed from the scheduler
+          "EventLoops NioEventLoopGroup.<init>", // sockets have threads of their own
+          "SharedEventLoops NioEventLoopGroup.<init>",
+          "SharedEventLoops EpollEventLoopGroup.<init>");
 
   private static final String COMPANION = ROOT + ".companion";
 
@@ -172,13 +197,30 @@ class ArchitectureTest {
   }
 
   @Test
-  void coordinationUsesOnlyWhatUsersCanUse() {
+  void coordinationUsesOnlyWhatUsersCanUseAndTheScheduler() {
     noClasses()
         .that(areOf("coordination"))
         .should()
         .dependOnClassesThat()
         .resideInAPackage(ROOT + "..internal")
         .check(CLASSES);
+  }
+
+  @Test
+  void onlyTheSchedulerReadsAClockDrawsNumbersSetsTimersOrMakesThreads() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages(TIME, WIRE)
+        .should()
+        .accessTargetWhere(
+            DescribedPredicate.describe("is of the machine", ArchitectureTest::isOfTheMachine))
+        .check(CLASSES);
+  }
+
+  private static boolean isOfTheMachine(JavaAccess<?> access) {
+    String target = access.getTargetOwner().getSimpleName() + "." + access.getName();
+    return MACHINE.matcher(target).matches()
+        && !MAY_USE_THE_MACHINE.contains(access.getOriginOwner().getSimpleName() + " " + target);
   }
 
   @Test

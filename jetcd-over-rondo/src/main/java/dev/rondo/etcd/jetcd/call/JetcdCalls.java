@@ -70,7 +70,7 @@ public record JetcdCalls(
 
   /** Gives {@code task} to {@code on} after {@code delay}, or when the connection is closed. */
   public void after(Duration delay, Executor on, Runnable task) {
-    Delays.of(direct).after(delay, () -> on.execute(task));
+    direct.scheduler().afterOrAtClose(delay, () -> on.execute(task));
   }
 
   /** Returns the connection's own threads, which may block. */
@@ -107,7 +107,7 @@ public record JetcdCalls(
   }
 
   private <T> CompletableFuture<T> forProgram(CompletableFuture<T> call) {
-    JetcdFuture<T> future = JetcdFuture.of(call, style, executor);
+    JetcdFuture<T> future = JetcdFuture.of(call, style, executor, direct.scheduler());
     if (leaderless != null) {
       leaderless.add(future, call);
     }

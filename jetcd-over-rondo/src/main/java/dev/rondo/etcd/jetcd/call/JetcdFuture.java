@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.internal.Blocking;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -26,17 +27,21 @@ final class JetcdFuture<T> extends CompletableFuture<T> {
   private final CompletableFuture<T> call;
   private final FailureStyle style;
   private final Executor executor;
+  private final Scheduler scheduler;
   private final AtomicInteger waiters = new AtomicInteger(); // each finishes this when it wakes up
 
-  private JetcdFuture(CompletableFuture<T> call, FailureStyle style, Executor executor) {
+  private JetcdFuture(
+      CompletableFuture<T> call, FailureStyle style, Executor executor, Scheduler scheduler) {
     this.executor = executor;
+    this.scheduler = scheduler;
     this.call = call;
     this.style = style;
   }
 
   /** Returns the future for a call, which may complete on any thread. */
-  static <T> JetcdFuture<T> of(CompletableFuture<T> call, FailureStyle style, Executor executor) {
-    JetcdFuture<T> future = new JetcdFuture<>(call, style, executor);
+  static <T> JetcdFuture<T> of(
+      CompletableFuture<T> call, FailureStyle style, Executor executor, Scheduler scheduler) {
+    JetcdFuture<T> future = new JetcdFuture<>(call, style, executor, scheduler);
     var unused = call.whenComplete((result, failure) -> future.finishUnlessAwaited());
     return future;
   }
@@ -76,9 +81,9 @@ final class JetcdFuture<T> extends CompletableFuture<T> {
   @Override
   public T get(long timeout, TimeUnit unit)
       throws InterruptedException, ExecutionException, TimeoutException {
-    long start = System.nanoTime();
+    long start = scheduler.nanoTime();
     awaitCall(() -> call.get(timeout, unit));
-    long left = Math.max(0, unit.toNanos(timeout)) - (System.nanoTime() - start);
+    long left = Math.max(0, unit.toNanos(timeout)) - (scheduler.nanoTime() - start);
     return super.get(left, TimeUnit.NANOSECONDS);
   }
 

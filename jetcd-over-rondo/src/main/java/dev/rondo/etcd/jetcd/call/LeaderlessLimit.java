@@ -6,8 +6,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -39,11 +37,7 @@ public final class LeaderlessLimit {
 
   private void tickLater() {
     if (!isTicking.get() && isTicking.compareAndSet(false, true)) {
-      try {
-        var unused = calls.scheduler().schedule(this::tick, 1, TimeUnit.SECONDS);
-      } catch (RejectedExecutionException e) {
-        // The connection is closed, which ends the calls.
-      }
+      calls.scheduler().after(Duration.ofSeconds(1), this::tick);
     }
   }
 

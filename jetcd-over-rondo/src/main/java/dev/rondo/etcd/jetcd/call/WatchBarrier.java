@@ -5,8 +5,8 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.SerialExecutor;
-import dev.rondo.etcd.balancer.internal.Timer;
+import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -54,8 +54,9 @@ public final class WatchBarrier {
       return operation.get();
     }
     HeldCall<T> held = new HeldCall<>(operation);
-    Timer.unlessDone(
-        held, Timer.nanos(timeout), calls.scheduler(), () -> held.failUnlessStarted(late(timeout)));
+    calls
+        .scheduler()
+        .unlessDone(held, Timer.nanos(timeout), () -> held.failUnlessStarted(late(timeout)));
     add(held);
     return held;
   }
@@ -83,8 +84,8 @@ public final class WatchBarrier {
     }
     if (!entries.isEmpty() && !isTicking) {
       isTicking = true;
-      // Without a scheduler the connection is closed, which ends the creations.
-      tasks.schedule(calls.scheduler(), TICK.toNanos(), this::tick, () -> {});
+      // A close drops the timer, but ends the creations.
+      calls.scheduler().after(TICK.toNanos(), tasks::executeInline, this::tick);
     }
   }
 

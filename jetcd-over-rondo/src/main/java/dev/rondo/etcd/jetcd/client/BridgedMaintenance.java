@@ -136,7 +136,7 @@ final class BridgedMaintenance implements Maintenance {
   private <T> CompletableFuture<T> atEndpoint(
       Endpoint endpoint, JetcdCalls calls, Function<Calls, CompletableFuture<T>> call) {
     CallSettings settings = calls.direct().settings();
-    long start = System.nanoTime();
+    long start = calls.direct().scheduler().nanoTime();
     if (!settings.isDropIn() || !settings.isWaitForReady()) {
       return call.apply(calls.direct().at(endpoint));
     }
@@ -146,7 +146,8 @@ final class BridgedMaintenance implements Maintenance {
         "call",
         bound,
         (response, failure) -> {
-          Duration left = settings.timeout().minusNanos(System.nanoTime() - start);
+          Duration left =
+              settings.timeout().minusNanos(calls.direct().scheduler().nanoTime() - start);
           boolean isAway =
               failure instanceof EtcdException known && known.code() == Code.UNAVAILABLE;
           return isAway && !left.isNegative()

@@ -84,7 +84,7 @@ public final class BuilderSettings {
         quiet.plus(ping),
         keepWarm,
         authority.isEmpty() ? null : checked(authority),
-        () -> retries.limit(System::nanoTime));
+        scheduler -> retries.limit(scheduler::nanoTime));
   }
 
   private static String checked(String authority) {

@@ -3,11 +3,11 @@ package dev.rondo.etcd.kv.cache.sync;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.internal.Backoff;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.TaskFuture;
-import dev.rondo.etcd.balancer.internal.TaskLoop;
-import dev.rondo.etcd.balancer.internal.Timer;
+import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.kv.cache.CacheSnapshot;
 import dev.rondo.etcd.kv.range.SlotFilter;
 import dev.rondo.etcd.kv.watch.Watch;
@@ -18,7 +18,6 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +39,7 @@ final class CacheWaiters {
   private final CacheContents contents;
   private final Watch watch;
   private final TaskLoop tasks;
-  private final Backoff backoff = new Backoff(() -> ThreadLocalRandom.current().nextDouble());
+  private final Backoff backoff;
 
   private final Queue<Waiter> waiting = new PriorityQueue<>(Comparator.comparing(Waiter::revision));
   private final AtomicInteger unfinished = new AtomicInteger(); // waiters, queued or not
@@ -56,6 +55,7 @@ final class CacheWaiters {
     this.range = range;
     this.contents = contents;
     this.watch = watch;
+    this.backoff = new Backoff(calls.scheduler());
     this.tasks = new TaskLoop(calls.scheduler(), () -> {});
   }
 
@@ -208,7 +208,6 @@ final class CacheWaiters {
 
   /** Called when the cache is over. Fails all waiting callers, and all later ones. */
   void end(Supplier<EtcdException> reason) {
-    // On this thread, because the scheduler of a closed connection may discard pending tasks.
     tasks.executeInline(
         () -> {
           end = reason;

@@ -1,14 +1,13 @@
 package dev.rondo.etcd.kv.transact.run;
 
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Timer;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * Lets the transactions of one connection that conflict take turns, in the order in which they
@@ -21,7 +20,7 @@ final class CommitTurns {
   /** A turn ends after this time, so that code that blocks does not hold up the others for long. */
   private static final Duration MAX_TURN = Duration.ofSeconds(1);
 
-  private final ScheduledExecutorService scheduler;
+  private final Scheduler scheduler;
 
   // guarded by this
   private final NavigableMap<Long, Turn> turns = new TreeMap<>(); // that have not ended, by number
@@ -51,7 +50,7 @@ final class CommitTurns {
     }
   }
 
-  private CommitTurns(ScheduledExecutorService scheduler) {
+  private CommitTurns(Scheduler scheduler) {
     this.scheduler = scheduler;
   }
 
@@ -105,8 +104,8 @@ final class CommitTurns {
   }
 
   private void begin(Turn turn) {
-    // Without a scheduler the connection is closed, which ends the transaction at its next call.
-    Timer.unlessDone(turn.ended, MAX_TURN.toNanos(), scheduler, () -> end(turn));
+    // A close drops the timer, but ends the transaction at its next call.
+    scheduler.unlessDone(turn.ended, MAX_TURN.toNanos(), () -> end(turn));
     turn.begun.complete(true);
   }
 }

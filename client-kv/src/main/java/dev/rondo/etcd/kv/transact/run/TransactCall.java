@@ -7,7 +7,6 @@ import dev.rondo.etcd.api.ResultLostException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Timer;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.kv.transact.TransactResult;
 import dev.rondo.etcd.kv.transact.Transaction;
@@ -155,8 +154,8 @@ public final class TransactCall<T extends @Nullable Object> {
             calls.executor().execute(() -> future.completeExceptionally(steps.timedOut()));
           }
         };
-    // Without a scheduler the connection is closed, which fails the first read or the commit.
-    Timer.unlessDone(future, steps.nanosLeft(), calls.scheduler(), timeOut);
+    // A close drops the timer, but fails the first read or the commit.
+    calls.scheduler().unlessDone(future, steps.nanosLeft(), timeOut);
   }
 
   /** Returns the result of the call; empty if it has to wait for its turn. */

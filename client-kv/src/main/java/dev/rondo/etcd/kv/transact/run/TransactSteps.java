@@ -3,17 +3,14 @@ package dev.rondo.etcd.kv.transact.run;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.internal.Backoff;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Timer;
+import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -36,8 +33,7 @@ final class TransactSteps {
   /** In nanoseconds. A commit that is sent with less time left is likely to end unknown. */
   private final long commitTime;
 
-  private final Backoff backoff =
-      new Backoff(MAX_BACKOFF, () -> ThreadLocalRandom.current().nextDouble());
+  private final Backoff backoff;
   private final AtomicInteger conflicts = new AtomicInteger();
   private volatile boolean isQueued; // for a thread
   private volatile @Nullable Future<?> current;
@@ -48,12 +44,13 @@ final class TransactSteps {
     // again.
     this.calls = calls.followUp().with(calls.settings().with(call -> call.idempotent(false)));
     long timeout = Timer.nanos(calls.settings().timeout());
-    this.deadline = System.nanoTime() + timeout;
+    this.backoff = new Backoff(calls.scheduler(), MAX_BACKOFF);
+    this.deadline = calls.scheduler().nanoTime() + timeout;
     this.commitTime = Math.min(timeout / 20, MAX_COMMIT_TIME.toNanos());
   }
 
   long nanosLeft() {
-    return deadline - System.nanoTime();
+    return deadline - calls.scheduler().nanoTime();
   }
 
   /** Makes a call with the time that is left, and waits for it. */
@@ -101,10 +98,12 @@ final class TransactSteps {
   /** Blocks until the turn has begun, or it is too late for it. */
   void awaitTurn(Future<?> begun) {
     try {
-      begun.get(nanosLeft(), TimeUnit.NANOSECONDS);
+      calls.scheduler().await(begun, Duration.ofNanos(nanosLeft()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // for requireActive
-    } catch (ExecutionException | TimeoutException e) {
+      return;
+    }
+    if (!begun.isDone()) {
       throw timedOut();
     }
   }
@@ -114,7 +113,7 @@ final class TransactSteps {
     long pause = backoff.next().toNanos();
     requireTime(pause + 2 * commitTime);
     try {
-      TimeUnit.NANOSECONDS.sleep(pause);
+      calls.scheduler().sleep(Duration.ofNanos(pause));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // for requireActive
     }

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.kv.watch.stream;
 
-import dev.rondo.etcd.balancer.internal.Backoff;
-import dev.rondo.etcd.balancer.internal.Timer;
+import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -4,18 +4,15 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.AvoidedEndpoints;
-import dev.rondo.etcd.balancer.internal.Backoff;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
-import dev.rondo.etcd.balancer.internal.TaskLoop;
+import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.DoubleSupplier;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,8 +30,6 @@ final class WatchManager implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WatchManager.class);
 
   private final Calls calls;
-  private final LongSupplier nanoTime;
-  private final DoubleSupplier random; // from 0 to 1
   private final TaskLoop tasks;
   private volatile boolean isClosed;
 
@@ -48,19 +43,16 @@ final class WatchManager implements AutoCloseable {
 
   private final AvoidedEndpoints avoided = new AvoidedEndpoints(); // since a watch was last created
 
-  WatchManager(Calls calls, LongSupplier nanoTime, DoubleSupplier random) {
+  WatchManager(Calls calls) {
     this.calls = calls;
     this.tasks = new TaskLoop(calls.scheduler(), this::close);
-    this.nanoTime = nanoTime;
-    this.random = random;
     this.disconnected = new DelayedWatches(this);
     this.failed = new DelayedWatches(this);
     calls.history().onReplaced(() -> tasks.execute(this::storeReplaced));
   }
 
   static WatchManager over(Calls calls) {
-    return new WatchManager(
-        calls, System::nanoTime, () -> ThreadLocalRandom.current().nextDouble());
+    return new WatchManager(calls);
   }
 
   TaskLoop tasks() {
@@ -68,7 +60,7 @@ final class WatchManager implements AutoCloseable {
   }
 
   long now() {
-    return nanoTime.getAsLong();
+    return calls.scheduler().nanoTime();
   }
 
   Calls calls() {
@@ -76,12 +68,12 @@ final class WatchManager implements AutoCloseable {
   }
 
   Backoff newBackoff() {
-    return new Backoff(random);
+    return new Backoff(calls.scheduler());
   }
 
   /** Returns this time, less up to a tenth at random, so that timers do not fire all together. */
   Duration spread(Duration time) {
-    return time.minusNanos((long) (time.toNanos() * random.getAsDouble() / 10));
+    return time.minusNanos((long) (time.toNanos() * calls.scheduler().random().nextDouble() / 10));
   }
 
   /** Adds a watch and starts it. Must be called by a task, like the methods below. */
@@ -239,7 +231,7 @@ final class WatchManager implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    tasks.executeInline(this::shutDown); // the scheduler may discard pending tasks
+    tasks.executeInline(this::shutDown);
   }
 
   private void shutDown() {

@@ -12,6 +12,8 @@ import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.kv.TestCalls;
 import dev.rondo.etcd.testing.FakeTime;
 import dev.rondo.etcd.wire.Event;
@@ -34,7 +36,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -86,6 +87,7 @@ public final class FakeWatchServer extends TestCalls {
   public Function<WatchCreateRequest, String> refusal = request -> "";
 
   private final FakeTime time;
+  private final Scheduler scheduler;
   private final WatchManager manager;
   private final Map<Class<?>, Object> shared = new HashMap<>();
   private final List<Runnable> forUsers = new ArrayList<>();
@@ -94,7 +96,8 @@ public final class FakeWatchServer extends TestCalls {
 
   public FakeWatchServer(FakeTime time) {
     this.time = time;
-    this.manager = new WatchManager(this, time::nanoTime, () -> 0);
+    this.scheduler = new ExecutorScheduler(time, time::nanoTime, () -> 0);
+    this.manager = new WatchManager(this);
     shared.put(WatchManager.class, manager);
   }
 
@@ -467,8 +470,8 @@ public final class FakeWatchServer extends TestCalls {
   }
 
   @Override
-  public ScheduledExecutorService scheduler() {
-    return time;
+  public Scheduler scheduler() {
+    return scheduler;
   }
 
   @Override

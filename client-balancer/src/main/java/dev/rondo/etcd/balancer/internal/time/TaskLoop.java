@@ -1,15 +1,14 @@
-package dev.rondo.etcd.balancer.internal;
+package dev.rondo.etcd.balancer.internal.time;
 
 import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * Runs the tasks and timers of one owner one at a time, so that its state needs no lock. They run
  * on the connection's scheduler, and must not block.
  */
 public final class TaskLoop implements Executor {
-  private final ScheduledExecutorService scheduler;
+  private final Scheduler scheduler;
   private final SerialExecutor tasks;
   private final Runnable ifShutDown;
 
@@ -19,9 +18,14 @@ public final class TaskLoop implements Executor {
    * @param ifShutDown called in place of starting a timer once the connection is closed, which may
    *     have been before the owner was created
    */
-  public TaskLoop(ScheduledExecutorService scheduler, Runnable ifShutDown) {
+  public TaskLoop(Scheduler scheduler, Runnable ifShutDown) {
+    this(scheduler, scheduler, ifShutDown);
+  }
+
+  /** Creates a loop whose tasks start on {@code executor}, and not on the scheduler. */
+  public TaskLoop(Scheduler scheduler, Executor executor, Runnable ifShutDown) {
     this.scheduler = scheduler;
-    this.tasks = new SerialExecutor(scheduler);
+    this.tasks = new SerialExecutor(executor);
     this.ifShutDown = ifShutDown;
   }
 
@@ -30,9 +34,7 @@ public final class TaskLoop implements Executor {
     tasks.execute(task);
   }
 
-  /**
-   * See {@link SerialExecutor#executeInline}. A scheduler that shuts down cannot discard this task.
-   */
+  /** See {@link SerialExecutor#executeInline}. */
   public void executeInline(Runnable task) {
     tasks.executeInline(task);
   }
@@ -44,6 +46,14 @@ public final class TaskLoop implements Executor {
 
   /** Runs {@code task} after this time. To be called by a task. */
   public Timer after(long nanos, Runnable task) {
-    return tasks.schedule(scheduler, nanos, task, ifShutDown);
+    if (scheduler.isClosed()) {
+      ifShutDown.run();
+    }
+    return scheduler.after(nanos, tasks::executeInline, task);
+  }
+
+  /** Returns the scheduler, for its clock and its random numbers. */
+  public Scheduler scheduler() {
+    return scheduler;
   }
 }

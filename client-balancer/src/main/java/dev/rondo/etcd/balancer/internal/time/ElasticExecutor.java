@@ -1,12 +1,9 @@
-package dev.rondo.etcd.balancer;
+package dev.rondo.etcd.balancer.internal.time;
 
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -23,7 +20,7 @@ final class ElasticExecutor implements Executor {
   private static final int FREE_WORKERS = Math.max(2, Runtime.getRuntime().availableProcessors());
 
   private final Executor threads;
-  private final ScheduledExecutorService scheduler;
+  private final Scheduler scheduler;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicInteger workers = new AtomicInteger();
   private final AtomicBoolean isStarting = new AtomicBoolean(); // a worker that does not run yet
@@ -37,7 +34,7 @@ final class ElasticExecutor implements Executor {
    * @param threads runs each worker on a thread of its own, without a limit
    * @param scheduler measures how long tasks wait
    */
-  ElasticExecutor(Executor threads, ScheduledExecutorService scheduler) {
+  ElasticExecutor(Executor threads, Scheduler scheduler) {
     this.threads = threads;
     this.scheduler = scheduler;
   }
@@ -133,17 +130,12 @@ final class ElasticExecutor implements Executor {
   }
 
   private void checkLater(Marker marker) {
-    boolean isScheduled = false;
     try {
-      var unused =
-          scheduler.schedule(() -> check(marker), MAX_WAIT.toNanos(), TimeUnit.NANOSECONDS);
-      isScheduled = true;
-    } catch (RejectedExecutionException e) {
-      // closed concurrently; close() starts workers for the tasks that wait
-    } finally {
-      if (!isScheduled) { // perhaps out of memory; the next task tries again
-        isMonitored.set(false);
-      }
+      // If that is ignored, close() starts workers for the tasks that wait.
+      scheduler.after(MAX_WAIT, () -> check(marker));
+    } catch (Throwable e) { // out of memory; the next task tries again
+      isMonitored.set(false);
+      throw e;
     }
   }
 

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.internal;
+package dev.rondo.etcd.balancer.internal.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

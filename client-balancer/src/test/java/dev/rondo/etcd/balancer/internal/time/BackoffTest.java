@@ -1,7 +1,8 @@
-package dev.rondo.etcd.balancer.internal;
+package dev.rondo.etcd.balancer.internal.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.testing.FakeTime;
 import java.time.Duration;
 import java.util.Random;
 import net.jqwik.api.ForAll;
@@ -13,7 +14,7 @@ class BackoffTest {
 
   @Property(tries = 200)
   void noSecondAfterTheFirstTwoHasMoreThanThreeTries(@ForAll long seed) {
-    Backoff backoff = new Backoff(Duration.ofMillis(500), new Random(seed)::nextDouble);
+    Backoff backoff = backoff(seed);
     long[] tries = new long[40];
     for (int i = 1; i < tries.length; i++) {
       tries[i] = tries[i - 1] + backoff.next().toNanos();
@@ -28,7 +29,7 @@ class BackoffTest {
 
   @Property(tries = 200)
   void theFirstTryFollowsWithin20MillisecondsAndNoneAfterMoreThanHalfASecond(@ForAll long seed) {
-    Backoff backoff = new Backoff(Duration.ofMillis(500), new Random(seed)::nextDouble);
+    Backoff backoff = backoff(seed);
 
     assertThat(backoff.next().toNanos()).isBetween(1L, SECOND / 50);
     for (int i = 0; i < 100; i++) {
@@ -36,5 +37,11 @@ class BackoffTest {
     }
     backoff.reset();
     assertThat(backoff.next().toNanos()).isLessThanOrEqualTo(SECOND / 50);
+  }
+
+  private static Backoff backoff(long seed) {
+    var time = new FakeTime();
+    return new Backoff(
+        new ExecutorScheduler(time, time::nanoTime, new Random(seed)), Duration.ofMillis(500));
   }
 }

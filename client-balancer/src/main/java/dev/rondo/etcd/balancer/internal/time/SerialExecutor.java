@@ -1,11 +1,9 @@
-package dev.rondo.etcd.balancer.internal;
+package dev.rondo.etcd.balancer.internal.time;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,24 +60,6 @@ public final class SerialExecutor implements Executor {
   public void executeInline(Runnable task) {
     tasks.add(task);
     drain(false);
-  }
-
-  /**
-   * Runs {@code task} after a delay, unless the timer is cancelled.
-   *
-   * @param ifOver called immediately if {@code scheduler} is shut down; {@code task} never runs
-   *     then
-   */
-  public Timer schedule(
-      ScheduledExecutorService scheduler, long nanos, Runnable task, Runnable ifOver) {
-    Timer timer = new Timer(task);
-    try {
-      timer.setAlarm(
-          scheduler.schedule(() -> executeInline(timer::run), nanos, TimeUnit.NANOSECONDS));
-    } catch (RejectedExecutionException e) {
-      ifOver.run();
-    }
-    return timer;
   }
 
   private void drain(boolean isOnExecutor) {

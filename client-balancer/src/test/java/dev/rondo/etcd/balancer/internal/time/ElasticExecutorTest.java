@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer;
+package dev.rondo.etcd.balancer.internal.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,7 +13,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -22,17 +21,17 @@ class ElasticExecutorTest {
   private static final int FREE_WORKERS = Math.max(2, Runtime.getRuntime().availableProcessors());
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
+  private final Scheduler scheduler = Scheduler.start();
 
   @AfterEach
   void stopThreads() {
     threads.shutdownNow();
-    scheduler.shutdownNow();
+    scheduler.close();
   }
 
   @Test
   void tasksOfTheSameMomentShareAThreadForEachProcessor() throws Exception {
-    ElasticExecutor executor = new ElasticExecutor(threads, new FakeTime());
+    ElasticExecutor executor = new ElasticExecutor(threads, on(new FakeTime()));
     Set<Thread> used = ConcurrentHashMap.newKeySet();
     CountDownLatch begin = new CountDownLatch(1);
     CountDownLatch done = new CountDownLatch(1_000);
@@ -65,7 +64,7 @@ class ElasticExecutorTest {
   @Test
   void blockedTasksTakeNoWorkerFromLaterOnes() throws Exception {
     FakeTime time = new FakeTime();
-    ElasticExecutor executor = new ElasticExecutor(threads, time);
+    ElasticExecutor executor = new ElasticExecutor(threads, on(time));
     CountDownLatch end = new CountDownLatch(1);
     CountDownLatch blocked = new CountDownLatch(10 * FREE_WORKERS);
     for (int i = 0; i < 10 * FREE_WORKERS; i++) {
@@ -95,7 +94,7 @@ class ElasticExecutorTest {
 
   @Test
   void aTaskThatThrowsStopsNoOther() throws Exception {
-    ElasticExecutor executor = new ElasticExecutor(threads, new FakeTime());
+    ElasticExecutor executor = new ElasticExecutor(threads, on(new FakeTime()));
     List<Throwable> reported = new CopyOnWriteArrayList<>();
     for (int i = 0; i < 2 * FREE_WORKERS; i++) {
       executor.execute(
@@ -115,7 +114,7 @@ class ElasticExecutorTest {
   @Test
   void noTaskWaitsForAnotherAfterTheClose() throws Exception {
     FakeTime time = new FakeTime();
-    ElasticExecutor executor = new ElasticExecutor(threads, time);
+    ElasticExecutor executor = new ElasticExecutor(threads, on(time));
     int count = 10 * FREE_WORKERS;
     CyclicBarrier all = new CyclicBarrier(2 * count + 1);
     for (int i = 0; i < count; i++) {
@@ -157,5 +156,9 @@ class ElasticExecutorTest {
     } catch (Exception e) {
       throw new IllegalStateException("the test is over", e);
     }
+  }
+
+  private static Scheduler on(FakeTime time) {
+    return new ExecutorScheduler(time, time::nanoTime, () -> 0);
   }
 }

@@ -1,0 +1,67 @@
+package dev.rondo.etcd.balancer.internal.time;
+
+import io.grpc.Deadline;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/** A scheduler for simulated time. It has no threads: one given executor runs everything. */
+public class ExecutorScheduler extends Scheduler {
+  private final Executor tasks;
+  private final RandomGenerator random;
+  private final long start;
+
+  /**
+   * Creates a scheduler.
+   *
+   * @param timers runs everything, and is shut down at the close
+   * @param clock that of {@code timers}, in nanoseconds
+   */
+  public ExecutorScheduler(
+      ScheduledExecutorService timers, LongSupplier clock, RandomGenerator random) {
+    super(
+        new Deadline.Ticker() {
+          @Override
+          public long nanoTime() {
+            return clock.getAsLong();
+          }
+        },
+        timers);
+    this.tasks = timers;
+    this.random = random;
+    this.start = clock.getAsLong();
+  }
+
+  @Override
+  public Instant now() {
+    return Instant.EPOCH.plus(since(start));
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return random;
+  }
+
+  @Override
+  public long uniqueId() {
+    return random.nextLong(1, Long.MAX_VALUE);
+  }
+
+  @Override
+  public Executor callbacks() {
+    return tasks;
+  }
+
+  @Override
+  public void executeBlocking(Runnable task) {
+    callbacks().execute(task);
+  }
+
+  /** Returns at once, because the time does not pass while a thread waits. */
+  @Override
+  public void await(Future<?> future, Duration timeout) {}
+}

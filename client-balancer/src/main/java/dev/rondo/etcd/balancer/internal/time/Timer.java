@@ -1,0 +1,67 @@
+package dev.rondo.etcd.balancer.internal.time;
+
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A delayed task of a {@link Scheduler}. It can be cancelled until it starts, even if its delay is
+ * over and it waits for other tasks of its executor. Safe for use by many threads.
+ */
+public final class Timer {
+  private static final Logger log = LoggerFactory.getLogger(Timer.class);
+
+  private final Executor executor;
+  private final Runnable task;
+  private volatile @Nullable Future<?> alarm;
+  private volatile boolean isCancelled;
+
+  Timer(Executor executor, Runnable task) {
+    this.executor = executor;
+    this.task = task;
+  }
+
+  /** Sets the scheduled future that fires this timer, so that it can be cancelled as well. */
+  void setAlarm(Future<?> scheduled) {
+    alarm = scheduled;
+  }
+
+  void fire() {
+    try {
+      executor.execute(this::run);
+    } catch (RuntimeException | Error e) { // nobody looks at the alarm
+      log.warn("a timer failed", e);
+    }
+  }
+
+  private void run() {
+    if (!isCancelled) {
+      task.run();
+    }
+  }
+
+  /** Returns {@code duration} in nanoseconds, or {@link Long#MAX_VALUE} if it is too long. */
+  public static long nanos(Duration duration) {
+    return TimeUnit.NANOSECONDS.convert(duration);
+  }
+
+  /** Cancels {@code timer}, if there is one. */
+  public static void stop(@Nullable Timer timer) {
+    if (timer != null) {
+      timer.cancel();
+    }
+  }
+
+  /** Cancels the task if it has not started. */
+  public void cancel() {
+    isCancelled = true;
+    Future<?> scheduled = alarm;
+    if (scheduled != null) {
+      scheduled.cancel(false);
+    }
+  }
+}

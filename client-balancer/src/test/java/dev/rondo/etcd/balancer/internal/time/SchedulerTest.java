@@ -1,0 +1,93 @@
+package dev.rondo.etcd.balancer.internal.time;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.testing.FakeTime;
+import io.grpc.Deadline;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class SchedulerTest {
+  private static final Duration SECOND = Duration.ofSeconds(1);
+
+  private final FakeTime time = new FakeTime();
+  private final Scheduler scheduler = new ExecutorScheduler(time, time::nanoTime, () -> 0);
+  private final List<String> done = new ArrayList<>();
+
+  @Test
+  void aTimerCanBeCancelledWhileItWaitsForItsExecutor() {
+    List<Runnable> waiting = new ArrayList<>();
+    Timer timer = scheduler.after(0, waiting::add, () -> done.add("timer"));
+    time.runDue();
+
+    timer.cancel();
+    waiting.remove(0).run();
+
+    assertThat(done).isEmpty();
+  }
+
+  @Test
+  void aTimerEndsWithWhatItAwaits() {
+    var awaited = new CompletableFuture<String>();
+    scheduler.unlessDone(awaited, SECOND.toNanos(), () -> done.add("timer"));
+
+    awaited.complete("in time");
+
+    assertThat(time.waiting()).isZero();
+  }
+
+  @Test
+  void aPeriodicTimerOutlastsAFailure() {
+    Runnable failing =
+        () -> {
+          done.add("timer");
+          throw new IllegalStateException("mine");
+        };
+    scheduler.every(SECOND, Runnable::run, failing);
+
+    time.advance(SECOND.multipliedBy(2));
+
+    assertThat(done).hasSize(2);
+  }
+
+  @Test
+  void afterTheCloseTimersAreIgnoredAndTasksStillRun() {
+    scheduler.close();
+
+    scheduler.after(Duration.ZERO, () -> done.add("timer"));
+    scheduler.every(SECOND, Runnable::run, () -> done.add("periodic timer"));
+    scheduler.execute(() -> done.add("task"));
+    time.advance(SECOND);
+
+    assertThat(done).containsExactly("task");
+  }
+
+  @Test
+  void aPauseEndsOnceWhetherItsTimeOrTheCloseComesFirst() {
+    scheduler.afterOrAtClose(SECOND, () -> done.add("short"));
+    scheduler.afterOrAtClose(SECOND.multipliedBy(2), () -> done.add("long"));
+
+    time.advance(SECOND);
+    scheduler.close();
+    scheduler.afterOrAtClose(SECOND, () -> done.add("late"));
+
+    assertThat(done).containsExactly("short", "long", "late");
+    time.advance(SECOND);
+    assertThat(done).hasSize(3);
+  }
+
+  @Test
+  void anInterceptorCanCompareADeadlineWithItsOwn() {
+    Scheduler real = Scheduler.start();
+    Deadline own = Deadline.after(1, TimeUnit.DAYS);
+
+    Deadline ours = real.deadline(SECOND.toNanos());
+    real.close();
+
+    assertThat(own.minimum(ours)).isSameAs(ours);
+  }
+}
