@@ -89,11 +89,17 @@
     <!-- When the jars with sources and Javadoc are made; "none" in modules that have no sources for users. -->
     <documentation.phase>install</documentation.phase>
 
-    <!-- Whether tests run that load the machine or measure times; see the profile "ci". -->
+    <!-- When tests run that start clusters or wait for real time: after packaging, so not in mvn test. -->
+    <slow.phase>integration-test</slow.phase>
+
+    <!-- Whether tests run that look at jars, load the machine or measure times; see the profile "ci". -->
     <rondo.ci>false</rondo.ci>
 
+    <!-- How many JVMs run the tests of a module, and its slow tests, which wait most of the time. -->
+    <test.forks>2</test.forks>
+    <slow.forks>4</slow.forks>
+
     <!-- For the JVMs of tests, which end before the optimizing compiler pays off. -->
-    <test.forks>4</test.forks>
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jvm>
 
     <!-- Whether faults last their full time; see the profile "long". -->
@@ -577,8 +583,6 @@
         <configuration>
           <useModulePath>false</useModulePath>
           <trimStackTrace>false</trimStackTrace>
-          <!-- Most tests wait for time to pass most of the time. -->
-          <forkCount>${test.forks}</forkCount>
           <!-- The same order everywhere, with the longest integration tests first. -->
           <runOrder>alphabetical</runOrder>
           <argLine>${test.jvm}</argLine>
@@ -595,6 +599,26 @@
             <jqwik.reporting.onlyfailures>true</jqwik.reporting.onlyfailures>
           </systemPropertyVariables>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <excludedGroups>slow</excludedGroups>
+              <forkCount>${test.forks}</forkCount>
+            </configuration>
+          </execution>
+          <execution>
+            <id>slow</id>
+            <phase>${slow.phase}</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <groups>slow</groups>
+              <forkCount>${slow.forks}</forkCount>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -763,6 +787,7 @@
       </activation>
       <properties>
         <exec.skip>true</exec.skip>
+        <slow.phase>none</slow.phase>
       </properties>
       <build>
         <plugins>
@@ -809,6 +834,7 @@
       </activation>
       <properties>
         <rondo.ci>true</rondo.ci>
+        <slow.phase>test</slow.phase>
       </properties>
     </profile>
     <profile>

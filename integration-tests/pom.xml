@@ -15,8 +15,9 @@
   <description>The behaviour of all clients on real clusters, faults included.</description>
 
   <properties>
-    <!-- Each starts whole clusters. -->
-    <test.forks>4</test.forks>
+    <!-- How many JVMs start clusters side by side: in general, and for tests with @QuietMachine. -->
+    <cluster.forks>4</cluster.forks>
+    <quiet.forks>2</quiet.forks>
   </properties>
 
   <dependencies>
@@ -111,19 +112,28 @@
         <executions>
           <execution>
             <id>default-test</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <!-- All tests here are slow, without saying so. -->
+            <id>slow</id>
             <configuration>
-              <excludedGroups>quiet</excludedGroups>
+              <groups>!quiet</groups>
+              <forkCount>${cluster.forks}</forkCount>
             </configuration>
           </execution>
           <execution>
             <!-- What measures times or loads the machine: @QuietMachine. -->
             <id>quiet</id>
+            <phase>${slow.phase}</phase>
             <goals>
               <goal>test</goal>
             </goals>
             <configuration>
               <groups>quiet</groups>
-              <forkCount>2</forkCount>
+              <forkCount>${quiet.forks}</forkCount>
+              <!-- Or the report would replace that of the other tests of its class. -->
+              <reportNameSuffix>quiet</reportNameSuffix>
             </configuration>
           </execution>
         </executions>

@@ -17,6 +17,7 @@ import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.ScriptedCall;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
@@ -52,6 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that open connections use changed credential files. */
 @Timeout(60)
+@Slow
 class CredentialReloadTest {
   private static final Certificates CERTIFICATES = Certificates.create();
   private static final Certificates OTHERS = Certificates.create();

@@ -14,7 +14,9 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.testing.DnsRecords;
 import dev.rondo.etcd.testing.DnsServer;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TcpProxy;
+import dev.rondo.etcd.testing.Timed;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
@@ -24,12 +26,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests endpoints from a real DNS server. */
 @Timeout(90)
+@Slow
 class DnsSrvTest {
   private static final String SECURE = "_etcd-client-ssl._tcp.etcd.test";
   private static final String CLEAR = "_etcd-client._tcp.etcd.test";
@@ -189,17 +194,18 @@ class DnsSrvTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void recordsAreAskedForAgainWhenTheirTimeIsOverAndNotBefore() {
     dns.records(records().service(CLEAR, 0, 0, first.port(), "m0.etcd.test").ttl(8));
+    long start = System.nanoTime();
     try (Connection connection = connect(IN_THE_CLEAR)) {
       get(connection);
-      long start = System.nanoTime();
       long asked = dns.servicesAsked(CLEAR);
 
       dns.records(records().service(CLEAR, 0, 0, second.port(), "m1.etcd.test").ttl(8));
       await().atMost(PATIENCE).until(() -> endpoints(connection).equals(List.of(m1())));
 
-      assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(7));
+      assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(8));
       assertThat(asked).isEqualTo(1);
       assertThat(dns.servicesAsked(CLEAR)).isEqualTo(2);
       await()
@@ -237,6 +243,7 @@ class DnsSrvTest {
 
   @ParameterizedTest
   @EnumSource
+  @Execution(ExecutionMode.CONCURRENT)
   void noFailureOfDnsEmptiesTheList(Failure failure) {
     dns.records(records().service(CLEAR, 0, 0, first.port(), "m0.etcd.test"));
     try (Connection connection = connect(IN_THE_CLEAR)) {
@@ -272,7 +279,10 @@ class DnsSrvTest {
     dns.pause();
     long start = System.nanoTime();
     try (Connection connection = connect(IN_THE_CLEAR)) {
-      assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(2));
+      Timed.check(
+          () ->
+              assertThat(Duration.ofNanos(System.nanoTime() - start))
+                  .isLessThan(Duration.ofSeconds(2)));
       assertThat(connection.endpoints()).isEmpty();
 
       assertThatThrownBy(() -> connection.awaitReady(Duration.ofMillis(100)))
@@ -290,6 +300,7 @@ class DnsSrvTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aListGivenByHandIsNotChangedByDnsAnyMore() {
     dns.records(records().service(CLEAR, 0, 0, first.port(), "m0.etcd.test"));
     try (Connection connection = connect(IN_THE_CLEAR)) {

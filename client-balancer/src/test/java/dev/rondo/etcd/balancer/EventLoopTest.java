@@ -8,6 +8,7 @@ import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(60)
 @ExtendWith(CapturedLog.class)
 @SuppressWarnings("deprecation") // the replacement in Netty 4.2 is missing in 4.1
+@Slow
 class EventLoopTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 

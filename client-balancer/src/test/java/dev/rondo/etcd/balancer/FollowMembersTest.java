@@ -11,7 +11,9 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.testing.DnsRecords;
 import dev.rondo.etcd.testing.DnsServer;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TcpProxy;
+import dev.rondo.etcd.testing.Timed;
 import dev.rondo.etcd.wire.ClusterGrpc;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests how a connection uses member lists, including those that real clusters return rarely. */
 @Timeout(60)
+@Slow
 class FollowMembersTest {
   private static final long CLUSTER = 0xc1;
   private static final MemberSync EVERY_SECOND =
@@ -333,7 +336,10 @@ class FollowMembersTest {
     boolean isQuiet = connection.close(Duration.ofSeconds(30));
 
     assertThat(isQuiet).isTrue();
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(3));
+    Timed.check(
+        () ->
+            assertThat(Duration.ofNanos(System.nanoTime() - start))
+                .isLessThan(Duration.ofSeconds(3)));
   }
 
   @Test

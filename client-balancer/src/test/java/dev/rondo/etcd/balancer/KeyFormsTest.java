@@ -9,6 +9,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests keys and certificates in the formats that openssl and the JDK write. */
 @Timeout(60)
+@Slow
 class KeyFormsTest {
   private static final Certificates CERTIFICATES = Certificates.create();
   private static final char[] PASSWORD = OpenSsl.PASSWORD.toCharArray();

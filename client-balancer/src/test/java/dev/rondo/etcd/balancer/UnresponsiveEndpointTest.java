@@ -21,6 +21,8 @@ import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.testing.ScriptedCall;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.Timed;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
@@ -43,9 +45,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests endpoints that seem connected but do not respond. */
 @Timeout(60)
+@Slow
 class UnresponsiveEndpointTest {
   private static final Rpc<LeaseKeepAliveRequest, LeaseKeepAliveResponse> KEEP_ALIVE =
       Rpc.repeatable(
@@ -132,7 +137,8 @@ class UnresponsiveEndpointTest {
     get(calls);
     Duration took = Duration.ofNanos(System.nanoTime() - start);
 
-    assertThat(took).isBetween(Duration.ofMillis(150), Duration.ofSeconds(4));
+    assertThat(took).isGreaterThanOrEqualTo(Duration.ofMillis(150));
+    Timed.check(() -> assertThat(took).isLessThanOrEqualTo(Duration.ofSeconds(4)));
     await()
         .untilAsserted(
             () ->
@@ -183,7 +189,10 @@ class UnresponsiveEndpointTest {
     assertThat(thrown)
         .hasMessageContaining("unresponsive: no response to a probe")
         .hasMessageContaining(first.endpoint());
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(4));
+    Timed.check(
+        () ->
+            assertThat(Duration.ofNanos(System.nanoTime() - start))
+                .isLessThan(Duration.ofSeconds(4)));
     Blocking.await(put(calls));
   }
 
@@ -273,6 +282,7 @@ class UnresponsiveEndpointTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aWriteAtTheOnlyEndpointOutlastsItsDisconnect() {
     Calls calls = connect(patient().liveness(Duration.ofMillis(100), Duration.ofSeconds(2)), first);
     first.on(KVGrpc.getPutMethod(), (request, call) -> {});
@@ -293,6 +303,7 @@ class UnresponsiveEndpointTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aWriteAtAnEndpointThatNeverRespondsEndsAtItsDeadline() {
     Calls calls =
         connect(Connection.builder().calls(call -> call.timeout(Duration.ofSeconds(5))), first);
@@ -305,6 +316,7 @@ class UnresponsiveEndpointTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aWriteOnADeadConnectionEndsOnceANewOneResponds() {
     Calls calls = connect(patient(), first);
     first.proxy().forget();
@@ -357,7 +369,8 @@ class UnresponsiveEndpointTest {
             () -> events.contains(new ConnectionEvent.Connected(Endpoint.parse(its.endpoint()))));
 
     long goal = Duration.ofMillis(400).toNanos();
-    assertThat(System.nanoTime() - start).isLessThan(3 * Math.max(goal, control));
+    Timed.check(
+        () -> assertThat(System.nanoTime() - start).isLessThan(3 * Math.max(goal, control)));
   }
 
   @Test
@@ -431,6 +444,7 @@ class UnresponsiveEndpointTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aProbeMayTakeAsLongAsItsTimeout() {
     Connection made =
         Connection.builder()

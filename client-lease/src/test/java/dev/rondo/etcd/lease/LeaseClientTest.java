@@ -15,6 +15,7 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Timed;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
 import dev.rondo.etcd.wire.LeaseGrantResponse;
 import dev.rondo.etcd.wire.LeaseGrpc;
@@ -403,7 +404,8 @@ class LeaseClientTest {
 
       var lease = LeaseClient.over(both).keep(LEASE);
 
-      assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(ofSeconds(6));
+      Timed.check(
+          () -> assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(ofSeconds(6)));
       assertThat(lease.isAlive()).isTrue();
       lease.release();
     }

@@ -128,8 +128,9 @@ class TcpProxyTest {
 
       exchange(socket, "x".repeat(200_000)); // both ways at once, so it takes a fifth of a second
 
-      assertThat(Duration.ofNanos(System.nanoTime() - start))
-          .isBetween(Duration.ofMillis(150), Duration.ofSeconds(2));
+      Duration took = Duration.ofNanos(System.nanoTime() - start);
+      assertThat(took).isGreaterThanOrEqualTo(Duration.ofMillis(150));
+      Timed.check(() -> assertThat(took).isLessThanOrEqualTo(Duration.ofSeconds(2)));
       bridge.heal();
       assertThat(exchange(socket, "quick")).isEqualTo("quick");
     }

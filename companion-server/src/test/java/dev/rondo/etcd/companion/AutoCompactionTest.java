@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.RangeRequest;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
+@Slow
 class AutoCompactionTest {
   @Test
   void compactsWhatIsOlderThanTheRetention() {
@@ -69,7 +71,6 @@ class AutoCompactionTest {
 
   private static void awaitCompacted(CompanionClient client, long revision) {
     await()
-        .atMost(Duration.ofSeconds(30))
         .untilAsserted(
             () ->
                 assertThatThrownBy(() -> client.kv().range(at(revision)))

@@ -1,11 +1,13 @@
 package dev.rondo.etcd.companion;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.companion.data.ForgetfulDisk;
 import dev.rondo.etcd.testing.CapturedLog;
+import dev.rondo.etcd.testing.Slow;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.Socket;
@@ -28,8 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(120)
 @ExtendWith(CapturedLog.class)
+@Slow
 class BrokenThreadsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private final ForgetfulDisk disk = new ForgetfulDisk();
   private final List<IllegalStateException> failures = new CopyOnWriteArrayList<>();
@@ -56,8 +58,8 @@ class BrokenThreadsTest {
   void aDeadEventLoopEndsAllMembers() {
     cluster.loops().execute(BrokenThreadsTest::killThisEventLoop);
 
-    await().atMost(PATIENCE).until(() -> CompanionClient.areRefused(cluster.endpoints()));
-    await().atMost(PATIENCE).until(() -> isDown(cluster.members()));
+    await().until(() -> CompanionClient.areRefused(cluster.endpoints()));
+    await().until(() -> isDown(cluster.members()));
     assertThat(failures)
         .extracting(Throwable::getMessage)
         .singleElement()
@@ -71,7 +73,7 @@ class BrokenThreadsTest {
     var url = URI.create(cluster.member(2).endpoint());
     try (var connection = new Socket(url.getHost(), url.getPort())) {
       connection.setSoTimeout((int) PATIENCE.toMillis());
-      await().atMost(PATIENCE).until(() -> cluster.member(2).snapshot(false).connections() == 1);
+      await().until(() -> cluster.member(2).snapshot(false).connections() == 1);
       for (EventExecutor loop : cluster.loops()) {
         var isStuck = new CompletableFuture<Void>();
         loop.execute(() -> hang(isStuck));
@@ -80,7 +82,7 @@ class BrokenThreadsTest {
 
       fillDisk();
 
-      await().atMost(PATIENCE).until(() -> CompanionClient.areRefused(cluster.endpoints()));
+      await().until(() -> CompanionClient.areRefused(cluster.endpoints()));
       assertThat(connection.getInputStream().read()).isEqualTo(-1);
     }
   }
@@ -91,8 +93,8 @@ class BrokenThreadsTest {
 
     fillDisk();
 
-    await().atMost(PATIENCE).until(() -> CompanionClient.areRefused(cluster.endpoints()));
-    await().atMost(PATIENCE).until(() -> isDown(cluster.members().subList(1, 3)));
+    await().until(() -> CompanionClient.areRefused(cluster.endpoints()));
+    await().until(() -> isDown(cluster.members().subList(1, 3)));
     assertThat(failures).hasSize(1);
   }
 
@@ -100,7 +102,7 @@ class BrokenThreadsTest {
   void closingGivesUpOnAMemberThatCannotStopAndKeepsAnInterrupt() {
     holdLockOf(cluster.member(0));
     var closing = new ParallelClose(cluster.members());
-    await().atMost(PATIENCE).until(() -> isDown(cluster.members().subList(1, 3)));
+    await().until(() -> isDown(cluster.members().subList(1, 3)));
 
     Thread.currentThread().interrupt();
 

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.companion.activity.CallRecording;
 import dev.rondo.etcd.companion.activity.RecordedCall;
 import dev.rondo.etcd.companion.recording.RecordingInterceptor;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.PutResponse;
 import dev.rondo.etcd.wire.StatusRequest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
+@Slow
 class CallRecordingTest {
   private final CompanionCluster cluster = CompanionCluster.builder().console(0, "a").start();
   private final CompanionMember member = cluster.member(0);

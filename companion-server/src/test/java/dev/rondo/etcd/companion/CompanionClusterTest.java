@@ -1,10 +1,12 @@
 package dev.rondo.etcd.companion;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.etcd.testing.Slow;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -13,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
+@Slow
 class CompanionClusterTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final Duration SHORT = Duration.ofMillis(500);
 
   private static CompanionCluster three() {
@@ -165,7 +167,6 @@ class CompanionClusterTest {
         elsewhere.put("key", "new");
       }
       await()
-          .atMost(PATIENCE)
           .until(
               () ->
                   statusOf(
@@ -284,10 +285,7 @@ class CompanionClusterTest {
         assertThat(reader.get("key")).isEqualTo("value");
       }
       try (var reader = CompanionClient.of(third)) {
-        await()
-            .atMost(PATIENCE)
-            .ignoreExceptions()
-            .until(() -> reader.getLocally("key").equals("value"));
+        await().ignoreExceptions().until(() -> reader.getLocally("key").equals("value"));
         assertThat(statusOf(() -> reader.get("key")).getDescription())
             .isEqualTo("etcdserver: rpc not supported for learner");
       }

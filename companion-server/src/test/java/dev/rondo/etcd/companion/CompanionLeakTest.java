@@ -3,10 +3,10 @@ package dev.rondo.etcd.companion;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.etcd.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clusters come and go. */
 @Timeout(600)
+@Slow
 class CompanionLeakTest {
   /**
    * What Ratis (eight timers), the clients' gRPC, Netty, Awaitility and the JDK keep for the JVM.
@@ -41,9 +42,7 @@ class CompanionLeakTest {
       startAndStop(i);
     }
 
-    await()
-        .atMost(Duration.ofSeconds(10))
-        .untilAsserted(() -> assertThat(threads()).isSubsetOf(threads));
+    await().untilAsserted(() -> assertThat(threads()).isSubsetOf(threads));
     assertThat(descriptors().size()).isLessThanOrEqualTo(descriptors + 2);
   }
 

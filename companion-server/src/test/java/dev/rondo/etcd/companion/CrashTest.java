@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.companion.data.ForgetfulDisk;
 import dev.rondo.etcd.testing.CapturedLog;
+import dev.rondo.etcd.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The JVM is killed, or the power is cut, under load. */
 @Timeout(600)
 @ExtendWith(CapturedLog.class)
+@Slow
 class CrashTest {
   private static final int CRASHES = Boolean.getBoolean("rondo.long") ? 20 : 2;
 

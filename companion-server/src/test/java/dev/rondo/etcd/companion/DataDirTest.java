@@ -1,10 +1,12 @@
 package dev.rondo.etcd.companion;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.testing.CapturedLog;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
 import dev.rondo.etcd.wire.MemberRemoveRequest;
 import dev.rondo.etcd.wire.ResponseHeader;
@@ -12,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -20,8 +21,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
+@Slow
 class DataDirTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @TempDir private Path home;
 
@@ -65,7 +66,7 @@ class DataDirTest {
     try (var cluster = builder().timings(Timings.FAST).start();
         var client = CompanionClient.of(cluster.member(0))) {
       var now = CompanionClient.range("key");
-      await().atMost(PATIENCE).until(() -> client.kv().range(now).getCount() == 0);
+      await().until(() -> client.kv().range(now).getCount() == 0);
       assertThat(client.kv().range(now.toBuilder().setRevision(2).build()).getCount()).isOne();
     }
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeResponse;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What a test that kills members finds on its console. */
 @Timeout(120)
+@Slow
 class KilledMemberTest {
   private static final Logger GRPC = Logger.getLogger("io.grpc.netty.NettyServerHandler");
 

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.companion.data.ForgetfulDisk;
 import dev.rondo.etcd.testing.CapturedLog;
+import dev.rondo.etcd.testing.CiOnly;
+import dev.rondo.etcd.testing.Slow;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -22,8 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The disk or the heap is full. */
 @Timeout(180)
 @ExtendWith(CapturedLog.class)
+@Slow
 class NoRoomTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration LONG_WAIT = Duration.ofSeconds(60);
 
   /** Just over half a region of the G1 collector, which wastes the most. */
   private static final String VALUE = "0123456789".repeat(53_000);
@@ -49,7 +52,7 @@ class NoRoomTest {
           () -> {
             disk.fillUp(name -> name.endsWith(suffix));
             await()
-                .atMost(PATIENCE)
+                .atMost(LONG_WAIT)
                 .until(() -> cluster.members().stream().noneMatch(CompanionMember::isRunning));
           });
       assertThatThrownBy(cluster.member(0)::restart)
@@ -80,6 +83,7 @@ class NoRoomTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
+  @CiOnly
   void aQuotaFromTheHeapIsReachedBeforeTheHeapIsFull(int members) throws IOException {
     for (int start = 0; start < 2; start++) { // the same heap also opens the full directory
       try (var process = new ClusterProcess(home, "members=" + members, "dataDir=data");
@@ -94,14 +98,15 @@ class NoRoomTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
+  @CiOnly
   void aFullHeapEndsAllMembers(int members) throws IOException {
     try (var process = new ClusterProcess(home, "members=" + members, "quota=" + (1L << 30));
         var client = CompanionClient.of(process.endpoints().get(0))) {
-      await().atMost(PATIENCE).until(() -> fill(client).getCode() == Status.Code.UNAVAILABLE);
+      await().atMost(LONG_WAIT).until(() -> fill(client).getCode() == Status.Code.UNAVAILABLE);
 
       assertThat(process.readLine())
           .startsWith("the cluster has stopped because the JVM is out of memory with a heap of 1");
-      await().atMost(PATIENCE).until(() -> CompanionClient.areRefused(process.endpoints()));
+      await().atMost(LONG_WAIT).until(() -> CompanionClient.areRefused(process.endpoints()));
     }
   }
 

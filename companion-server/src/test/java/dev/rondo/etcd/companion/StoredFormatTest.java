@@ -3,6 +3,7 @@ package dev.rondo.etcd.companion;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.AlarmMember;
 import dev.rondo.etcd.wire.AlarmRequest;
 import dev.rondo.etcd.wire.LeaseTimeToLiveRequest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * journal/} after it: puts, a delete, a transaction, a compaction, leases, members and alarms.
  */
 @Timeout(60)
+@Slow
 class StoredFormatTest {
   @TempDir private Path directory;
 

@@ -2,12 +2,13 @@ package dev.rondo.etcd.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.testing.Timed;
 import java.time.Duration;
 
 /**
  * A time limit that the client should keep. A busy machine is slower, so the test fails only when a
  * measured time is more than three times the goal and more than three times a control, which is
- * measured in the same run without a fault.
+ * measured in the same run without a fault. Like {@link Timed}, it fails only with {@code -Pci}.
  */
 public record Figure(String name, Duration goal) {
   public void check(Duration measured, Duration control) {
@@ -15,7 +16,7 @@ public record Figure(String name, Duration goal) {
     System.out.printf(
         "[figure] %s: %d ms (goal %d ms, control %d ms, asserted %d ms)%n",
         name, measured.toMillis(), goal.toMillis(), control.toMillis(), limit.toMillis());
-    assertThat(measured).as(name).isLessThanOrEqualTo(limit);
+    Timed.check(() -> assertThat(measured).as(name).isLessThanOrEqualTo(limit));
   }
 
   private static Duration max(Duration one, Duration other) {

@@ -6,13 +6,11 @@ import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchListener;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Records all events of one watch. */
 public final class RecordedEvents implements WatchListener {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   public final List<WatchBatch> batches = new CopyOnWriteArrayList<>();
   public final List<WatchEnd> ends = new CopyOnWriteArrayList<>();
@@ -48,10 +46,10 @@ public final class RecordedEvents implements WatchListener {
   }
 
   public void awaitChanges(int count) {
-    await().atMost(PATIENCE).until(() -> changes().size() >= count);
+    await().until(() -> changes().size() >= count);
   }
 
   public void awaitEnd() {
-    await().atMost(PATIENCE).until(() -> !ends.isEmpty());
+    await().until(() -> !ends.isEmpty());
   }
 }

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.jetcd;
 
 import static dev.rondo.etcd.jetcd.ScriptedMember.KEY;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -11,6 +12,7 @@ import dev.rondo.etcd.jetcd.settings.BuilderSettings;
 import dev.rondo.etcd.testing.DnsRecords;
 import dev.rondo.etcd.testing.DnsServer;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.Election;
@@ -28,16 +30,22 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
 
 /** Tests what ends a call that gets no result, and what does not. */
 @Timeout(120)
+@Slow
 class CallEndTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @RegisterExtension final ScriptedMember member = new ScriptedMember();
   private final ScriptedServer server = member.server;
 
   @Test
+  @ResourceLock(Resources.SYSTEM_PROPERTIES)
   void theSystemPropertySetsATimeout() {
     Client client = member.connectWithTimeout("4s");
     server.on(KVGrpc.getPutMethod(), (put, call) -> {});
@@ -97,6 +105,8 @@ class CallEndTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  @ResourceLock(value = Resources.SYSTEM_PROPERTIES, mode = ResourceAccessMode.READ)
   void aWriteAtASilentMemberEndsAfterTheKeepaliveTimes() {
     Client client =
         member.connect(
@@ -115,13 +125,15 @@ class CallEndTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  @ResourceLock(value = Resources.SYSTEM_PROPERTIES, mode = ResourceAccessMode.READ)
   void aStallIsNoOutageForCallsThatDoNotWaitForReady() {
     Client client = member.connect(builder -> builder.waitForReady(false));
     server.proxy().blackhole();
     CompletableFuture<?> get = client.getKVClient().get(KEY);
     CompletableFuture<?> status = client.getMaintenanceClient().statusMember(server.endpoint());
 
-    await().atMost(PATIENCE).until(() -> server.proxy().accepted() > 2); // one attempt has failed
+    await().until(() -> server.proxy().accepted() > 2); // one attempt has failed
     server.proxy().heal();
 
     assertThat(CompletableFuture.allOf(get, status)).succeedsWithin(PATIENCE);
@@ -157,6 +169,8 @@ class CallEndTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
+  @ResourceLock(value = Resources.SYSTEM_PROPERTIES, mode = ResourceAccessMode.READ)
   void unusedConnectionsAreProbedAfterTheKeepaliveTime() {
     member.connect(builder -> builder.keepaliveTime(Duration.ofSeconds(10)));
     server.awaitReceived(MaintenanceGrpc.getStatusMethod(), 2); // those of a new connection

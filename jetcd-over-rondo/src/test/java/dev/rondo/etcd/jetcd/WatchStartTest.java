@@ -1,6 +1,7 @@
 package dev.rondo.etcd.jetcd;
 
 import static dev.rondo.etcd.jetcd.ScriptedMember.KEY;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,7 +13,6 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.WatchGrpc;
 import io.grpc.Status;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +26,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests that a new watch holds back the later calls of its client, and not its caller. */
 @Timeout(120)
 class WatchStartTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @RegisterExtension final ScriptedMember member = new ScriptedMember();
   private final ScriptedServer server = member.server;
@@ -93,7 +92,7 @@ class WatchStartTest {
       client.getWatchClient().watch(bytes(number), response -> {});
     }
 
-    await().atMost(PATIENCE).until(() -> server.received(WatchGrpc.getWatchMethod()).size() >= 200);
+    await().until(() -> server.received(WatchGrpc.getWatchMethod()).size() >= 200);
   }
 
   @Test

@@ -1,20 +1,21 @@
 package dev.rondo.etcd.testing.etcd;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.Command;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TemporaryFolder;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@Slow
 class EtcdClusterTest {
   private final EtcdBackend backend = EtcdBackend.any();
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @Test
   void startsAClusterThatAgreesOnALeader() {

@@ -1,14 +1,17 @@
 package dev.rondo.etcd.testing.etcd;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.Command;
+import dev.rondo.etcd.testing.Slow;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
+@Slow
 class PeerNetworkTest {
   @Test
   void electsAnotherLeaderWhenTheFirstIsIsolated() {
@@ -21,7 +24,7 @@ class PeerNetworkTest {
       assertThat(leader).isNotEqualTo(old);
       assertThat(old.status().getRaftTerm()).isPositive(); // its clients still reach it
       old.heal();
-      cluster.awaitHealthy(Duration.ofSeconds(30));
+      cluster.awaitHealthy(PATIENCE);
     }
   }
 
@@ -38,7 +41,7 @@ class PeerNetworkTest {
       for (var other : cluster.others(old)) {
         cluster.link(old, other).heal();
       }
-      cluster.awaitHealthy(Duration.ofSeconds(30));
+      cluster.awaitHealthy(PATIENCE);
     }
   }
 

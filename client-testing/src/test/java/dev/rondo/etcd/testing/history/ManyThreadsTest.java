@@ -2,6 +2,7 @@ package dev.rondo.etcd.testing.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.testing.Slow;
 import java.util.ArrayList;
 import java.util.Queue;
 import java.util.Random;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Slow
 class ManyThreadsTest {
   private static final int THREADS = 8;
   private static final int OPERATIONS = 1_000;

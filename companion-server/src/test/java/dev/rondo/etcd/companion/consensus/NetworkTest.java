@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.consensus;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -180,7 +181,7 @@ final class NetworkTest {
 
   private static <R> R get(CompletableFuture<R> future) throws Exception {
     try {
-      return future.get(10, TimeUnit.SECONDS);
+      return future.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof Exception cause ? cause : e;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import dev.rondo.etcd.companion.CompanionCluster;
+import dev.rondo.etcd.testing.Slow;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(120)
+@Slow
 class ConsoleFaultsTest {
   private static CompanionCluster start(int members) {
     return CompanionCluster.builder().members(members).console(0, ConsoleClient.TOKEN).start();

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionExtension;
+import dev.rondo.etcd.testing.Slow;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(120)
+@Slow
 class ConsoleRefusalsTest {
   @RegisterExtension
   static final CompanionExtension etcd =

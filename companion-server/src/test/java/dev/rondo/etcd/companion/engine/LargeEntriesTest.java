@@ -5,13 +5,14 @@ import static dev.rondo.etcd.companion.engine.RatisCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.CompactionRequest;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** Large values: a log of few entries takes much space. */
+@Slow
 class LargeEntriesTest {
   private static final long MB = 1 << 20;
 
@@ -32,7 +33,6 @@ class LargeEntriesTest {
       cluster.heal(away.id());
 
       Awaitility.await()
-          .atMost(Duration.ofSeconds(20))
           .untilAsserted(() -> assertThat(away.store().hash(0)).isEqualTo(leader.store().hash(0)));
       assertThat(loads).hasPositiveValue();
       assertThat(loadsOfOthers).hasValue(0);

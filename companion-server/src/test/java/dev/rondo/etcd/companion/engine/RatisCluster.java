@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.engine;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import dev.rondo.etcd.companion.consensus.Configuration;
@@ -119,7 +120,6 @@ final class RatisCluster implements AutoCloseable {
 
   Engine leader() {
     return Awaitility.await()
-        .atMost(Duration.ofSeconds(20))
         .until(
             () ->
                 engines.values().stream()
@@ -135,7 +135,7 @@ final class RatisCluster implements AutoCloseable {
   }
 
   static <T> T await(CompletableFuture<T> future) {
-    return future.orTimeout(20, SECONDS).join();
+    return future.orTimeout(PATIENCE.toSeconds(), SECONDS).join();
   }
 
   @Override

@@ -4,9 +4,11 @@ import static dev.rondo.etcd.companion.engine.LoneMember.bytes;
 import static dev.rondo.etcd.companion.engine.LoneMember.putOf;
 import static dev.rondo.etcd.companion.engine.LoneMember.rangeOf;
 import static dev.rondo.etcd.companion.engine.RatisCluster.await;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.companion.consensus.Configuration;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
 import dev.rondo.etcd.wire.LeaseTimeToLiveRequest;
 import dev.rondo.etcd.wire.MemberAddRequest;
@@ -14,7 +16,6 @@ import dev.rondo.etcd.wire.MemberListRequest;
 import dev.rondo.etcd.wire.MemberPromoteRequest;
 import dev.rondo.etcd.wire.MemberRemoveRequest;
 import dev.rondo.etcd.wire.MoveLeaderRequest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -25,6 +26,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** The same engine over the real consensus. */
+@Slow
 class RatisEnginesTest {
 
   private static RatisCluster three() {
@@ -37,7 +39,7 @@ class RatisEnginesTest {
   }
 
   private static void awaitCondition(Callable<Boolean> condition) {
-    Awaitility.await().atMost(Duration.ofSeconds(20)).until(condition);
+    Awaitility.await().until(condition);
   }
 
   @Test
@@ -70,7 +72,10 @@ class RatisEnginesTest {
         }
       }
       puts.forEach(
-          put -> put.handle((done, failure) -> null).orTimeout(20, TimeUnit.SECONDS).join());
+          put ->
+              put.handle((done, failure) -> null)
+                  .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                  .join());
       awaitCondition(() -> follower.hasLeader());
       value(follower, "k0");
 
@@ -131,7 +136,7 @@ class RatisEnginesTest {
               .getID();
       var promote = MemberPromoteRequest.newBuilder().setID(id).build();
       assertThat(leader.memberPromote(promote))
-          .failsWithin(Duration.ofSeconds(10))
+          .failsWithin(PATIENCE)
           .withThrowableThat()
           .withMessageContaining("in sync with leader");
 
@@ -227,8 +232,8 @@ class RatisEnginesTest {
       awaitCondition(() -> !leader.hasLeader());
       assertThat(await(leader.range(rangeOf("a").setSerializable(true).build())).getCount())
           .isOne();
-      assertThat(write).failsWithin(Duration.ofSeconds(20));
-      assertThat(read).failsWithin(Duration.ofSeconds(20));
+      assertThat(write).failsWithin(PATIENCE);
+      assertThat(read).failsWithin(PATIENCE);
 
       cluster.heal(leader.id());
       awaitCondition(() -> leader.hasLeader());

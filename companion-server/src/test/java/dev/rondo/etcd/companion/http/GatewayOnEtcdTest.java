@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonParser;
 import dev.rondo.etcd.companion.CompanionCluster;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Timeout;
@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Sends the same requests to the companion and to etcd, and compares the responses. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Slow
 class GatewayOnEtcdTest {
   private static final String REQUESTS =
       """
@@ -60,9 +61,7 @@ class GatewayOnEtcdTest {
 
       assertThat(responses(ours)).containsExactlyElementsOf(responses(etcd));
       // etcd has no cluster version right after its start.
-      await()
-          .atMost(Duration.ofSeconds(30))
-          .untilAsserted(() -> assertThat(metricTypes(etcd)).containsAll(metricTypes(ours)));
+      await().untilAsserted(() -> assertThat(metricTypes(etcd)).containsAll(metricTypes(ours)));
     }
   }
 

@@ -8,10 +8,10 @@ import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionMember;
 import dev.rondo.etcd.companion.CompanionTls;
 import dev.rondo.etcd.testing.Certificates;
+import dev.rondo.etcd.testing.Slow;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpClient.Version;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
@@ -23,9 +23,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that the faults of members apply to both versions of HTTP. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Slow
 class HttpFaultsTest {
   private static final String WATCH = "{'create_request':{'key':'YQ=='}}";
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private static Certificates certificates;
   private static CompanionCluster cluster;
@@ -49,7 +49,7 @@ class HttpFaultsTest {
   private static GatewayClient client(Version version) throws IOException {
     var client = GatewayClient.secure(member.endpoint(), version, certificates.ca());
     assertThat(client.get("/version").version()).isEqualTo(version);
-    await().atMost(PATIENCE).until(() -> client.get("/health").statusCode() == 200);
+    await().until(() -> client.get("/health").statusCode() == 200);
     return client;
   }
 

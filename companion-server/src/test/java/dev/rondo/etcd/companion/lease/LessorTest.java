@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.lease;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -546,7 +547,7 @@ class LessorTest {
                 lessor.hasCheckpoint(1);
                 lessor.ids();
               })
-          .get(30, TimeUnit.SECONDS);
+          .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
   }
 }

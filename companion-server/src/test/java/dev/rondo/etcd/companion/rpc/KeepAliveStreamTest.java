@@ -1,9 +1,11 @@
 package dev.rondo.etcd.companion.rpc;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.companion.error.EtcdError;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+@Slow
 class KeepAliveStreamTest {
   private final ConcurrentMap<Long, CompletableFuture<LeaseKeepAliveResponse>> renewals =
       new ConcurrentHashMap<>();
@@ -82,7 +85,7 @@ class KeepAliveStreamTest {
     complete(1);
 
     assertThat(stream.end)
-        .succeedsWithin(Duration.ofSeconds(10))
+        .succeedsWithin(PATIENCE)
         .satisfies(
             status ->
                 assertThat(status.getDescription()).isEqualTo("etcdserver: request timed out"));
@@ -102,7 +105,7 @@ class KeepAliveStreamTest {
     complete(1);
 
     assertThat(stream.end)
-        .succeedsWithin(Duration.ofSeconds(10))
+        .succeedsWithin(PATIENCE)
         .extracting(Status::getCode)
         .isEqualTo(Status.Code.OK);
     assertThat(stream.received()).hasSize(1);
@@ -128,7 +131,7 @@ class KeepAliveStreamTest {
     renew(LongStream.rangeClosed(1, 10_000).toArray());
     stream.halfClose();
 
-    assertThat(stream.end.get(30, TimeUnit.SECONDS).isOk()).isTrue();
+    assertThat(stream.end.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).isOk()).isTrue();
     assertThat(stream.received().stream().map(LeaseKeepAliveResponse::getID))
         .isEqualTo(LongStream.rangeClosed(1, 10_000).boxed().toList());
   }

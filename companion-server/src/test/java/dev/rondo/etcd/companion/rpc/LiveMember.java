@@ -1,5 +1,7 @@
 package dev.rondo.etcd.companion.rpc;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
+
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.consensus.Configuration;
 import dev.rondo.etcd.companion.consensus.Consensus;
@@ -84,7 +86,7 @@ final class LiveMember implements AutoCloseable {
     // It waits for the leader.
     engine
         .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("first")).build())
-        .get(30, TimeUnit.SECONDS);
+        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
   }
 
   private Consensus consensus(StateMachine machine) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.sun.management.OperatingSystemMXBean;
 import dev.rondo.etcd.companion.storage.Change;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.Event;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A watch on each of ten thousand keys and one on all of them, under writes at full speed. */
 @Timeout(300)
+@Slow
 class ManyWatchesTest {
   private static final ByteString OPEN = ByteString.copyFrom(new byte[1]);
   private static final int KEYS = 10_000;

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.rpc;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -177,7 +178,7 @@ class MemberInterceptorTest {
   }
 
   private static String end(StreamClient<?, ?> stream) throws Exception {
-    Status status = stream.end.get(10, TimeUnit.SECONDS);
+    Status status = stream.end.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     return status.getCode() + ": " + status.getDescription();
   }
 }

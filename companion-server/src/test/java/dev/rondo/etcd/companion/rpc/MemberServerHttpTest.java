@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.rpc;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -57,7 +58,7 @@ class MemberServerHttpTest {
   void passesTheAuthorizationHeaderAsTheToken() throws Exception {
     send(WATCH);
 
-    assertThat(watch.token.get(30, TimeUnit.SECONDS)).isEqualTo("abc.7");
+    assertThat(watch.token.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("abc.7");
   }
 
   @Test
@@ -99,7 +100,7 @@ class MemberServerHttpTest {
     response.complete(PutResponse.getDefaultInstance());
 
     assertThat(busy.getInputStream()).asString(US_ASCII).startsWith("HTTP/1.1 200");
-    stopped.get(30, TimeUnit.SECONDS);
+    stopped.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
   }
 
   /** Takes both event loops through many rounds. */

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.rpc;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -58,7 +59,7 @@ class MemberServerTest {
   @Test
   void holdsCallsWhilePausedAndAnswersThemAfterwards() throws Exception {
     var channel = ours.client();
-    put(channel).get(10, TimeUnit.SECONDS);
+    put(channel).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
 
     ours.server.pause();
     var held = put(channel);
@@ -66,7 +67,7 @@ class MemberServerTest {
     assertThat(ours.services.requests).hasSize(1);
     ours.server.resume();
 
-    held.get(10, TimeUnit.SECONDS);
+    held.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
   }
 
   @Test
@@ -82,7 +83,7 @@ class MemberServerTest {
     assertSilent(held);
     ours.server.resume();
 
-    held.get(10, TimeUnit.SECONDS);
+    held.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
   }
 
   @Test
@@ -100,7 +101,7 @@ class MemberServerTest {
     ours.server.resume();
 
     awaitPong(socket.getInputStream());
-    held.get(10, TimeUnit.SECONDS);
+    held.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
   }
 
   @Test
@@ -167,7 +168,7 @@ class MemberServerTest {
 
     ours.server.kill();
 
-    assertThatThrownBy(() -> call.get(10, TimeUnit.SECONDS))
+    assertThatThrownBy(() -> call.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
         .isInstanceOf(ExecutionException.class)
         .hasMessageContaining("UNAVAILABLE");
   }
@@ -184,7 +185,7 @@ class MemberServerTest {
       }
       assertThatThrownBy(ours::socket).isInstanceOf(ConnectException.class);
       ours.begin();
-      put(ours.client()).get(10, TimeUnit.SECONDS);
+      put(ours.client()).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     assertThat(ours.port()).isEqualTo(port);
@@ -213,8 +214,8 @@ class MemberServerTest {
         .untilAsserted(() -> assertThatThrownBy(ours::socket).isInstanceOf(ConnectException.class));
     answer.complete(PutResponse.getDefaultInstance());
 
-    call.get(10, TimeUnit.SECONDS);
-    stopping.get(10, TimeUnit.SECONDS);
+    call.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    stopping.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
   }
 
   @Test
@@ -225,7 +226,8 @@ class MemberServerTest {
 
     ours.server.stop(Duration.ofMillis(100));
 
-    assertThatThrownBy(() -> call.get(10, TimeUnit.SECONDS)).hasMessageContaining("UNAVAILABLE");
+    assertThatThrownBy(() -> call.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        .hasMessageContaining("UNAVAILABLE");
   }
 
   @Test

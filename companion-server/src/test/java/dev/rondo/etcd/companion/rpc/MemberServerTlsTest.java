@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.rpc;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -108,7 +109,8 @@ class MemberServerTlsTest {
         .isInstanceOf(TimeoutException.class);
     ours.server.resume();
 
-    assertThat(held.get(10, TimeUnit.SECONDS)).isEqualTo(PutResponse.getDefaultInstance());
+    assertThat(held.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        .isEqualTo(PutResponse.getDefaultInstance());
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.rondo.etcd.companion.error.EtcdError;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.wire.ClusterGrpc;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Sends each bad request to this server and to every etcd of the run. */
+@Slow
 class RefusalsTest {
   private static final String OK = "";
   private static final Map<EtcdCluster, ManagedChannel> etcds = new LinkedHashMap<>();

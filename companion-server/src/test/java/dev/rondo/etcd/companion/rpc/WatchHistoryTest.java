@@ -6,6 +6,7 @@ import static dev.rondo.etcd.companion.rpc.Watched.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.Event;
 import dev.rondo.etcd.wire.KeyValue;
 import dev.rondo.etcd.wire.RequestOp;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * clients read in fits and starts: each hears the history as a plain list of all writes has it.
  */
 @Timeout(300)
+@Slow
 class WatchHistoryTest {
   private static final ByteString OPEN = ByteString.copyFrom(new byte[1]);
   private static final int KEYS = 30;

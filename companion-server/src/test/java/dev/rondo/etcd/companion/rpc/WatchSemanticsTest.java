@@ -6,6 +6,7 @@ import static dev.rondo.etcd.companion.rpc.Watched.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.wire.Event;
 import dev.rondo.etcd.wire.KeyValue;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("backends")
 @Timeout(60)
+@Slow
 class WatchSemanticsTest {
   private static final ByteString OPEN = ByteString.copyFrom(new byte[1]);
   private static final int FRAGMENT_BYTES = 2 * 1024 * 1024;

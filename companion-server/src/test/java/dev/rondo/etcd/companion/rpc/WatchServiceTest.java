@@ -1,12 +1,14 @@
 package dev.rondo.etcd.companion.rpc;
 
 import static dev.rondo.etcd.companion.rpc.Watched.utf8;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.error.EtcdError;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.WatchGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What concerns the companion alone: its streams, their memory and their end. */
 @Timeout(120)
+@Slow
 class WatchServiceTest {
   private static final ByteString OPEN = ByteString.copyFrom(new byte[1]);
 
@@ -210,7 +213,7 @@ class WatchServiceTest {
         new Metadata());
     call.request(1);
     call.sendMessage(message);
-    return ended.orTimeout(20, TimeUnit.SECONDS);
+    return ended.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS);
   }
 
   private static final class Raw implements MethodDescriptor.Marshaller<byte[]> {

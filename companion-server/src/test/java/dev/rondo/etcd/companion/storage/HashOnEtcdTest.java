@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.error.EtcdErrorException;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdVersion;
 import dev.rondo.etcd.wire.CompactionRequest;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The hash is that of etcd after the same operations. */
+@Slow
 class HashOnEtcdTest {
   private static final EtcdVersion KEEPS_HASHES_OF_COMPACTIONS = new EtcdVersion(3, 5, 5);
 

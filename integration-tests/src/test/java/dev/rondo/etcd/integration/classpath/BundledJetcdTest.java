@@ -3,6 +3,7 @@ package dev.rondo.etcd.integration.classpath;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.integration.FullRun;
+import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.io.File;
@@ -14,17 +15,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests class paths on which jetcd is inside another jar, where no exclusion of it helps. */
 @Timeout(300)
-@DisabledIfSystemProperty(
-    named = "rondo.ci",
-    matches = "false",
-    disabledReason = "needs the libraries of other applications (mvn verify -Pci)")
+@CiOnly
 class BundledJetcdTest {
   private static final String ON_RONDO = ClientProgram.LAST_WORDS + " with dev.rondo.";
   private static final String ON_JETCD = ClientProgram.LAST_WORDS + " with io.etcd.";

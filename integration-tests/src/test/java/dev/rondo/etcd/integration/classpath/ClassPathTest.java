@@ -6,6 +6,7 @@ import dev.rondo.etcd.integration.JavaProgram;
 import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.UserAgents;
 import dev.rondo.etcd.testing.Certificates;
+import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Closing;
 import dev.rondo.etcd.testing.DnsRecords;
 import dev.rondo.etcd.testing.DnsServer;
@@ -34,7 +35,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -49,10 +49,7 @@ import org.slf4j.LoggerFactory;
  * libraries. {@code docs/guide/troubleshooting.md} has the same table.
  */
 @Timeout(300)
-@DisabledIfSystemProperty(
-    named = "rondo.ci",
-    matches = "false",
-    disabledReason = "needs the libraries of other applications (mvn verify -Pci)")
+@CiOnly
 class ClassPathTest {
   /** The applications of every run. The others run only in full length. */
   private static final Set<HostApplication> ALWAYS =

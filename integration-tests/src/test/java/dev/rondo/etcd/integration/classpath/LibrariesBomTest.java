@@ -2,6 +2,7 @@ package dev.rondo.etcd.integration.classpath;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.testing.CiOnly;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,10 +25,7 @@ class LibrariesBomTest {
   }
 
   @Test
-  @DisabledIfSystemProperty(
-      named = "rondo.ci",
-      matches = "false",
-      disabledReason = "needs the libraries of other applications (mvn verify -Pci)")
+  @CiOnly
   void anApplicationWithoutOtherLibrariesGetsTheSameVersionsAsWithoutIt() throws Exception {
     MavenProject project = MavenProject.of(List.of());
 

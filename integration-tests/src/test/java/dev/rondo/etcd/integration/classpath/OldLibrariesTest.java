@@ -2,6 +2,7 @@ package dev.rondo.etcd.integration.classpath;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.io.File;
@@ -13,17 +14,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what an application with old libraries is told, and that the advice helps. */
 @Timeout(300)
-@DisabledIfSystemProperty(
-    named = "rondo.ci",
-    matches = "false",
-    disabledReason = "needs the libraries of other applications (mvn verify -Pci)")
+@CiOnly
 class OldLibrariesTest {
   /** Names gRPC 1.47, Netty 4.1.78 and protobuf 3.19 nearer than Rondo names its own. */
   private static final MavenProject OLD = MavenProject.of(List.of("io.vertx:vertx-grpc:4.3.2"));

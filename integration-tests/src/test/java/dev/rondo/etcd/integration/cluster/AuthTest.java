@@ -219,10 +219,7 @@ class AuthTest {
       assertThat(code(() -> alice.kv().put("a/1", "y"))).isEqualTo(Code.AUTH_FAILED);
 
       root.auth().changePassword(ALICE, ALICE_PASSWORD);
-      await()
-          .atMost(ofSeconds(10))
-          .ignoreExceptions()
-          .until(() -> alice.kv().put("a/1", "y") != null);
+      await().ignoreExceptions().until(() -> alice.kv().put("a/1", "y") != null);
       root.auth().deleteUser(ALICE);
       assertThat(code(() -> alice.kv().put("a/1", "z"))).isEqualTo(Code.AUTH_FAILED);
     }
@@ -325,7 +322,7 @@ class AuthTest {
       lease.onStateChange(status -> changes.add(status.state()));
       alice.kv().put("a/here", "x", put -> put.lease(lease.id()));
 
-      await().atMost(ofSeconds(20)).during(ofSeconds(3)).until(changes::isEmpty);
+      await().during(ofSeconds(3)).until(changes::isEmpty);
       assertThat(alice.leases().timeToLiveWithKeys(lease.id()).orElseThrow().keys()).hasSize(1);
       lease.close();
       assertThat(alice.kv().get("a/here")).isEmpty();
@@ -375,7 +372,7 @@ class AuthTest {
       member.stop();
       member.restart();
       member.awaitReady();
-      await().atMost(ofSeconds(20)).until(() -> isConnectedToAll(alice));
+      await().until(() -> isConnectedToAll(alice));
 
       var calls =
           IntStream.range(0, 200).mapToObj(i -> alice.kv().async().put("a/" + i, "y")).toList();

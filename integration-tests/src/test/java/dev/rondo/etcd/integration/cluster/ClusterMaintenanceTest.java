@@ -250,7 +250,7 @@ class ClusterMaintenanceTest {
     etcd.followers().forEach(EtcdMember::kill);
     EtcdMember alone =
         etcd.members().stream().filter(EtcdMember::isRunning).findAny().orElseThrow();
-    await().atMost(Duration.ofSeconds(30)).until(() -> alone.status().getLeader() == 0);
+    await().until(() -> alone.status().getLeader() == 0);
 
     Endpoint endpoint = Endpoint.parse(alone.endpoint());
     MemberStatus status = maintenance.status(endpoint);

@@ -77,7 +77,7 @@ class ClusterTest {
     etcd.followers().forEach(EtcdMember::kill);
     EtcdMember alone =
         etcd.members().stream().filter(EtcdMember::isRunning).findAny().orElseThrow();
-    await().atMost(Duration.ofSeconds(30)).until(() -> alone.status().getLeader() == 0);
+    await().until(() -> alone.status().getLeader() == 0);
 
     List<Member> list = cluster.listLocally();
     var thrown =
@@ -99,7 +99,6 @@ class ClusterTest {
     etcd.join("m3", peerUrl);
     List<Member> members =
         await()
-            .atMost(Duration.ofSeconds(30))
             .ignoreExceptionsMatching(
                 e -> e instanceof EtcdException failure && failure.code() == Code.LEARNER_NOT_READY)
             .until(() -> cluster.promote(learner), list -> true);

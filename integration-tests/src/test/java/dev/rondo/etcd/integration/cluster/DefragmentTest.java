@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.cluster;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -130,8 +131,8 @@ class DefragmentTest {
         await().during(Duration.ofSeconds(2)).until(() -> AllConnected.of(client.connection()));
         member.resume();
 
-        assertThat(defragmented).succeedsWithin(Duration.ofSeconds(30));
-        assertThat(behindIt).succeedsWithin(Duration.ofSeconds(30));
+        assertThat(defragmented).succeedsWithin(PATIENCE);
+        assertThat(behindIt).succeedsWithin(PATIENCE);
         assertThat(load.stop()).filteredOn(loadCall -> !loadCall.hasSucceeded()).isEmpty();
       }
     }

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.cluster;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -194,7 +195,7 @@ class GuardedMembersTest {
       await().untilAsserted(() -> assertThat(served(root, cluster.leader())).isEqualTo(WRITES));
 
       old.restart();
-      cluster.awaitHealthy(Duration.ofSeconds(30));
+      cluster.awaitHealthy(PATIENCE);
     }
   }
 }

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests companion members that join a running cluster, and learners. */
 @Timeout(180)
 class JoiningTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration LONG_WAIT = Duration.ofSeconds(60);
   private static final int KEYS = 100_000;
   private static final int KEYS_PER_TXN = 100;
 
@@ -124,7 +124,7 @@ class JoiningTest {
       var tooSoon = statusOf(() -> wire.cluster().memberPromote(promote));
       learner.heal();
       await()
-          .atMost(PATIENCE)
+          .atMost(LONG_WAIT)
           .ignoreExceptionsMatching(
               e -> Status.fromThrowable(e).getCode() == Status.Code.FAILED_PRECONDITION)
           .until(() -> wire.cluster().memberPromote(promote).getMembersCount() == 4);
@@ -134,9 +134,9 @@ class JoiningTest {
           .isEqualTo("etcdserver: can only promote a learner member which is in sync with leader");
       // the learner applies the entries that it has received, and gets no more of them
       learner.isolate();
-      await().atMost(PATIENCE).until(() -> keys(learner) > KEYS / 5 * 8 / 10);
+      await().atMost(LONG_WAIT).until(() -> keys(learner) > KEYS / 5 * 8 / 10);
       learner.heal();
-      await().atMost(PATIENCE).until(() -> !learner.isLearner());
+      await().atMost(LONG_WAIT).until(() -> !learner.isLearner());
       cluster.moveLeader(3);
       assertThat(cluster.leader()).isEqualTo(learner);
     }
@@ -164,7 +164,7 @@ class JoiningTest {
       // Only one voter of three is left. The learner does not count for the quorum.
       next.kill();
       await()
-          .atMost(PATIENCE)
+          .atMost(LONG_WAIT)
           .during(Duration.ofSeconds(4))
           .until(() -> cluster.members().stream().noneMatch(CompanionMember::isLeader));
     }
@@ -217,7 +217,7 @@ class JoiningTest {
   private static void awaitKeys(CompanionMember member, long count) {
     try (var wire = WireMember.of(member)) {
       await()
-          .atMost(PATIENCE)
+          .atMost(LONG_WAIT)
           .ignoreExceptionsInstanceOf(StatusRuntimeException.class)
           .until(() -> wire.countLocally().getCount() == count);
     }
@@ -265,6 +265,6 @@ class JoiningTest {
                 end.complete(Status.OK);
               }
             });
-    return end.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+    return end.orTimeout(LONG_WAIT.toSeconds(), TimeUnit.SECONDS).join();
   }
 }

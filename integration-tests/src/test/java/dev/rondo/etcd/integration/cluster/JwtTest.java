@@ -97,7 +97,7 @@ class JwtTest {
         other.kv().put("a/1", "y");
         logins.lose(true); // prevents the renewal in the background
         // this token is newer, so the token of alice has expired as well
-        await().atMost(ofSeconds(20)).until(() -> isRefused(other));
+        await().until(() -> isRefused(other));
         logins.lose(false);
       }
       int before = logins.count();

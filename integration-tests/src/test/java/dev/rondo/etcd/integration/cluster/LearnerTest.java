@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.cluster;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -37,7 +38,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("dev.rondo.etcd.integration.Lengths#backends")
 @Timeout(120)
 class LearnerTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int CALLS_PER_MEMBER = 20;
 
   @Parameter EtcdBackend backend;
@@ -121,7 +121,6 @@ class LearnerTest {
 
   private static void promote(Etcd client, MemberId learner) {
     await()
-        .atMost(PATIENCE)
         .ignoreExceptionsMatching(
             e -> e instanceof EtcdException failure && failure.code() == Code.LEARNER_NOT_READY)
         .until(() -> client.cluster().promote(learner), list -> true);

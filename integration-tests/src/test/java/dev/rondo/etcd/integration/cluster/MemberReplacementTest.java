@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("dev.rondo.etcd.integration.Lengths#backends")
 @Timeout(600)
 class MemberReplacementTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration LONG_WAIT = Duration.ofSeconds(60);
 
   /** How long the cluster may be without a leader when one is removed. */
   private static final Duration ELECTION = Duration.ofSeconds(2);
@@ -108,14 +108,14 @@ class MemberReplacementTest {
       MemberId leader = id(cluster.leader());
       URI peerUrl = URI.create(cluster.newPeerUrl());
 
-      Member joined = etcd.cluster().replace(leader, peerUrl, PATIENCE, operator(cluster));
+      Member joined = etcd.cluster().replace(leader, peerUrl, LONG_WAIT, operator(cluster));
 
       assertThat(steps()).containsExactly("MemberAdded", "Promoted", "Removed");
       assertThat(events).hasAtLeastOneElementOfType(CatchingUp.class);
       assertThat(joined.peerUrls()).containsExactly(peerUrl);
       assertThat(voters(cluster)).hasSize(3).contains(joined).noneMatch(m -> m.id().equals(leader));
       assertThat(id(cluster.awaitLeader())).isEqualTo(joined.id());
-      assertThat(etcd.cluster().replace(leader, peerUrl, PATIENCE, events::add)).isEqualTo(joined);
+      assertThat(etcd.cluster().replace(leader, peerUrl, LONG_WAIT, events::add)).isEqualTo(joined);
     }
   }
 
@@ -130,7 +130,7 @@ class MemberReplacementTest {
                 .build()) {
       URI peerUrl = URI.create(cluster.newPeerUrl());
 
-      etcd.cluster().replace(id(cluster.member(0)), peerUrl, PATIENCE, operator(cluster));
+      etcd.cluster().replace(id(cluster.member(0)), peerUrl, LONG_WAIT, operator(cluster));
 
       assertThat(steps()).containsExactly("MemberAdded", "Promoted", "Removed");
     }
@@ -144,7 +144,7 @@ class MemberReplacementTest {
       Consumer<MembershipEvent> awaitsEnd =
           event -> {
             if (event instanceof MembershipEvent.Removed) {
-              await().atMost(PATIENCE).until(() -> !old.isServing());
+              await().atMost(LONG_WAIT).until(() -> !old.isServing());
             }
           };
 
@@ -153,7 +153,7 @@ class MemberReplacementTest {
               .replace(
                   id(old),
                   URI.create(cluster.newPeerUrl()),
-                  PATIENCE,
+                  LONG_WAIT,
                   operator(cluster).andThen(awaitsEnd));
 
       assertThat(voters(cluster)).containsExactly(joined);
@@ -169,7 +169,8 @@ class MemberReplacementTest {
       dead.kill();
 
       Member joined =
-          etcd.cluster().replace(id, URI.create(cluster.newPeerUrl()), PATIENCE, operator(cluster));
+          etcd.cluster()
+              .replace(id, URI.create(cluster.newPeerUrl()), LONG_WAIT, operator(cluster));
 
       assertThat(steps()).containsExactlyInAnyOrder("MemberAdded", "Promoted", "Removed");
       assertThat(voters(cluster)).hasSize(3).contains(joined).noneMatch(m -> m.id().equals(id));
@@ -200,7 +201,8 @@ class MemberReplacementTest {
       assertThat(down).hasMessageContaining("does not respond");
       assertThat(voters(cluster)).hasSize(1);
       learner.restart();
-      assertThat(etcd.cluster().promoteWhenInSync(id, PATIENCE, events::add).isLearner()).isFalse();
+      assertThat(etcd.cluster().promoteWhenInSync(id, LONG_WAIT, events::add).isLearner())
+          .isFalse();
       assertThat(voters(cluster)).hasSize(2);
     }
   }
@@ -225,7 +227,7 @@ class MemberReplacementTest {
             }
           };
 
-      etcd.cluster().replace(leaving, URI.create(cluster.newPeerUrl()), PATIENCE, unlucky);
+      etcd.cluster().replace(leaving, URI.create(cluster.newPeerUrl()), LONG_WAIT, unlucky);
 
       assertThat(steps()).containsExactly("MemberAdded", "Promoted", "Removed");
       assertThat(events)
@@ -279,7 +281,7 @@ class MemberReplacementTest {
     replaceAndDie(cluster, old, peerUrl, step);
     startIfAdded(cluster, peerUrl);
     try (Etcd next = connect(cluster)) {
-      Member joined = next.cluster().replace(old, peerUrl, PATIENCE, operator(cluster));
+      Member joined = next.cluster().replace(old, peerUrl, LONG_WAIT, operator(cluster));
 
       // a member of etcd 3.4 may list the old one for a moment
       await()
@@ -302,7 +304,7 @@ class MemberReplacementTest {
           .replace(
               old,
               peerUrl,
-              PATIENCE,
+              LONG_WAIT,
               event -> {
                 if (step < steps.size() && steps.get(step).isInstance(event)) {
                   throw new Killed();

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("dev.rondo.etcd.integration.Lengths#backends")
 @Timeout(180)
 class MemberSyncTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(40);
+  private static final Duration LONG_WAIT = Duration.ofSeconds(40);
   private static final Duration SEVERAL_SYNCS = Duration.ofSeconds(4);
 
   @Parameter EtcdBackend backend;
@@ -52,7 +52,7 @@ class MemberSyncTest {
   /** Waits until the connection has exactly these endpoints and is connected to all of them. */
   private static void awaitConnected(Connection connection, List<String> urls) {
     await()
-        .atMost(PATIENCE)
+        .atMost(LONG_WAIT)
         .untilAsserted(
             () -> {
               assertThat(endpoints(connection)).containsExactlyInAnyOrderElementsOf(urls);
@@ -67,7 +67,7 @@ class MemberSyncTest {
 
   private static void promote(ClusterClient cluster, MemberId learner) {
     await()
-        .atMost(PATIENCE)
+        .atMost(LONG_WAIT)
         .ignoreExceptionsMatching(
             e -> e instanceof EtcdException failure && failure.code() == Code.LEARNER_NOT_READY)
         .until(() -> cluster.promote(learner), list -> true);
@@ -88,12 +88,12 @@ class MemberSyncTest {
       awaitConnected(connection, etcd.endpoints());
 
       await()
-          .atMost(PATIENCE)
+          .atMost(LONG_WAIT)
           // etcd refuses until its members have been connected for 5 s
           .ignoreExceptionsInstanceOf(EtcdException.class)
           .until(() -> cluster.remove(added), list -> true);
       await()
-          .atMost(PATIENCE)
+          .atMost(LONG_WAIT)
           .untilAsserted(
               () ->
                   assertThat(endpoints(connection)).containsExactlyInAnyOrderElementsOf(founders));
@@ -115,7 +115,7 @@ class MemberSyncTest {
       awaitUnchanged(connection, voters); // not started yet
       EtcdMember joined = etcd.join("m3", peerUrl);
       await()
-          .atMost(PATIENCE)
+          .atMost(LONG_WAIT)
           .until(
               () ->
                   cluster.list().stream()
@@ -131,7 +131,7 @@ class MemberSyncTest {
   private static void awaitUnchanged(Connection connection, List<String> urls) {
     await()
         .during(SEVERAL_SYNCS)
-        .atMost(PATIENCE)
+        .atMost(LONG_WAIT)
         .untilAsserted(
             () -> assertThat(endpoints(connection)).containsExactlyInAnyOrderElementsOf(urls));
   }
@@ -143,7 +143,7 @@ class MemberSyncTest {
       try (Connection connection = following(Optional::of).endpoints(direct(etcd)).build()) {
         KvClient kv = KvClient.over(connection);
         await()
-            .atMost(PATIENCE)
+            .atMost(LONG_WAIT)
             .untilAsserted(
                 () ->
                     assertThat(endpoints(connection))

@@ -21,7 +21,6 @@ import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -37,7 +36,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("dev.rondo.etcd.integration.Guarded#processes")
 @Timeout(120)
 class NewClusterIdTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   @Parameter EtcdBackend backend;
   @TempDir Path folder;
@@ -59,7 +57,7 @@ class NewClusterIdTest {
   }
 
   private void requireFollowed(Etcd client, KeyCache cache) {
-    await().atMost(PATIENCE).until(() -> AllConnected.of(client.connection()));
+    await().until(() -> AllConnected.of(client.connection()));
     await()
         .untilAsserted(
             () -> assertThat(events).filteredOn(ClusterChanged.class::isInstance).hasSize(1));
@@ -67,7 +65,7 @@ class NewClusterIdTest {
     assertThat(cache.awaitRevision(put.header().revision()).map().values())
         .containsExactlyElementsOf(client.kv().get(KeyRange.all(), get -> {}).kvs())
         .hasSize(2);
-    await().atMost(PATIENCE).until(() -> heard.told().contains("later=written"));
+    await().until(() -> heard.told().contains("later=written"));
     assertThat(heard.events()).filteredOn(WatchEvent.Resynced.class::isInstance).hasSize(1);
   }
 
@@ -104,9 +102,7 @@ class NewClusterIdTest {
       cluster.restoreWithNewIds(backup);
 
       EndpointStatus first = client.connection().endpoints().get(0);
-      await()
-          .atMost(PATIENCE)
-          .until(() -> mismatch(client.connection().endpoints().get(0)).isPresent());
+      await().until(() -> mismatch(client.connection().endpoints().get(0)).isPresent());
       assertThat(mismatch(client.connection().endpoints().get(0)).orElseThrow().reason())
           .contains("it is accepted once all endpoints report it; still missing:")
           .contains(missing.endpoint());
@@ -137,9 +133,7 @@ class NewClusterIdTest {
       cluster.restoreWithNewIds(backup(cluster, client));
 
       requireFollowed(client, cache);
-      await()
-          .atMost(PATIENCE)
-          .until(() -> mismatch(careful.connection().endpoints().get(0)).isPresent());
+      await().until(() -> mismatch(careful.connection().endpoints().get(0)).isPresent());
       assertThat(mismatch(careful.connection().endpoints().get(0)).orElseThrow().reason())
           .contains("allowNewCluster lets a single endpoint change its cluster");
     }

@@ -126,7 +126,6 @@ class OtherClusterTest {
           .hasMessageContaining(failure.reason());
       await() // the client keeps retrying this endpoint
           .during(Duration.ofSeconds(2))
-          .atMost(Duration.ofSeconds(10))
           .untilAsserted(
               () ->
                   assertThat(events)

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.cluster;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,7 +21,6 @@ import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -38,7 +38,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("clusters")
 @Timeout(120)
 class RestoreTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final KeyRange RANGE = KeyRange.prefix("k");
 
   private final EtcdCluster cluster;
@@ -89,7 +88,6 @@ class RestoreTest {
 
   private void requireAsStored(KeyCache cache) {
     await()
-        .atMost(PATIENCE)
         .untilAsserted(
             () -> assertThat(cache.snapshot().map().values()).containsExactlyElementsOf(stored()));
     PutResult put = client.kv().put("k4", "after");
@@ -107,7 +105,7 @@ class RestoreTest {
 
     cluster.restore(backup);
 
-    await().atMost(PATIENCE).until(() -> !resynced().isEmpty());
+    await().until(() -> !resynced().isEmpty());
     assertThat(resynced()).singleElement().satisfies(all -> assertThat(all.kvs()).hasSize(2));
     assertThat(resynced().get(0).kvs()).containsExactlyElementsOf(stored());
     await().until(() -> watch.revision().compareTo(last) < 0);

@@ -101,10 +101,7 @@ class RollingRestartTest {
     }
     long to = System.nanoTime();
     member.restart();
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .pollInterval(Duration.ofMillis(20))
-        .until(member::isServing);
+    await().pollInterval(Duration.ofMillis(20)).until(member::isServing);
     return new Cut(member, from, to);
   }
 

@@ -18,7 +18,6 @@ import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -119,7 +118,7 @@ class SnapshotTest {
       etcd.followers().forEach(EtcdMember::kill);
       EtcdMember alone =
           etcd.members().stream().filter(EtcdMember::isRunning).findAny().orElseThrow();
-      await().atMost(Duration.ofSeconds(30)).until(() -> alone.status().getLeader() == 0);
+      await().until(() -> alone.status().getLeader() == 0);
 
       Snapshot snapshot =
           client

@@ -2,6 +2,7 @@ package dev.rondo.etcd.integration.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.testing.CiOnly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that programs written for the released versions still compile and run, as far as signatures
  * tell.
  */
+@CiOnly
 class CompatibilityTest {
   private static final Path TODAY = Path.of("..");
 

@@ -3,6 +3,7 @@ package dev.rondo.etcd.integration.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.integration.classpath.JetcdJars;
+import dev.rondo.etcd.testing.CiOnly;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,15 +11,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that {@code jetcd-over-rondo} has the public classes of jetcd, and is not larger. */
-@DisabledIfSystemProperty(
-    named = "rondo.ci",
-    matches = "false",
-    disabledReason = "needs the libraries of other applications (mvn verify -Pci)")
+@CiOnly
 class JetcdSignaturesTest {
   @ParameterizedTest
   @ValueSource(strings = {JetcdJars.VERSION, "0.7.7"})

@@ -7,11 +7,11 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.integration.JavaProgram;
+import dev.rondo.etcd.testing.CiOnly;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -32,8 +32,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(120)
 @ParameterizedClass(name = "{0}")
 @MethodSource("versions")
+@CiOnly
 class ReleasedProgramsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final List<String> EXAMPLES =
       List.of("quick-start", "leader", "observability", "etcd-3.4");
 
@@ -119,7 +119,7 @@ class ReleasedProgramsTest {
                 command("leader/target/lib", "leader.Candidate", "a", cluster.endpoints().get(0)))
             .start();
     try {
-      await().atMost(PATIENCE).untilAsserted(() -> assertThat(etcd.kv().get("steps")).isPresent());
+      await().untilAsserted(() -> assertThat(etcd.kv().get("steps")).isPresent());
     } finally {
       candidate.destroyForcibly();
     }

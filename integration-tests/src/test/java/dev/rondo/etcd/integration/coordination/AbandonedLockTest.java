@@ -39,7 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests locks whose holder or contender gives up, or is cut off. */
 class AbandonedLockTest {
-  private static final Duration LONG = ofSeconds(30);
+  /** Longer than a test waits, and shorter than the lease of a lock. */
+  private static final Duration LONG = ofSeconds(50);
 
   private static Code code(Runnable call) {
     return catchThrowableOfType(EtcdException.class, call::run).code();

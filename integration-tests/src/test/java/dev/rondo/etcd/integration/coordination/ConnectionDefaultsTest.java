@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.coordination;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -43,7 +44,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass
 @MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
 class ConnectionDefaultsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final SingleMember member;
   private final String name;

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.coordination;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -40,7 +41,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("dev.rondo.etcd.integration.SingleMember#ofOne")
 @Timeout(120)
 class CopiedProcessTest {
-  private static final Duration PATIENCE = ofSeconds(30);
 
   @RegisterExtension final CapturedLog log = new CapturedLog();
   @Parameter SingleMember given;
@@ -114,7 +114,7 @@ class CopiedProcessTest {
 
     HeldLock own = original.coordination().with(session).lock(name + "/own").acquire(PATIENCE);
 
-    await().atMost(PATIENCE).until(() -> log.text().contains("a copy of this process"));
+    await().until(() -> log.text().contains("a copy of this process"));
     await()
         .untilAsserted(
             () ->
@@ -139,11 +139,11 @@ class CopiedProcessTest {
       given.kv().put(old, "");
       held.close();
       looks.reset();
-      await().atMost(PATIENCE).until(() -> looks.count() >= 3); // two have ended
+      await().until(() -> looks.count() >= 3); // two have ended
 
       given.kv().put(old, "", put -> put.lease(session.lease()));
 
-      await().atMost(PATIENCE).until(() -> given.kv().get(old).isEmpty());
+      await().until(() -> given.kv().get(old).isEmpty());
       assertThat(session.isAlive()).isTrue();
     }
   }

@@ -48,9 +48,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(600)
 class DeletedKeysUnderFaultsTest {
   private static final Duration TTL = Duration.ofMinutes(2);
-  private static final Duration PATIENCE = ofSeconds(40);
+  private static final Duration LONG_WAIT = ofSeconds(40);
   private static final ConditionFactory SOON =
-      await().pollInterval(ofMillis(2)).pollInSameThread().atMost(PATIENCE);
+      await().pollInterval(ofMillis(2)).pollInSameThread().atMost(LONG_WAIT);
 
   @Parameter EtcdBackend backend;
 
@@ -88,7 +88,7 @@ class DeletedKeysUnderFaultsTest {
   }
 
   private static KvClient patient(KvClient kv) {
-    return kv.with(call -> call.timeout(PATIENCE).idempotent(true));
+    return kv.with(call -> call.timeout(LONG_WAIT).idempotent(true));
   }
 
   /** Returns for how long both believed that they hold, each time that the former made no call. */
@@ -99,7 +99,7 @@ class DeletedKeysUnderFaultsTest {
             other.coordination().withTtl(TTL).lock("lock"));
     KvClient cleaner = patient(other.kv());
     List<Duration> overlaps = new ArrayList<>();
-    HeldLock held = locks.get(0).acquire(PATIENCE);
+    HeldLock held = locks.get(0).acquire(LONG_WAIT);
     for (int round = 1; !isStopping; round++) {
       HeldLock former = held;
       KvClient guarded = patient(former.kv());
@@ -108,7 +108,7 @@ class DeletedKeysUnderFaultsTest {
       assertThat(former.isHeld()).as("no fault takes the lock away").isTrue();
 
       cleaner.get(KeyRange.prefix("lock/")).kvs().forEach(kv -> cleaner.delete(kv.key()));
-      held = locks.get(round % 2).acquire(PATIENCE);
+      held = locks.get(round % 2).acquire(LONG_WAIT);
 
       long start = System.nanoTime();
       if (round % 3 == 1) {
@@ -129,7 +129,7 @@ class DeletedKeysUnderFaultsTest {
   private int takeNamesAway(Etcd one, Etcd other) {
     List<SelfHealingLease> rivals =
         Stream.of(one, other)
-            .map(etcd -> etcd.leases().with(call -> call.timeout(PATIENCE)).selfHealing(TTL))
+            .map(etcd -> etcd.leases().with(call -> call.timeout(LONG_WAIT)).selfHealing(TTL))
             .toList();
     KvClient cleaner = patient(other.kv());
     int rounds = 0;

@@ -10,6 +10,7 @@ import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Lock;
 import dev.rondo.etcd.testing.RequestCounter;
+import dev.rondo.etcd.testing.Timed;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -71,9 +72,11 @@ class LockCostTest {
 
       // one to join the queue, one when the predecessor has left, one to release
       assertThat(calls.count() - gets.count()).isEqualTo(3 * WAITERS + 1);
-      assertThat(currentGets.count())
-          .as("only who holds for a while reads its key")
-          .isLessThan(WAITERS / 10);
+      Timed.check(
+          () ->
+              assertThat(currentGets.count())
+                  .as("only who holds for a while reads its key")
+                  .isLessThan(WAITERS / 10));
       assertThat((long) checksWhileWaiting)
           .as("on old versions of etcd, the waiters' watches share ten reads a second")
           .isLessThanOrEqualTo(1 + waited.dividedBy(Duration.ofMillis(100)));

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.coordination;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -34,7 +35,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass
 @MethodSource("dev.rondo.etcd.integration.SharedCluster#ofThree")
 class LockTest {
-  private static final Duration LONG = ofSeconds(30);
+  /** Longer than a test waits, and shorter than the lease of a lock. */
+  private static final Duration LONG = ofSeconds(50);
 
   @Parameter SharedCluster given;
   private Etcd etcd;
@@ -281,7 +283,7 @@ class LockTest {
     etcd.leases().revoke(session.lease());
 
     assertThat(waiter)
-        .failsWithin(ofSeconds(10))
+        .failsWithin(PATIENCE)
         .withThrowableThat()
         .havingCause()
         .isInstanceOf(EtcdException.class);

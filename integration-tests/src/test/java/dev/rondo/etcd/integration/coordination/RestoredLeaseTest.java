@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.coordination;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -14,7 +15,6 @@ import dev.rondo.etcd.lease.SelfHealingLease;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
 @Timeout(120)
 class RestoredLeaseTest {
-  private static final Duration PATIENCE = ofSeconds(30);
 
   @Parameter EtcdBackend backend;
   @TempDir Path folder;

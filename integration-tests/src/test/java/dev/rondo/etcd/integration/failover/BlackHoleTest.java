@@ -44,7 +44,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("dev.rondo.etcd.integration.SharedCluster#bridged")
 class BlackHoleTest {
   private static final Duration DEADLINE = Duration.ofSeconds(5);
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   /** Enough calls to reach each of two members twice. */
   private static final int CALLS = 4;
@@ -84,7 +83,7 @@ class BlackHoleTest {
   }
 
   private void awaitConnected() {
-    await().atMost(PATIENCE).until(() -> AllConnected.of(client.connection()));
+    await().until(() -> AllConnected.of(client.connection()));
   }
 
   @Test
@@ -116,7 +115,7 @@ class BlackHoleTest {
             .policy(PickPolicy.ROUND_ROBIN)
             .liveness(Duration.ofMillis(100), Duration.ofSeconds(3))
             .build()) {
-      await().atMost(PATIENCE).until(() -> AllConnected.of(patient.connection()));
+      await().until(() -> AllConnected.of(patient.connection()));
 
       a.proxy().blackhole();
       List<CompletableFuture<PutResult>> writes =

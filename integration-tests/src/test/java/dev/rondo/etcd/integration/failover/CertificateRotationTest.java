@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.failover;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -40,7 +41,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @QuietMachine
 @Timeout(180)
 class CertificateRotationTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int CALLERS_OF_A_KIND = 8;
 
   private final List<ConnectionEvent> events = new CopyOnWriteArrayList<>();
@@ -87,7 +87,6 @@ class CertificateRotationTest {
     step.take();
 
     await()
-        .atMost(PATIENCE)
         .until(
             () -> {
               for (int i = 0; i < before.size(); i++) {
@@ -98,7 +97,6 @@ class CertificateRotationTest {
               return reloads() > reloads;
             });
     await()
-        .atMost(PATIENCE)
         .until(
             () -> cluster.members().stream().allMatch(member -> member.proxy().connections() == 1));
   }
@@ -121,7 +119,7 @@ class CertificateRotationTest {
       try (EtcdCluster cluster =
               backend.cluster().members(3).tls(old).clientAuth().proxied().start();
           Etcd client = connect(cluster, trust)) {
-        await().atMost(PATIENCE).until(() -> connected(client) == 3);
+        await().until(() -> connected(client) == 3);
         List<Future<?>> calling = call(callers, client);
 
         awaitRenewal(cluster, () -> append(next.ca(), trust));
@@ -137,10 +135,12 @@ class CertificateRotationTest {
         }
 
         long now = calls.get();
-        await().atMost(PATIENCE).until(() -> calls.get() > now + 100);
+        await().until(() -> calls.get() > now + 100);
         isOver.set(true);
         for (Future<?> caller : calling) {
-          caller.get(10, TimeUnit.SECONDS); // throws the failure of a call, if there was one
+          caller.get(
+              PATIENCE.toSeconds(),
+              TimeUnit.SECONDS); // throws the failure of a call, if there was one
         }
         assertThat(events)
             .noneMatch(ConnectionEvent.Disconnected.class::isInstance)
@@ -150,7 +150,7 @@ class CertificateRotationTest {
           replace(next.ca(), old.ca());
           cluster.member(0).kill();
           cluster.member(0).restart();
-          await().atMost(PATIENCE).until(() -> connected(client) == 3);
+          await().until(() -> connected(client) == 3);
         }
       }
     } finally {

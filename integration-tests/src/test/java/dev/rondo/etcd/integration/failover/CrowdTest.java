@@ -84,7 +84,6 @@ class CrowdTest {
       long memory = usedMemory() - memoryBefore;
       cluster.members().forEach(EtcdMember::restart);
       await()
-          .atMost(Duration.ofSeconds(30))
           .pollInterval(Duration.ofMillis(20))
           .until(() -> cluster.members().stream().anyMatch(EtcdMember::isServing));
       long back = System.nanoTime();

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.failover;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -98,7 +99,7 @@ class ExhaustionTest {
         release.countDown();
 
         putAtLast(kv);
-        kv.async().get(END).get(20, TimeUnit.SECONDS);
+        kv.async().get(END).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         System.out.println("it works again");
       }
     }

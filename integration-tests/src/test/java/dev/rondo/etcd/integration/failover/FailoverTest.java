@@ -75,7 +75,7 @@ class FailoverTest {
   private static long quiet(BackgroundLoad load) {
     long start = System.nanoTime();
     Sleep.of(QUIET);
-    await().atMost(Duration.ofSeconds(30)).until(() -> load.successes() > 0);
+    await().until(() -> load.successes() > 0);
     return start;
   }
 
@@ -94,7 +94,6 @@ class FailoverTest {
     follower.awaitReady();
     long ready = System.nanoTime();
     await()
-        .atMost(Duration.ofSeconds(30))
         .until(
             () ->
                 load.calls().stream().anyMatch(loadCall -> isServedBy(loadCall, follower, ready)));

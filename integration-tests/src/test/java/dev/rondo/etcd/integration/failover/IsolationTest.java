@@ -13,10 +13,10 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.testing.Timed;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -52,7 +52,7 @@ class IsolationTest {
       EtcdMember follower = cluster.followers().get(0);
 
       follower.isolate();
-      await().atMost(Duration.ofSeconds(30)).until(() -> follower.status().getLeader() == 0);
+      await().until(() -> follower.status().getLeader() == 0);
       events.clear();
       Set<MemberId> served = new HashSet<>();
       Set<MemberId> servedLocally = new HashSet<>();
@@ -76,8 +76,9 @@ class IsolationTest {
                   assertThat(events)
                       .contains(
                           new ConnectionEvent.Rotated("get", endpoint, Code.NO_LEADER),
-                          new ConnectionEvent.Rotated("put", endpoint, Code.NO_LEADER))
-                      .noneMatch(ConnectionEvent.Disconnected.class::isInstance));
+                          new ConnectionEvent.Rotated("put", endpoint, Code.NO_LEADER)));
+      Timed.check(
+          () -> assertThat(events).noneMatch(ConnectionEvent.Disconnected.class::isInstance));
     }
   }
 
@@ -91,7 +92,7 @@ class IsolationTest {
       MemberId id = MemberId.of(isolated.id());
       assertThat(kv.get(KeyRange.key("a")).header().memberId()).isEqualTo(id);
       isolated.isolate();
-      await().atMost(Duration.ofSeconds(30)).until(() -> isolated.status().getLeader() == 0);
+      await().until(() -> isolated.status().getLeader() == 0);
 
       connection.replaceEndpoints(
           List.of(cluster.member(1).endpoint(), cluster.member(2).endpoint()));

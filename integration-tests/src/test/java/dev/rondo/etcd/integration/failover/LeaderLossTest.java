@@ -67,7 +67,6 @@ class LeaderLossTest {
       List<Long> before =
           countingWriters.stream().map(counter -> counter.acknowledged.get()).toList();
       await()
-          .atMost(Duration.ofSeconds(30))
           .until(
               () ->
                   IntStream.range(0, WRITERS)

@@ -8,6 +8,7 @@ import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.BackgroundLoad;
 import dev.rondo.etcd.integration.BackgroundLoad.LoadCall;
 import dev.rondo.etcd.integration.Lengths;
+import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * learner refuses reads with a status that differs from the errors of a cluster without a leader.
  */
 @Timeout(120)
+@QuietMachine
 class LeaderLossWithLearnerTest {
   private static final int WRITERS = 4;
 
@@ -53,7 +55,7 @@ class LeaderLossWithLearnerTest {
         leader.kill();
         cluster.awaitLeaderOtherThan(leader);
         long before = load.successes();
-        await().atMost(Duration.ofSeconds(30)).until(() -> load.successes() > before + 100);
+        await().until(() -> load.successes() > before + 100);
         List<LoadCall> calls = load.stop();
 
         Duration longest =

@@ -8,6 +8,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.Lengths;
+import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests members that allow fewer streams on a connection than the client has calls in flight. */
 @Timeout(120)
+@QuietMachine
 class LimitedStreamsTest {
   private static final int LIMIT = 20;
   private static final int PUTS = 100;

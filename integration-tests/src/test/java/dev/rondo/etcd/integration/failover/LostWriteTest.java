@@ -35,7 +35,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
 @Timeout(180)
 class LostWriteTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @Parameter EtcdBackend backend;
   @AutoClose private final Certificates certificates = Certificates.create();
@@ -97,7 +96,7 @@ class LostWriteTest {
       EtcdMember leader = cluster.awaitLeader();
       leader.stop();
       leader.restart();
-      await().atMost(PATIENCE).until(leader::isServing);
+      await().until(leader::isServing);
       awaitWrites();
     }
 
@@ -115,14 +114,14 @@ class LostWriteTest {
     var load = BackgroundLoad.start(KvClient.over(connection), name + "/", 0, writers);
     var client = new WritingClient(name, connection, load);
     clients.add(client);
-    await().atMost(PATIENCE).until(() -> AllConnected.of(connection));
+    await().until(() -> AllConnected.of(connection));
     return client;
   }
 
   private void awaitWrites() {
     for (WritingClient client : clients) {
       long before = client.load.successes();
-      await().atMost(PATIENCE).until(() -> client.load.successes() > before);
+      await().until(() -> client.load.successes() > before);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.failover;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -35,7 +36,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(120)
 class MinorityTest {
   private static final Duration DEADLINE = Duration.ofSeconds(2);
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @Parameter EtcdBackend backend;
 
@@ -93,7 +93,7 @@ class MinorityTest {
     assertThat(rawWatch.created().get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
 
     leader.isolate();
-    await().atMost(PATIENCE).until(() -> leader.status().getLeader() == 0);
+    await().until(() -> leader.status().getLeader() == 0);
     long noticed = System.nanoTime();
     assertNoLeader(() -> minority.kvUnderLeader(DEADLINE).put(RawMember.put("lost", "lost")));
     assertNoLeader(() -> minority.kvUnderLeader(DEADLINE).range(RawMember.get("key")));
@@ -141,7 +141,6 @@ class MinorityTest {
     KvClient kv = client.kv().with(call -> call.idempotent(true));
     Revision revision = kv.put("healed", "yes").header().revision();
     await()
-        .atMost(PATIENCE)
         .ignoreExceptions() // a lagging member does not have the revision yet
         .untilAsserted(
             () ->

@@ -45,14 +45,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(300)
 class NeighboursUnderFaultsTest {
   private static final Duration TTL = ofSeconds(20);
-  private static final Duration PATIENCE = ofSeconds(40);
+  private static final Duration LONG_WAIT = ofSeconds(40);
   private static final int STREAMS = 20;
   private static final int WRITERS = 3;
 
   private volatile boolean isStopping;
 
   private static KvClient patient(Etcd etcd) {
-    return etcd.kv().with(call -> call.timeout(PATIENCE));
+    return etcd.kv().with(call -> call.timeout(LONG_WAIT));
   }
 
   private static KeyRange busyKey(int writer) {
@@ -76,7 +76,7 @@ class NeighboursUnderFaultsTest {
   }
 
   private static void makeTrouble(Etcd alice, Etcd root) {
-    LeaseClient leases = alice.leases().with(call -> call.timeout(PATIENCE));
+    LeaseClient leases = alice.leases().with(call -> call.timeout(LONG_WAIT));
     LeaseId spoilt = leases.keep(leases.grant(TTL).id()).id();
     patient(root)
         .with(call -> call.idempotent(true))
@@ -112,7 +112,7 @@ class NeighboursUnderFaultsTest {
 
   private void requireUndisturbed(EtcdCluster cluster, Etcd etcd, Runnable trouble) {
     KeptLease lease = etcd.leases().keep(etcd.leases().grant(TTL).id());
-    HeldLock lock = etcd.coordination().withTtl(TTL).lock("a/lock").acquire(PATIENCE);
+    HeldLock lock = etcd.coordination().withTtl(TTL).lock("a/lock").acquire(LONG_WAIT);
     List<RecordedEvents> watches = new ArrayList<>();
     for (int i = 0; i < WRITERS; i++) {
       watches.add(new RecordedEvents());
@@ -145,7 +145,7 @@ class NeighboursUnderFaultsTest {
 
   private static void requireEachVersionOnce(RecordedEvents watch, KvClient kv, KeyRange key) {
     await()
-        .atMost(PATIENCE)
+        .atMost(LONG_WAIT)
         .untilAsserted(
             () ->
                 assertThat(watch.changes())

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.failover;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -51,8 +52,6 @@ class PartitionedMemberTest {
    */
   private static final Duration BRIEFER = Duration.ofMillis(700);
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
-
   /** Enough calls to reach each of three members three times. */
   private static final int CALLS = 9;
 
@@ -86,7 +85,7 @@ class PartitionedMemberTest {
             .grpc(GrpcTuning.builder().interceptor(attempts).build())
             .build();
     clients.add(client);
-    await().atMost(PATIENCE).until(() -> AllConnected.of(client.connection()));
+    await().until(() -> AllConnected.of(client.connection()));
     client.kv().put("key", "before");
     return client;
   }
@@ -101,7 +100,7 @@ class PartitionedMemberTest {
   }
 
   private static void awaitNotice(EtcdMember member) {
-    await().atMost(PATIENCE).until(() -> member.status().getLeader() == 0);
+    await().until(() -> member.status().getLeader() == 0);
   }
 
   private EtcdMember follower() {
@@ -286,9 +285,7 @@ class PartitionedMemberTest {
               assertThat(header.memberId()).isEqualTo(MemberId.of(member.id()));
               assertThat(header.revision()).isLessThan(written);
             });
-    await()
-        .atMost(PATIENCE)
-        .until(() -> KvCall.LOCAL_GET.of(alone.kv(), "key").revision(), written::equals);
+    await().until(() -> KvCall.LOCAL_GET.of(alone.kv(), "key").revision(), written::equals);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.failover;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -42,7 +43,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("dev.rondo.etcd.integration.SharedCluster#ofThree")
 class ShutdownTest {
   private static final Duration DEADLINE = Duration.ofSeconds(5);
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   /** Enough calls to reach each of two members three times. */
   private static final int CALLS = 6;
@@ -68,7 +68,7 @@ class ShutdownTest {
   private Etcd connect(EtcdMember... members) {
     Etcd client = Etcd.builder().endpoints(urls(members)).build();
     clients.add(client);
-    await().atMost(PATIENCE).until(() -> AllConnected.of(client.connection()));
+    await().until(() -> AllConnected.of(client.connection()));
     client.kv().put("key", "before");
     return client;
   }
@@ -221,7 +221,7 @@ class ShutdownTest {
     client.kv().delete("refused");
 
     shared.others(alone).forEach(EtcdMember::kill);
-    await().atMost(PATIENCE).until(() -> alone.status().getLeader() == 0);
+    await().until(() -> alone.status().getLeader() == 0);
     KvCall.KvCallResult put = KvCall.PUT.tried(within(Duration.ofSeconds(1), client), "refused");
     shared.others(alone).forEach(EtcdMember::restart);
     cluster.awaitHealthy(PATIENCE);

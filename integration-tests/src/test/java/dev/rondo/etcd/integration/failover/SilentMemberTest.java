@@ -185,13 +185,9 @@ class SilentMemberTest {
     silenceKind.end(follower);
     long healed = System.nanoTime();
     // A member that was frozen for long must reconnect to its peers, which may take many seconds.
-    await()
-        .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofMillis(10))
-        .atMost(Duration.ofSeconds(30))
-        .until(follower::isServing);
+    await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(10)).until(follower::isServing);
     long ready = System.nanoTime();
-    await().atMost(Duration.ofSeconds(30)).until(() -> hasServed(callers, follower, healed));
+    await().until(() -> hasServed(callers, follower, healed));
     long sound = System.nanoTime();
     long over = after(QUIET);
     List<BackgroundLoad.LoadCall> loadCalls = callers.stop();

@@ -9,6 +9,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.Lengths;
+import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.PutResult;
 import dev.rondo.etcd.kv.RangeResult;
@@ -27,8 +28,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests large responses and requests on connections that need many seconds for them. */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#backends")
+@MethodSource("dev.rondo.etcd.integration.Lengths#processes")
 @Timeout(300)
+@QuietMachine
 class SlowLineTest {
   private static final int MEGABYTE = 1_000_000;
 

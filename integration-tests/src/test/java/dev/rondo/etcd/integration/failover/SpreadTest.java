@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.failover;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,6 +8,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.kv.KvClient;
@@ -35,12 +37,8 @@ class SpreadTest {
   @Test
   void readsAreSpreadEvenlyAndWritesGoToTheLeaderUnlessRoundRobinIsChosen() {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
-        Connection byDefault = Connection.builder().endpoints(cluster.endpoints()).build();
-        Connection roundRobin =
-            Connection.builder()
-                .endpoints(cluster.endpoints())
-                .policy(PickPolicy.ROUND_ROBIN)
-                .build()) {
+        Connection byDefault = patient(cluster).build();
+        Connection roundRobin = patient(cluster).policy(PickPolicy.ROUND_ROBIN).build()) {
       MemberId leader = MemberId.of(cluster.leader().id());
       await().until(() -> AllConnected.of(byDefault) && AllConnected.of(roundRobin));
 
@@ -49,6 +47,11 @@ class SpreadTest {
       assertEven(reads(roundRobin));
       assertEven(writes(roundRobin));
     }
+  }
+
+  /** Returns settings with which a moment without CPU time takes no member out of turn. */
+  private static ConnectionBuilder<Connection> patient(EtcdCluster cluster) {
+    return Connection.builder().endpoints(cluster.endpoints()).liveness(PATIENCE, PATIENCE);
   }
 
   private static Map<MemberId, Long> reads(Connection connection) {

@@ -29,7 +29,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
 @Timeout(120)
 class SrvDiscoveryTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @Parameter EtcdBackend backend;
 
@@ -81,7 +80,6 @@ class SrvDiscoveryTest {
                           + URI.create(cluster.member(i).endpoint()).getPort())
               .toList();
       await()
-          .atMost(PATIENCE)
           .untilAsserted(
               () -> assertThat(connected(etcd)).containsExactlyInAnyOrderElementsOf(expected));
       cluster.member(0).kill();
@@ -105,7 +103,6 @@ class SrvDiscoveryTest {
                 .build()) {
       List<String> all = cluster.endpoints().stream().map(url -> named(cluster, url)).toList();
       await()
-          .atMost(PATIENCE)
           .untilAsserted(
               () -> assertThat(connected(etcd)).containsExactlyInAnyOrderElementsOf(all));
 

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.failover;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
@@ -22,6 +23,8 @@ import dev.rondo.etcd.integration.packaging.QuickStartJvm;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
+import dev.rondo.etcd.testing.CiOnly;
+import dev.rondo.etcd.testing.Timed;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
@@ -50,7 +53,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass
 @MethodSource("clusters")
 class TlsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final Duration BRIEF = Duration.ofSeconds(1);
   private static final int CALLS = 300;
 
@@ -99,7 +101,6 @@ class TlsTest {
 
   private static void awaitConnected(Etcd client, int count) {
     await()
-        .atMost(PATIENCE)
         .until(
             () ->
                 client.connection().endpoints().stream()
@@ -128,7 +129,10 @@ class TlsTest {
     long start = System.nanoTime();
     EtcdException refusal =
         catchThrowableOfType(EtcdException.class, () -> client.awaitReady(BRIEF));
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(BRIEF.multipliedBy(3));
+    Timed.check(
+        () ->
+            assertThat(Duration.ofNanos(System.nanoTime() - start))
+                .isLessThan(BRIEF.multipliedBy(3)));
     return refusal;
   }
 
@@ -137,7 +141,10 @@ class TlsTest {
     KvClient kv = client.kv().with(call -> call.timeout(BRIEF));
     long start = System.nanoTime();
     EtcdException refusal = catchThrowableOfType(EtcdException.class, () -> kv.put("a", "b"));
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(BRIEF.multipliedBy(3));
+    Timed.check(
+        () ->
+            assertThat(Duration.ofNanos(System.nanoTime() - start))
+                .isLessThan(BRIEF.multipliedBy(3)));
     return refusal;
   }
 
@@ -213,9 +220,7 @@ class TlsTest {
       Map<MemberId, Long> served = served(client);
 
       assertThat(served).containsOnlyKeys(id(wrong.member(0)), id(wrong.member(2)));
-      await()
-          .atMost(PATIENCE)
-          .until(() -> events.stream().anyMatch(Disconnected.class::isInstance));
+      await().until(() -> events.stream().anyMatch(Disconnected.class::isInstance));
       assertThat(events)
           .filteredOn(Disconnected.class::isInstance)
           .map(Disconnected.class::cast)
@@ -393,6 +398,7 @@ class TlsTest {
   }
 
   @Test
+  @CiOnly
   void httpsAloneMeansTheTrustStoreOfTheJvm(@TempDir Path folder) throws Exception {
     Path store = folder.resolve("trust.p12");
     KeyStore trust = KeyStore.getInstance("PKCS12");

@@ -40,7 +40,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * HandOvers hand-over} of its result.
  */
 class AbandonedFuturesTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private enum Ending {
     CANCEL,
@@ -177,11 +176,7 @@ class AbandonedFuturesTest {
   }
 
   private static ConditionFactory soon() {
-    return await()
-        .pollInSameThread()
-        .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofMillis(1))
-        .atMost(PATIENCE);
+    return await().pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1));
   }
 
   /** Lets all hand-overs before the one with this number pass; they count from 1. */

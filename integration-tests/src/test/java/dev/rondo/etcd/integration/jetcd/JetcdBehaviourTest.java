@@ -6,6 +6,7 @@ import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.integration.JavaProgram;
 import dev.rondo.etcd.integration.classpath.JetcdJars;
 import dev.rondo.etcd.integration.jetcd.program.BehaviourProgram;
+import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.io.File;
@@ -17,17 +18,13 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs programs that were compiled against jetcd on its jars and on ours. */
 @Timeout(300)
-@DisabledIfSystemProperty(
-    named = "rondo.ci",
-    matches = "false",
-    disabledReason = "needs the libraries of other applications (mvn verify -Pci)")
+@CiOnly
 class JetcdBehaviourTest {
   private static final Path RESOURCES = Path.of("src/test/resources/jetcd");
 

@@ -95,7 +95,7 @@ class JetcdLockTest {
   }
 
   private void awaitQueueOf(long length) {
-    await().atMost(Duration.ofSeconds(30)).until(() -> queueLength() == length);
+    await().until(() -> queueLength() == length);
   }
 
   private HeldLock holdByRondo() {
@@ -317,10 +317,7 @@ class JetcdLockTest {
 
       client.getLockClient().lock(lock, lease).get();
 
-      await()
-          .during(Duration.ofMillis(500))
-          .atMost(Duration.ofSeconds(30))
-          .until(() -> queueLength() == 1);
+      await().during(Duration.ofMillis(500)).until(() -> queueLength() == 1);
     }
   }
 

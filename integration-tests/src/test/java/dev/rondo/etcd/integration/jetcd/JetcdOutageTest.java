@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(180)
 class JetcdOutageTest {
   private static final ByteSequence KEY = ByteSequence.from("key", UTF_8);
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration LONG_WAIT = Duration.ofSeconds(90);
 
   @RegisterExtension final CapturedLog log = new CapturedLog();
 
@@ -102,7 +102,7 @@ class JetcdOutageTest {
       stayOpenFor(Duration.ofSeconds(12), calls);
       cluster.member(0).resume();
 
-      calls.forEach(call -> assertThat(call).succeedsWithin(PATIENCE));
+      calls.forEach(call -> assertThat(call).succeedsWithin(LONG_WAIT));
       assertThat(kv.get(KEY).join().getKvs().get(0).getVersion()).isEqualTo(3);
     }
   }
@@ -115,7 +115,7 @@ class JetcdOutageTest {
     }
     long leader = cluster.leader().id();
     await()
-        .atMost(PATIENCE)
+        .atMost(LONG_WAIT)
         .until(() -> kv.put(KEY, KEY).join().getHeader().getMemberId() == leader);
   }
 
@@ -130,12 +130,12 @@ class JetcdOutageTest {
       leader.blackhole();
       CompletableFuture<?> waiting = kv.put(KEY, KEY);
 
-      await().atMost(PATIENCE).until(() -> leader.accepted() > connections);
+      await().atMost(LONG_WAIT).until(() -> leader.accepted() > connections);
       kv.put(KEY, KEY).join();
       stayOpenFor(Duration.ofSeconds(4), List.of(waiting));
       leader.heal();
 
-      assertThat(waiting).succeedsWithin(PATIENCE);
+      assertThat(waiting).succeedsWithin(LONG_WAIT);
     }
   }
 
@@ -148,7 +148,7 @@ class JetcdOutageTest {
 
       cluster.leader().proxy().blackhole();
 
-      assertThat(client.getKVClient().put(KEY, KEY)).succeedsWithin(PATIENCE);
+      assertThat(client.getKVClient().put(KEY, KEY)).succeedsWithin(LONG_WAIT);
     }
   }
 
@@ -158,7 +158,7 @@ class JetcdOutageTest {
     EtcdMember last = cluster.leader();
     List<EtcdMember> others = cluster.followers();
     others.forEach(EtcdMember::kill);
-    await().atMost(PATIENCE).until(() -> last.status().getLeader() == 0);
+    await().atMost(LONG_WAIT).until(() -> last.status().getLeader() == 0);
     return others;
   }
 
@@ -228,7 +228,7 @@ class JetcdOutageTest {
 
       cluster.restoreWithNewIds(backup);
 
-      assertThat(waiting).succeedsWithin(PATIENCE);
+      assertThat(waiting).succeedsWithin(LONG_WAIT);
     }
   }
 
@@ -258,7 +258,7 @@ class JetcdOutageTest {
   private static void awaitQueueOf(long length, Client client) {
     GetOption queue = GetOption.builder().isPrefix(true).build();
     await()
-        .atMost(PATIENCE)
+        .atMost(LONG_WAIT)
         .until(() -> client.getKVClient().get(KEY, queue).join().getCount() == length);
   }
 
@@ -281,7 +281,7 @@ class JetcdOutageTest {
       cluster.restoreWithNewIds(backUp(client, folder));
 
       assertThat(kv.get(KEY))
-          .succeedsWithin(PATIENCE)
+          .succeedsWithin(LONG_WAIT)
           .matches(found -> found.getHeader().getClusterId() != before);
       assertThat(log.text())
           .contains("belongs to another cluster now")

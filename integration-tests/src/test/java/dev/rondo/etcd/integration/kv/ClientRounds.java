@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  * starves, and tests can wait for progress instead of time. The first failure ends the rounds.
  */
 final class ClientRounds implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration LONG_WAIT = Duration.ofMinutes(2);
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final AtomicInteger rounds = new AtomicInteger();
@@ -44,7 +44,7 @@ final class ClientRounds implements AutoCloseable {
   /** Waits for the end of the current round. */
   void awaitRound() {
     int before = rounds.get();
-    Polling.await("a round", PATIENCE, () -> rounds.get() > before || running.isDone());
+    Polling.await("a round", LONG_WAIT, () -> rounds.get() > before || running.isDone());
   }
 
   /** Ends after the current or the first round, and throws if a client has failed. */

@@ -22,7 +22,6 @@ import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.lease.BoundKey;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -38,7 +37,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass
 @MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
 class NamespaceIsolationTest {
-  private static final Duration PATIENCE = ofSeconds(30);
 
   private final SingleMember etcd;
   private final String prefix;
@@ -200,7 +198,7 @@ class NamespaceIsolationTest {
 
     a.watch(
         KeyRange.from("2"), options -> options.startRevision(first).resyncWhenCompacted(), heard);
-    await().atMost(PATIENCE).until(() -> !heard.batches.isEmpty());
+    await().until(() -> !heard.batches.isEmpty());
     b.put("2", "new");
     a.put("2", "new");
     heard.awaitChanges(1);
@@ -250,10 +248,9 @@ class NamespaceIsolationTest {
       etcd.leases().revoke(lease.id());
       assertThat(a.get("worker")).isEmpty();
       lease.bind("second", "here"); // discovers that the lease is lost
-      await().atMost(PATIENCE).until(() -> a.get("worker").isPresent());
+      await().until(() -> a.get("worker").isPresent());
 
       await()
-          .atMost(PATIENCE)
           .until(
               () ->
                   lease.keys().stream().allMatch(key -> key.state() == BoundKey.State.BOUND)

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass
 @MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
 class TransactLoadTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration LONG_WAIT = Duration.ofMinutes(2);
 
   private final RequestCounter commits =
       RequestCounter.ofMessages(
@@ -53,7 +53,7 @@ class TransactLoadTest {
     etcd =
         Etcd.builder()
             .endpoints(member.cluster().endpoints())
-            .calls(call -> call.timeout(PATIENCE))
+            .calls(call -> call.timeout(LONG_WAIT))
             .grpc(GrpcTuning.builder().interceptor(commits).build())
             .build();
     kv = etcd.kv().namespace(member.newPrefix());
@@ -93,7 +93,7 @@ class TransactLoadTest {
           return released.join();
         };
     var blocked = Stream.generate(() -> kv.async().transact(blocking)).limit(64).toList();
-    Polling.await("all runs", PATIENCE, () -> runs.get() == 64);
+    Polling.await("all runs", LONG_WAIT, () -> runs.get() == 64);
 
     var late = kv.async().with(call -> call.timeout(Duration.ofMillis(300))).transact(blocking);
     var elsewhere =
@@ -104,7 +104,7 @@ class TransactLoadTest {
     var failure = catchThrowableOfType(EtcdException.class, () -> Blocking.await(late));
     assertThat(failure.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
     assertThat(failure).hasMessageContaining("waited for a thread");
-    assertThat(elsewhere).succeedsWithin(PATIENCE);
+    assertThat(elsewhere).succeedsWithin(LONG_WAIT);
     assertThat(runs).hasValue(64);
     released.complete(null);
     blocked.forEach(CompletableFuture::join);
@@ -160,13 +160,13 @@ class TransactLoadTest {
                   }
                   return sum;
                 });
-    Polling.await("the second run", PATIENCE, () -> runs.get() == 2);
+    Polling.await("the second run", LONG_WAIT, () -> runs.get() == 2);
 
     long other = kv.transact(tx -> add(tx, "hot"));
     released.complete(null);
 
     assertThat(other).isEqualTo(2);
-    assertThat(stuck).succeedsWithin(PATIENCE).isEqualTo(3L);
+    assertThat(stuck).succeedsWithin(LONG_WAIT).isEqualTo(3L);
   }
 
   @Test

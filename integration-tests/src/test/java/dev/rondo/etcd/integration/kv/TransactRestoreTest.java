@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests transactions that read before a restore from a backup, and commit after it. */
 @Timeout(180)
 class TransactRestoreTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration LONG_WAIT = Duration.ofMinutes(1);
 
   /** The keys in each folder. The last is too large to compare each gap between its keys. */
   private static final Map<String, Integer> FOLDERS = Map.of("one/", 1, "few/", 3, "many/", 100);
@@ -40,7 +40,7 @@ class TransactRestoreTest {
         Etcd etcd =
             Etcd.builder()
                 .endpoints(cluster.endpoints())
-                .calls(call -> call.timeout(PATIENCE))
+                .calls(call -> call.timeout(LONG_WAIT))
                 .build()) {
       KvClient kv = etcd.kv();
       List<KvClient> clients =
@@ -64,7 +64,7 @@ class TransactRestoreTest {
               i + " " + name, book(client, cache, KeyRange.prefix(name), name + "0", haveRead));
         }
       }
-      Polling.await("the reads", PATIENCE, () -> haveRead.getCount() == 0);
+      Polling.await("the reads", LONG_WAIT, () -> haveRead.getCount() == 0);
       cluster.restore(backup);
 
       assertThat(booked.keySet().stream().filter(name -> booked.get(name).join())).isEmpty();

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.kv;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -48,7 +49,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass
 @MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
 class UnknownOutcomeTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @Parameter SingleMember member;
 

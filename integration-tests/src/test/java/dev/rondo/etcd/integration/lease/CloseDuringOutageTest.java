@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.lease;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -35,8 +36,6 @@ import org.junit.jupiter.api.Test;
 class CloseDuringOutageTest {
   /** For leases and calls: no test ends because of it. */
   private static final Duration LONG = Duration.ofMinutes(10);
-
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   /** So many that two seconds for each would exceed the patience. */
   private static final int MANY = 16;

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.lease;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -14,6 +15,7 @@ import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.lease.LeaseState;
+import dev.rondo.etcd.testing.Timed;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import java.time.Duration;
@@ -34,7 +36,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.SharedCluster#partitionable")
 class LeaseFaultTest {
-  private static final Duration PATIENCE = ofSeconds(30);
 
   /** The time limit for every call, whatever happens to the cluster. */
   private static final Duration NEVER_LONGER = ofSeconds(15);
@@ -78,7 +79,6 @@ class LeaseFaultTest {
     member.kill();
     member.restart();
     await()
-        .atMost(PATIENCE)
         .during(ofSeconds(5))
         .untilAsserted(() -> assertThat(states).doesNotContain(LeaseState.LOST));
 
@@ -105,7 +105,7 @@ class LeaseFaultTest {
     lost.forEach(EtcdMember::restart);
     cluster.awaitHealthy(PATIENCE);
 
-    await().atMost(PATIENCE).until(() -> lease.status().remaining().compareTo(ofSeconds(7)) > 0);
+    await().until(() -> lease.status().remaining().compareTo(ofSeconds(7)) > 0);
     assertThat(lease.status().state()).isEqualTo(LeaseState.ACTIVE);
     assertThat(states).doesNotContain(LeaseState.LOST, LeaseState.EXPIRED_UNCONFIRMED);
     assertThat(leases.timeToLive(lease.id())).isPresent();
@@ -135,7 +135,7 @@ class LeaseFaultTest {
             Code.TIMEOUT,
             Code.TIMEOUT_DUE_TO_LEADER_FAIL,
             Code.TIMEOUT_DUE_TO_CONNECTION_LOST);
-    assertThat(took).isLessThan(NEVER_LONGER);
+    Timed.check(() -> assertThat(took).isLessThan(NEVER_LONGER));
     try (KeptLease after = leases.keep(ofSeconds(60))) {
       assertThat(after.isAlive()).isTrue();
     }
@@ -154,7 +154,6 @@ class LeaseFaultTest {
     isolated.add(cutOff);
     cutOff.isolate();
     await()
-        .atMost(PATIENCE)
         .during(ofSeconds(7))
         .untilAsserted(
             () ->
@@ -230,14 +229,11 @@ class LeaseFaultTest {
     var lost = List.of(cluster.leader(), cluster.followers().get(0));
 
     lost.forEach(EtcdMember::kill);
-    await()
-        .atMost(PATIENCE)
-        .until(() -> healing.status().state() == LeaseState.EXPIRED_UNCONFIRMED);
+    await().until(() -> healing.status().state() == LeaseState.EXPIRED_UNCONFIRMED);
     lost.forEach(EtcdMember::restart);
     cluster.awaitHealthy(PATIENCE);
 
     await()
-        .atMost(PATIENCE)
         .untilAsserted(
             () -> {
               assertThat(healing.status().state()).isEqualTo(LeaseState.ACTIVE);

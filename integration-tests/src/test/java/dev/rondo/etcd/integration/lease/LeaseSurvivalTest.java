@@ -166,9 +166,7 @@ class LeaseSurvivalTest {
         assertThat(lost).isEmpty();
       }
       assertThat(renewals).isLessThanOrEqualTo((long) most);
-      await()
-          .atMost(ofSeconds(30))
-          .until(() -> kept.stream().allMatch(lease -> isSettled(lease.status().state())));
+      await().until(() -> kept.stream().allMatch(lease -> isSettled(lease.status().state())));
       // If etcd revokes leases falsely, the client must report exactly these as lost.
       assertThat(leases.list())
           .containsExactlyInAnyOrderElementsOf(

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.lease;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofSeconds;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -108,10 +109,7 @@ class LeaseTest {
 
       cluster.leader().kill();
 
-      await()
-          .atMost(ofSeconds(20))
-          .during(ofSeconds(9))
-          .untilAsserted(() -> assertThat(changes).isEmpty());
+      await().during(ofSeconds(9)).untilAsserted(() -> assertThat(changes).isEmpty());
       assertThat(leases.list()).hasSize(1000);
       kept.forEach(KeptLease::release);
     }
@@ -162,7 +160,7 @@ class LeaseTest {
 
       leases.revoke(lease.id());
 
-      var loss = lease.whenLost().orTimeout(10, SECONDS).join();
+      var loss = lease.whenLost().orTimeout(PATIENCE.toSeconds(), SECONDS).join();
       assertThat(loss).isEqualTo(new LeaseLoss(lease.id(), LeaseLoss.Reason.REVOKED));
       assertThat(other.status().state()).isEqualTo(LeaseState.ACTIVE);
       other.close();
@@ -181,15 +179,11 @@ class LeaseTest {
       lease.onStateChange(status -> changes.add(status.state()));
 
       cluster.member(0).proxy().refuse();
-      await()
-          .atMost(ofSeconds(20))
-          .until(() -> lease.status().state() == LeaseState.EXPIRED_UNCONFIRMED);
-      await()
-          .atMost(ofSeconds(20))
-          .until(() -> !LeaseClient.over(past).list().contains(lease.id()));
+      await().until(() -> lease.status().state() == LeaseState.EXPIRED_UNCONFIRMED);
+      await().until(() -> !LeaseClient.over(past).list().contains(lease.id()));
       cluster.member(0).proxy().heal();
 
-      await().atMost(ofSeconds(20)).until(() -> lease.whenLost().isDone());
+      await().until(() -> lease.whenLost().isDone());
       assertThat(lease.whenLost().join().reason()).isEqualTo(LeaseLoss.Reason.EXPIRED);
       assertThat(changes)
           .containsExactly(LeaseState.AT_RISK, LeaseState.EXPIRED_UNCONFIRMED, LeaseState.LOST);
@@ -208,10 +202,7 @@ class LeaseTest {
 
       cluster.member(0).proxy().blackhole();
 
-      assertThat(seenByOthers)
-          .succeedsWithin(ofSeconds(20))
-          .asInstanceOf(LIST)
-          .contains(lease.id());
+      assertThat(seenByOthers).succeedsWithin(PATIENCE).asInstanceOf(LIST).contains(lease.id());
     }
   }
 
@@ -253,10 +244,7 @@ class LeaseTest {
       blocked.await();
       cluster.member(0).proxy().heal();
 
-      await()
-          .atMost(ofSeconds(20))
-          .during(ofSeconds(4))
-          .until(() -> leases.timeToLive(lease.id()).isPresent());
+      await().during(ofSeconds(4)).until(() -> leases.timeToLive(lease.id()).isPresent());
 
       release.countDown();
       lease.close();
@@ -281,9 +269,7 @@ class LeaseTest {
       lease.onStateChange(told::add);
 
       cluster.member(0).proxy().blackhole();
-      await()
-          .atMost(ofSeconds(20))
-          .until(() -> lease.status().state() == LeaseState.EXPIRED_UNCONFIRMED);
+      await().until(() -> lease.status().state() == LeaseState.EXPIRED_UNCONFIRMED);
 
       assertThat(told).extracting(LeaseStatus::state).startsWith(LeaseState.AT_RISK);
       assertThat(told.get(0).remaining()).isBetween(Duration.ZERO, ofSeconds(1));
@@ -304,7 +290,7 @@ class LeaseTest {
       kept.forEach(lease -> leases.revoke(lease.id()));
 
       var losses = kept.stream().map(KeptLease::whenLost).toArray(CompletableFuture[]::new);
-      CompletableFuture.allOf(losses).orTimeout(30, SECONDS).join();
+      CompletableFuture.allOf(losses).orTimeout(PATIENCE.toSeconds(), SECONDS).join();
 
       new Figure(backend + ": 50 revoked leases of 3 s reported as lost", ttl.plusSeconds(1))
           .check(Duration.ofNanos(System.nanoTime() - start), Duration.ZERO);
@@ -328,10 +314,9 @@ class LeaseTest {
 
       leases.revoke(lease.id());
       kv.put("c", "of somebody else");
-      await().atMost(ofSeconds(20)).until(() -> lease.restorations() == 1);
+      await().until(() -> lease.restorations() == 1);
 
       await()
-          .atMost(ofSeconds(20))
           .untilAsserted(
               () ->
                   assertThat(lease.keys())
@@ -372,7 +357,7 @@ class LeaseTest {
       assertThat(other.isAlive()).isTrue();
       leases.revoke(other.id());
 
-      other.whenLost().orTimeout(20, SECONDS).join();
+      other.whenLost().orTimeout(PATIENCE.toSeconds(), SECONDS).join();
       assertThat(other.isAlive()).isFalse();
       var lost =
           kv.txn(

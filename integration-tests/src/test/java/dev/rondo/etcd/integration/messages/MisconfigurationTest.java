@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.messages;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -20,7 +21,6 @@ import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.net.URI;
-import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Timeout;
 /** Tests that calls end early only where waiting is in vain. */
 @Timeout(120)
 class MisconfigurationTest {
-  private static final Duration PATIENCE = ofSeconds(30);
   private static final String LOOPBACK = "127.0.0.1";
 
   private final EtcdBackend backend = Lengths.backends().get(Lengths.backends().size() - 1);
@@ -45,7 +44,6 @@ class MisconfigurationTest {
   /** Requires that a call outlasts several attempts to connect, after all endpoints have failed. */
   private static void assertWaits(Etcd etcd) {
     await()
-        .atMost(PATIENCE)
         .until(
             () ->
                 etcd.connection().endpoints().stream()

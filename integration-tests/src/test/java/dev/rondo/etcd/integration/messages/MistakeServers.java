@@ -12,7 +12,6 @@ import dev.rondo.etcd.testing.HostileServer;
 import dev.rondo.etcd.testing.Ports;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -36,9 +35,7 @@ final class MistakeServers implements AutoCloseable {
     plain = backend.cluster().start();
     secure = backend.cluster().tls(certificates).clientAuth().start();
     guarded = Guarded.start(backend);
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .until(() -> leaderless.member(0).status().getLeader() == 0);
+    await().until(() -> leaderless.member(0).status().getLeader() == 0);
   }
 
   static Stream<MistakeServers> all() {

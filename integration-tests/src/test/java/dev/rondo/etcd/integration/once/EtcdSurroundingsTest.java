@@ -29,10 +29,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests exactly-once writes with the bugs and the tools of real etcd. */
 @Timeout(180)
 class EtcdSurroundingsTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration LONG_WAIT = Duration.ofMinutes(1);
 
   private static ConnectionBuilder<Etcd> once(List<String> endpoints) {
-    return Etcd.builder().endpoints(endpoints).exactlyOnce().calls(call -> call.timeout(PATIENCE));
+    return Etcd.builder().endpoints(endpoints).exactlyOnce().calls(call -> call.timeout(LONG_WAIT));
   }
 
   @ParameterizedTest
@@ -49,7 +49,7 @@ class EtcdSurroundingsTest {
       KvClient hasty = etcd.kv().with(call -> call.timeout(Duration.ofSeconds(10)));
       var first = catchThrowableOfType(EtcdException.class, () -> hasty.put("first", ""));
       followers.get(0).restart(); // the old leader has the longer log
-      cluster.awaitHealthy(PATIENCE);
+      cluster.awaitHealthy(LONG_WAIT);
       etcd.kv().put("second", "");
 
       assertThat(etcd.kv().get("second")).isPresent();
@@ -112,7 +112,7 @@ class EtcdSurroundingsTest {
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .start();
       try {
-        Polling.find("the first key", PATIENCE, () -> reader.kv().get("first"));
+        Polling.find("the first key", LONG_WAIT, () -> reader.kv().get("first"));
         try (Etcd busy = once(source.endpoints()).grpc(attempts.tuning()).build()) {
           Stream.generate(() -> attempts.delayed(() -> busy.kv().async().put("key", "")))
               .limit(256)
@@ -120,12 +120,12 @@ class EtcdSurroundingsTest {
               .forEach(UnansweredAttempts.HeldWrite::retry);
           assertThat(writer.kv().get(OneMember.SLOTS).count()).isEqualTo(256);
         }
-        Polling.await("no slots", PATIENCE, () -> writer.kv().get(OneMember.SLOTS).count() == 0);
+        Polling.await("no slots", LONG_WAIT, () -> writer.kv().get(OneMember.SLOTS).count() == 0);
         writer.kv().put("last", "");
 
         Polling.await(
             "the last key",
-            PATIENCE,
+            LONG_WAIT,
             () -> !mirror.isAlive() || reader.kv().get("last").isPresent());
         assertThat(mirror.isAlive()).isTrue();
       } finally {

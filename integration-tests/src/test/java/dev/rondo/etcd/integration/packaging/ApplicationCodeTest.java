@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.packaging;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
@@ -64,7 +65,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
 class ApplicationCodeTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private final SingleMember etcd;
   private final String prefix;
@@ -227,12 +227,12 @@ class ApplicationCodeTest {
         });
     lease.onLoss(heard::add);
     client.connection().replaceEndpoints(List.of("http://127.0.0.1:1"));
-    await().atMost(PATIENCE).until(() -> events.stream().anyMatch(this::isDisconnected));
+    await().until(() -> events.stream().anyMatch(this::isDisconnected));
     client.connection().replaceEndpoints(etcd.cluster().endpoints());
 
     etcd.leases().revoke(lease.id());
 
-    await().atMost(PATIENCE).until(() -> heard.size() >= 2);
+    await().until(() -> heard.size() >= 2);
     assertThat(lease.whenLost()).succeedsWithin(PATIENCE);
   }
 
@@ -361,10 +361,10 @@ class ApplicationCodeTest {
             });
 
     kv.put(prefix + "a", "bad");
-    await().atMost(PATIENCE).until(() -> failure.get() != null);
+    await().until(() -> failure.get() != null);
     kv.put(prefix + "a", "good");
 
-    await().atMost(PATIENCE).until(() -> heard.equals(List.of("good")));
+    await().until(() -> heard.equals(List.of("good")));
     assertThat(failure.get()).isInstanceOf(DecodingException.class);
     watch.close();
     kv.put(prefix + "a", "bad");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.integration.JavaProgram;
+import dev.rondo.etcd.testing.CiOnly;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compiles all examples of the guide and the Javadoc, and runs them twice, in two processes at the
  * same time: what an example leaves behind must not stop the next one.
  */
+@CiOnly
 class ExamplesTest {
   @Test
   void allCanBeRunTwiceAndInTwoProcesses(@TempDir Path folder) throws Exception {

@@ -10,6 +10,7 @@ import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.testing.CapturedLog;
+import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
@@ -40,11 +41,12 @@ import org.junit.jupiter.params.provider.MethodSource;
  * examples/leader}, while etcd's leader is killed, and while the next one is frozen.
  */
 @Timeout(240)
+@CiOnly
 class LoopingExamplesTest {
   private static final Pattern ENDLESS = Pattern.compile("while \\(|leadRepeatedly");
   private static final Pattern OVER_A_RANGE = Pattern.compile("for \\(|printAll");
   private static final String CANDIDATE = "dev.rondo.etcd.examples.leader.Candidate";
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration LONG_WAIT = Duration.ofSeconds(60);
 
   /** Calls the method that is the example of {@code ScanPage}. */
   private static final DocumentedExample PRINT_ALL =
@@ -128,7 +130,7 @@ class LoopingExamplesTest {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build();
         URLClassLoader loader = new URLClassLoader(new URL[] {classes.toUri().toURL()})) {
-      KvClient kv = etcd.kv().with(call -> call.idempotent(true).timeout(PATIENCE));
+      KvClient kv = etcd.kv().with(call -> call.idempotent(true).timeout(LONG_WAIT));
       putOrders(kv);
       try {
         for (DocumentedExample example : examples) {
@@ -145,14 +147,14 @@ class LoopingExamplesTest {
         awaitSteps(kv);
 
         killed.restart();
-        cluster.awaitHealthy(PATIENCE);
+        cluster.awaitHealthy(LONG_WAIT);
         EtcdMember frozen = cluster.leader();
         frozen.pause();
         cluster.awaitLeaderOtherThan(frozen);
         awaitSteps(kv);
 
         frozen.resume();
-        cluster.awaitHealthy(PATIENCE);
+        cluster.awaitHealthy(LONG_WAIT);
         awaitSteps(kv);
       } finally {
         loops.forEach(loop -> loop.thread.interrupt());
@@ -215,7 +217,7 @@ class LoopingExamplesTest {
       Loop loop = loops.get(i);
       long step = before.get(i) + loop.underWay;
       await(loop.name)
-          .atMost(PATIENCE)
+          .atMost(LONG_WAIT)
           .pollInSameThread()
           .until(
               () -> {

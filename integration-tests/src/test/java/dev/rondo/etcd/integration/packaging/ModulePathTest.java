@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.integration.JavaProgram;
+import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Runs the quick start with all modules on the module path, and nothing on the class path. */
 @Timeout(120)
+@CiOnly
 class ModulePathTest {
   @Test
   void theQuickStartRunsOnTheModulePath() throws Exception {

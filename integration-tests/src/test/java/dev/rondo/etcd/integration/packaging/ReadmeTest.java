@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.integration.JavaProgram;
+import dev.rondo.etcd.testing.CiOnly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the program and the dependencies of the README work as they are copied. */
+@CiOnly
 class ReadmeTest {
   private static final Path README = Path.of("../README.md");
   private static final Path POM = Path.of("../pom.xml");

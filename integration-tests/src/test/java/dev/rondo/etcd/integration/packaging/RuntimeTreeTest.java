@@ -2,6 +2,7 @@ package dev.rondo.etcd.integration.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.testing.CiOnly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests which libraries an application gets with {@code rondo-client}. */
+@CiOnly
 class RuntimeTreeTest {
   /** The number of jars that jetcd-core 0.8.7 needs. */
   private static final int JARS_OF_JETCD = 44;

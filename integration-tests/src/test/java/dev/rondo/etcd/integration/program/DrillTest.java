@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.integration.BackgroundLoad;
 import dev.rondo.etcd.integration.Lengths;
+import dev.rondo.etcd.testing.CiOnly;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests the verdicts and exit codes of the program's drill. */
 @Timeout(400)
+@CiOnly
 class DrillTest {
   /** The limit is high because this test is not about the speed of the machine. */
   @Test

@@ -3,6 +3,7 @@ package dev.rondo.etcd.integration.program;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.testing.Certificates;
+import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs etcdctl, curl and a Python client against the program. */
 @Timeout(300)
+@CiOnly
 class ProgramClientsTest {
   private static final String PYTHON = "/usr/bin/python3";
 

@@ -2,6 +2,7 @@ package dev.rondo.etcd.integration.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.MissingPrerequisite;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Uses the console of the program from other languages, as the guide shows it. */
+@CiOnly
 class ProgramConsoleTest {
   @Test
   void theExampleInPythonKillsTheLeaderWithTheTokenOfTheBanner() throws IOException {

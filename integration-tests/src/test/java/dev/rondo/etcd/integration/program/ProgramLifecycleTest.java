@@ -2,6 +2,7 @@ package dev.rondo.etcd.integration.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Command;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how the program starts, refuses to start, and ends. */
 @Timeout(300)
+@CiOnly
 class ProgramLifecycleTest {
   @TempDir private Path folder;
 

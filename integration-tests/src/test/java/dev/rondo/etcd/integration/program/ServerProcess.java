@@ -22,7 +22,7 @@ final class ServerProcess implements AutoCloseable {
       Path.of("../companion-program/target/rondo-companion-server").toAbsolutePath();
   static final Path JAR = LAUNCHER.resolveSibling("rondo-companion-server.jar");
   private static final String JAVA_HOME = System.getProperty("java.home");
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration LONG_WAIT = Duration.ofMinutes(2);
   private static final String READY = "Ready to serve";
 
   private final Path log = Files.createTempFile("rondo-program-", ".log");
@@ -51,7 +51,7 @@ final class ServerProcess implements AutoCloseable {
   /** Waits for the banner, and returns one of its rows. */
   String banner(String row) throws IOException {
     await()
-        .atMost(PATIENCE)
+        .atMost(LONG_WAIT)
         .pollDelay(Duration.ZERO)
         .until(() -> !isAlive() || output().contains(READY));
     assertThat(output()).contains(READY);
@@ -77,7 +77,7 @@ final class ServerProcess implements AutoCloseable {
 
   /** Waits for the end of the process. */
   int exitCode() throws IOException, InterruptedException {
-    assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).as(output()).isTrue();
+    assertThat(process.waitFor(LONG_WAIT.toSeconds(), TimeUnit.SECONDS)).as(output()).isTrue();
     return process.exitValue();
   }
 

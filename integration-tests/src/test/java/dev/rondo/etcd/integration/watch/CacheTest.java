@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.watch;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -52,7 +53,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.SharedCluster#bridged")
 class CacheTest {
-  private static final Duration PATIENCE = ofSeconds(30);
   private static final int KEYS = Lengths.of(20_000, 100_000);
   private static final int OPS = 100; // per transaction; etcd allows 128
   private static final Figure LOAD =
@@ -202,7 +202,7 @@ class CacheTest {
     put("a", "1");
     try (KeyCache cache = client.kv().cache(range())) {
       cutOff();
-      await().atMost(PATIENCE).until(() -> cache.state() == CacheState.DISCONNECTED);
+      await().until(() -> cache.state() == CacheState.DISCONNECTED);
       Revision last = put("a", "2");
       assertThat(cache.get(prefix + "a").orElseThrow().value().utf8()).isEqualTo("1");
       assertThat(cache.disconnectedFor()).isPresent();
@@ -210,7 +210,7 @@ class CacheTest {
 
       assertThat(cache.awaitRevision(last).get(prefix + "a").orElseThrow().value().utf8())
           .isEqualTo("2");
-      await().atMost(PATIENCE).until(() -> cache.state() == CacheState.ACTIVE);
+      await().until(() -> cache.state() == CacheState.ACTIVE);
     }
   }
 
@@ -223,7 +223,7 @@ class CacheTest {
     try (KeyCache cache = client.kv().cache(range())) {
       cache.onChange(heard);
       cutOff();
-      await().atMost(PATIENCE).until(() -> cache.state() == CacheState.DISCONNECTED);
+      await().until(() -> cache.state() == CacheState.DISCONNECTED);
       put("changes", "2");
       put("comes", "1");
       past.kv().delete(prefix + "goes");
@@ -235,7 +235,7 @@ class CacheTest {
       put("later", "1");
 
       assertThat(now.map().values()).containsExactlyElementsOf(stored(now));
-      await().atMost(PATIENCE).until(() -> heard.keys.containsKey(Bytes.utf8(prefix + "later")));
+      await().until(() -> heard.keys.containsKey(Bytes.utf8(prefix + "later")));
       assertThat(heard.keys).isEqualTo(cache.snapshot().map());
       assertThat(heard.batches).anyMatch(CacheBatch::isDifference);
       assertThat(heard.batches).extracting(CacheBatch::revision).isSorted();
@@ -261,7 +261,7 @@ class CacheTest {
       }
 
       assertThat(cache.awaitRevision(last).map()).hasSize(60);
-      await().atMost(PATIENCE).until(() -> !sizes.isEmpty() && sizes.contains(60));
+      await().until(() -> !sizes.isEmpty() && sizes.contains(60));
       assertThat(sizes).allMatch(size -> size % 3 == 0);
     }
   }
@@ -282,7 +282,7 @@ class CacheTest {
     try (KeyCache small = client.kv().cache(range(), cache -> cache.maxKeys(5));
         KeyCache large = client.kv().cache(range())) {
       Revision last = put("one more", "x");
-      await().atMost(PATIENCE).until(() -> small.state() == CacheState.ENDED);
+      await().until(() -> small.state() == CacheState.ENDED);
 
       assertThat(small.end().orElseThrow()).isInstanceOf(CacheEnd.Exceeded.class);
       assertThatThrownBy(small::snapshot).isInstanceOf(CacheEndedException.class);
@@ -313,8 +313,8 @@ class CacheTest {
       Revision last = put("b", "1");
 
       CacheSnapshot now = cache.awaitRevision(last);
-      await().atMost(PATIENCE).until(() -> copy.keys.equals(now.map()));
-      await().atMost(PATIENCE).until(() -> !errors.isEmpty());
+      await().until(() -> copy.keys.equals(now.map()));
+      await().until(() -> !errors.isEmpty());
       assertThat(errors).allMatch(IllegalStateException.class::isInstance);
     }
   }
@@ -346,7 +346,7 @@ class CacheTest {
     KeyCache cache = client.kv().cache(range());
     CompletableFuture<CacheSnapshot> waiting = cache.whenAtLeast(Revision.of(Long.MAX_VALUE));
     cutOff();
-    await().atMost(PATIENCE).until(() -> cache.state() == CacheState.DISCONNECTED);
+    await().until(() -> cache.state() == CacheState.DISCONNECTED);
 
     Duration closing =
         time(

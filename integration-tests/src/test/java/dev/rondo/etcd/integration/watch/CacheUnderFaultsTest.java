@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.watch;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -53,7 +54,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CacheUnderFaultsTest {
   private static final KeyRange RANGE = KeyRange.prefix("key-");
   private static final int WRITERS = 2;
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @Parameter EtcdBackend backend;
 
@@ -111,7 +111,7 @@ class CacheUnderFaultsTest {
               patient.scan(RANGE, scan -> scan.revision(end.revision())).stream().toList());
       requireTruth(seen, first, last);
       assertThat(cache.end()).isEmpty();
-      await().atMost(PATIENCE).until(() -> cache.state() == CacheState.ACTIVE);
+      await().until(() -> cache.state() == CacheState.ACTIVE);
       System.out.printf(
           "[figure] %s, seed %d, %s: %d writes acknowledged, %d states of the cache%n",
           backend, seed, faults.done(), acknowledged.get(), seen.size());

@@ -18,7 +18,6 @@ import dev.rondo.etcd.testing.SystemProperty;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.WatchOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -35,7 +34,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
 class HiddenSlotsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   @Parameter SingleMember member;
 
@@ -82,9 +80,7 @@ class HiddenSlotsTest {
 
     plain.put("other", "value");
 
-    await()
-        .atMost(PATIENCE)
-        .until(() -> repairs.size() >= 2 && watch.revision().compareTo(repairs.get(1)) >= 0);
+    await().until(() -> repairs.size() >= 2 && watch.revision().compareTo(repairs.get(1)) >= 0);
     assertThat(heard.told()).containsExactly("other=value", "config=default");
     assertThat(heard.batches).hasSize(2);
   }
@@ -97,10 +93,10 @@ class HiddenSlotsTest {
     cache.onChange(batch -> calls.incrementAndGet());
 
     Revision ofSlot = changeASlot();
-    await().atMost(PATIENCE).until(() -> cache.revision().equals(ofSlot));
+    await().until(() -> cache.revision().equals(ofSlot));
     once.put("z", "2");
 
-    await().atMost(PATIENCE).until(() -> calls.get() > 0 && cache.get(folder + "z").isPresent());
+    await().until(() -> calls.get() > 0 && cache.get(folder + "z").isPresent());
     assertThat(calls).hasValue(1);
     assertThat(keys(cache)).containsExactly(folder + "a", folder + "z");
   }
@@ -188,7 +184,7 @@ class HiddenSlotsTest {
 
       once.put("a", "1");
 
-      await().atMost(PATIENCE).until(() -> !keys.isEmpty());
+      await().until(() -> !keys.isEmpty());
       assertThat(keys).containsExactly("[" + folder + "a]");
     }
   }

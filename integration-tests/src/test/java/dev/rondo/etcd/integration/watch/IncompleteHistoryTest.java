@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.watch;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -48,7 +49,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
 class IncompleteHistoryTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   @Parameter SingleMember member;
 
@@ -103,7 +103,7 @@ class IncompleteHistoryTest {
   /** A member that keeps the delete delivers it. With any other, the watch must end. */
   private void assertThatTheDeleteIsNotMissed(Revision deleted) {
     put("later");
-    await().atMost(PATIENCE).until(() -> !heard.ends.isEmpty() || heard.told().contains("later="));
+    await().until(() -> !heard.ends.isEmpty() || heard.told().contains("later="));
     if (keepsDeletes()) {
       assertThat(heard.told()).endsWith("-gone", "later=");
     } else {
@@ -116,7 +116,7 @@ class IncompleteHistoryTest {
   void aCacheDropsTheKey() {
     KeyCache cache = kv.cache(KeyRange.all());
     link.refuse();
-    await().atMost(PATIENCE).until(() -> cache.state() == CacheState.DISCONNECTED);
+    await().until(() -> cache.state() == CacheState.DISCONNECTED);
 
     deleteAndCompactThere();
     link.heal();
@@ -128,7 +128,7 @@ class IncompleteHistoryTest {
   void aWatchThatResumesDoesNotMissTheDelete() {
     Watch watch = kv.watch(KeyRange.all(), heard);
     link.refuse();
-    await().atMost(PATIENCE).until(() -> watch.state() == WatchState.DISCONNECTED);
+    await().until(() -> watch.state() == WatchState.DISCONNECTED);
 
     Revision deleted = deleteAndCompactThere();
     link.heal();
@@ -167,7 +167,7 @@ class IncompleteHistoryTest {
     put("fills");
 
     Revision deleted = deleteAndCompactThere();
-    await().atMost(PATIENCE).until(() -> watch.state() == WatchState.BEHIND);
+    await().until(() -> watch.state() == WatchState.BEHIND);
     released.complete(null);
 
     assertThatTheDeleteIsNotMissed(deleted);
@@ -193,7 +193,7 @@ class IncompleteHistoryTest {
     HeldLock held = member.client().coordination().lock(prefix + "lock").acquire(PATIENCE);
     CompletableFuture<HeldLock> waiter =
         client.coordination().lock(prefix + "lock").acquireAsync(Duration.ofMinutes(1));
-    await().atMost(PATIENCE).until(() -> watchStreams.count() > 0);
+    await().until(() -> watchStreams.count() > 0);
     link.refuse();
 
     held.close();
@@ -234,9 +234,7 @@ class IncompleteHistoryTest {
       watches.add(kv.watch(KeyRange.all(), batch -> {}));
     }
     link.refuse();
-    await()
-        .atMost(PATIENCE)
-        .until(() -> watches.stream().allMatch(each -> each.state() == WatchState.DISCONNECTED));
+    await().until(() -> watches.stream().allMatch(each -> each.state() == WatchState.DISCONNECTED));
 
     put("missed");
     put("missed too");
@@ -244,7 +242,6 @@ class IncompleteHistoryTest {
     link.heal();
 
     await()
-        .atMost(PATIENCE)
         .untilAsserted(
             () ->
                 assertThat(watches.stream().filter(each -> each.end().isEmpty()).count()).isZero());

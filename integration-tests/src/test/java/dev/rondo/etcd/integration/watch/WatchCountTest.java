@@ -14,7 +14,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +27,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Timeout(120)
 class WatchCountTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   static List<EtcdBackend> backends() {
     return EtcdBackend.real();
@@ -48,9 +46,9 @@ class WatchCountTest {
 
       watches.subList(0, 9).forEach(Watch::close);
 
-      await().atMost(PATIENCE).until(() -> watchers(cluster) == 1);
+      await().until(() -> watchers(cluster) == 1);
       watches.get(9).close();
-      await().atMost(PATIENCE).until(() -> watchers(cluster) == 0);
+      await().until(() -> watchers(cluster) == 0);
     }
   }
 
@@ -67,11 +65,10 @@ class WatchCountTest {
       watches.forEach(Watch::close);
       watches.clear();
 
-      await().atMost(PATIENCE).until(() -> watchers(cluster) == 0);
-      await().atMost(PATIENCE).until(() -> streams(cluster) == 0);
-      await().atMost(PATIENCE).until(() -> client.connection().endpoints().get(0).inFlight() == 0);
+      await().until(() -> watchers(cluster) == 0);
+      await().until(() -> streams(cluster) == 0);
+      await().until(() -> client.connection().endpoints().get(0).inFlight() == 0);
       await()
-          .atMost(PATIENCE)
           .until(
               () -> {
                 System.gc();

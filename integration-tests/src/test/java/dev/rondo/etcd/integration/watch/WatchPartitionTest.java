@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.watch;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -29,7 +30,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.SharedCluster#partitionable")
 class WatchPartitionTest {
-  private static final Duration PATIENCE = ofSeconds(30);
 
   private final SharedCluster shared;
   private final List<Etcd> clients = new ArrayList<>();
@@ -77,7 +77,7 @@ class WatchPartitionTest {
 
     long start = System.nanoTime();
     member.isolate();
-    await().atMost(PATIENCE).until(() -> watch.state() != WatchState.ACTIVE);
+    await().until(() -> watch.state() != WatchState.ACTIVE);
     Duration noticed = Duration.ofNanos(System.nanoTime() - start);
     others.kv().with(call -> call.timeout(PATIENCE).idempotent(true)).put(key, "missed");
     assertThat(heard.changes()).isEmpty();

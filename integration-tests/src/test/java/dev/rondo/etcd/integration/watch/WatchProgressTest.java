@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.watch;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -31,7 +32,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("clusters")
 class WatchProgressTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final String OFTEN = "--experimental-watch-progress-notify-interval=100ms";
 
   private final RecordedEvents heard = new RecordedEvents();
@@ -77,9 +77,7 @@ class WatchProgressTest {
   }
 
   private void awaitProgress(Revision upTo) {
-    await()
-        .atMost(PATIENCE)
-        .until(() -> progress().stream().anyMatch(told -> told.compareTo(upTo) >= 0));
+    await().until(() -> progress().stream().anyMatch(told -> told.compareTo(upTo) >= 0));
   }
 
   /** Checks that all events after a progress notification have later revisions. */
@@ -101,7 +99,7 @@ class WatchProgressTest {
     long start = System.nanoTime();
     watch(options -> {});
 
-    await().atMost(PATIENCE).until(() -> progress().size() >= 5);
+    await().until(() -> progress().size() >= 5);
 
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(300));
     assertThat(progress()).containsOnly(now);
@@ -145,7 +143,7 @@ class WatchProgressTest {
 
     assertThat(heard.changes()).isEmpty();
     assertThat(progress().get(0)).as("no intermediate progress").isGreaterThanOrEqualTo(last);
-    await().atMost(PATIENCE).until(() -> watch.revision().compareTo(last) >= 0);
+    await().until(() -> watch.revision().compareTo(last) >= 0);
   }
 
   private Revision putMany(int count) {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 @QuietMachine
 @Timeout(300)
 class WatchScaleTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration LONG_WAIT = Duration.ofSeconds(60);
   private static final int KEYS = Lengths.of(1_000, 10_000);
   private static final int WRITES = 4 * KEYS;
   private static final int STREAMS = 4;
@@ -62,21 +62,21 @@ class WatchScaleTest {
       }
       var everything = WatchedStream.open(staying.get(0));
       everything.watch(all());
-      await().atMost(PATIENCE).until(() -> streams.stream().allMatch(WatchedStream::isWatching));
-      await().atMost(PATIENCE).until(everything::isWatching);
+      await().atMost(LONG_WAIT).until(() -> streams.stream().allMatch(WatchedStream::isWatching));
+      await().atMost(LONG_WAIT).until(everything::isWatching);
 
       var writers = startWriters(wires);
       loseAndRestart(leader);
       for (var writer : writers) {
         writer.join();
       }
-      cluster.awaitReady(PATIENCE);
+      cluster.awaitReady(LONG_WAIT);
 
       var history = history(wires.get(0));
       int written = history.size() - 1; // the last event marks the end of the history
-      await().atMost(PATIENCE).until(() -> everything.size() >= history.size());
+      await().atMost(LONG_WAIT).until(() -> everything.size() >= history.size());
       await()
-          .atMost(PATIENCE)
+          .atMost(LONG_WAIT)
           .until(() -> streams.stream().mapToInt(WatchedStream::size).sum() >= written);
       assertThat(history).doesNotHaveDuplicates().containsAll(acknowledged);
       assertThat(acknowledged).hasSizeGreaterThan(WRITES / 2);
@@ -131,9 +131,9 @@ class WatchScaleTest {
   }
 
   private void loseAndRestart(CompanionMember leader) {
-    await().atMost(PATIENCE).until(() -> writes.get() > WRITES / 4);
+    await().atMost(LONG_WAIT).until(() -> writes.get() > WRITES / 4);
     leader.kill();
-    await().atMost(PATIENCE).until(() -> writes.get() > WRITES / 2);
+    await().atMost(LONG_WAIT).until(() -> writes.get() > WRITES / 2);
     leader.restart();
   }
 
@@ -144,7 +144,7 @@ class WatchScaleTest {
     var stream = WatchedStream.open(member);
     stream.watch(all());
     await()
-        .atMost(PATIENCE)
+        .atMost(LONG_WAIT)
         .until(() -> stream.seenByOne().stream().anyMatch(event -> event.revision() == last));
     return stream.seenByOne();
   }

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Timeout(120)
 class WatchSnapshotTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration LONG_WAIT = Duration.ofSeconds(60);
 
   /** More than 5,000, because etcd 3.4 always keeps so many entries of its log. */
   private static final int WRITES = 6_000;
@@ -61,12 +61,12 @@ class WatchSnapshotTest {
         follower.isolate();
         write(ahead);
         follower.heal();
-        cluster.awaitHealthy(PATIENCE);
+        cluster.awaitHealthy(LONG_WAIT);
         behind.kv().watch(KeyRange.prefix("key/"), options -> options.startRevision(first), later);
 
         Revision last = ahead.kv().put("key/end", VALUE).header().revision();
-        await().atMost(PATIENCE).until(() -> hasTold(later, last));
-        await().atMost(PATIENCE).until(() -> hasTold(heard, last));
+        await().atMost(LONG_WAIT).until(() -> hasTold(later, last));
+        await().atMost(LONG_WAIT).until(() -> hasTold(heard, last));
         assertThat(heard.ends).isEmpty();
       }
       if (backend.isReal()) {
@@ -92,7 +92,7 @@ class WatchSnapshotTest {
    * appear unresponsive. A key may be written twice.
    */
   private static void write(Etcd client) {
-    AsyncKvClient kv = client.kv().with(call -> call.timeout(PATIENCE).idempotent(true)).async();
+    AsyncKvClient kv = client.kv().with(call -> call.timeout(LONG_WAIT).idempotent(true)).async();
     var puts = new ArrayList<CompletableFuture<?>>();
     for (int i = 1; i < WRITES; i++) {
       puts.add(kv.put("key/" + i, VALUE));

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.watch;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,6 +31,7 @@ import dev.rondo.etcd.kv.watch.WatchEndedException;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.kv.watch.WatchState;
+import dev.rondo.etcd.testing.Timed;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,7 +55,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.SharedCluster#bridged")
 class WatchTest {
-  private static final Duration PATIENCE = ofSeconds(30);
 
   private final SharedCluster shared;
   private final RecordedEvents heard = new RecordedEvents();
@@ -97,7 +98,7 @@ class WatchTest {
   private void compact(Revision revision) {
     past.kv().compact(revision);
     long index = applied().max().orElseThrow(); // the member that responded has compacted
-    await().atMost(PATIENCE).until(() -> applied().allMatch(each -> each >= index));
+    await().until(() -> applied().allMatch(each -> each >= index));
   }
 
   private LongStream applied() {
@@ -274,7 +275,7 @@ class WatchTest {
     heard.awaitChanges(1);
 
     shared.cluster().members().forEach(member -> member.proxy().refuse());
-    await().atMost(PATIENCE).until(() -> watch.disconnectedFor().isPresent());
+    await().until(() -> watch.disconnectedFor().isPresent());
     for (int i = 1; i < 20; i++) {
       put("key", Integer.toString(i));
     }
@@ -282,7 +283,7 @@ class WatchTest {
     heard.awaitChanges(20);
 
     assertThat(heard.told()).isEqualTo(puts(0, 20));
-    await().atMost(PATIENCE).until(() -> watch.revision().compareTo(Revision.NONE) > 0);
+    await().until(() -> watch.revision().compareTo(Revision.NONE) > 0);
     assertThat(watch.disconnectedFor()).isEmpty();
   }
 
@@ -307,7 +308,7 @@ class WatchTest {
     compact(last);
 
     watch(options -> options.startRevision(first).resyncWhenCompacted());
-    await().atMost(PATIENCE).until(() -> !heard.events().isEmpty());
+    await().until(() -> !heard.events().isEmpty());
     put("c", "3");
     heard.awaitChanges(1);
 
@@ -379,7 +380,7 @@ class WatchTest {
     leader.restart();
     heard.awaitChanges(10);
     put("end", "");
-    await().atMost(PATIENCE).until(() -> heard.told().contains(prefix + "end="));
+    await().until(() -> heard.told().contains(prefix + "end="));
 
     assertThat(heard.told().stream().distinct().limit(10)).isEqualTo(puts(0, 10));
     assertThat(heard.changes()).extracting(WatchEvent::revision).isSorted().doesNotHaveDuplicates();
@@ -408,7 +409,7 @@ class WatchTest {
     var created = new AtomicInteger();
     var future = client.kv().async().watch(KeyRange.prefix(prefix), heard);
     var counted = future.thenAccept(watch -> created.incrementAndGet());
-    await().atMost(PATIENCE).until(counted::isDone);
+    await().until(counted::isDone);
     assertThat(heard.events()).as("the creation itself is no event").isEmpty();
     put("key", "0");
     heard.awaitChanges(1);
@@ -448,7 +449,6 @@ class WatchTest {
     Revision other = client.kv().put("other", "1").header().revision();
 
     await()
-        .atMost(PATIENCE)
         .until(
             () -> {
               watch.requestProgress(); // the member may lag behind
@@ -518,7 +518,7 @@ class WatchTest {
 
     cutAll();
     watches.subList(0, 100).forEach(Watch::close); // while they wait for a new stream
-    await().atMost(PATIENCE).until(() -> watches.get(399).state() == WatchState.ACTIVE);
+    await().until(() -> watches.get(399).state() == WatchState.ACTIVE);
     cutAll();
     watches.subList(100, 200).forEach(Watch::close);
     put("key", "0");
@@ -540,20 +540,21 @@ class WatchTest {
   }
 
   private static void awaitAll(List<RecordedEvents> all, Predicate<RecordedEvents> condition) {
-    await().atMost(PATIENCE).until(() -> all.stream().allMatch(condition));
+    await().until(() -> all.stream().allMatch(condition));
   }
 
   @Test
   void w20_closingIsPromptWhileNothingIsInReach() {
     var watch = watch(options -> {});
     shared.cluster().members().forEach(member -> member.proxy().refuse());
-    await().atMost(PATIENCE).until(() -> watch.state() == WatchState.DISCONNECTED);
+    await().until(() -> watch.state() == WatchState.DISCONNECTED);
 
     long start = System.nanoTime();
     watch.close();
     client.close();
 
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(ofSeconds(3));
+    Timed.check(
+        () -> assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(ofSeconds(3)));
     assertThat(watch.state()).isEqualTo(WatchState.CLOSED);
     assertThat(heard.ends).isEmpty();
   }
@@ -627,7 +628,7 @@ class WatchTest {
             .build()) {
       KvClient.over(small)
           .watch(KeyRange.prefix(prefix), options -> options.startRevision(first), heard);
-      await().atMost(PATIENCE).until(() -> !heard.ends.isEmpty() || heard.changes().size() == 8);
+      await().until(() -> !heard.ends.isEmpty() || heard.changes().size() == 8);
 
       assertThat(heard.changes()).hasSize(shared.backend().isReal() ? 0 : 8);
       assertThat(heard.ends)
@@ -653,7 +654,7 @@ class WatchTest {
       put("key", "1");
       heard.awaitChanges(2);
 
-      await().atMost(PATIENCE).until(() -> waiting.state() == WatchState.ACTIVE);
+      await().until(() -> waiting.state() == WatchState.ACTIVE);
       assertThat(never.changes()).isEmpty();
       assertThat(never.ends).isEmpty();
     }
@@ -686,7 +687,7 @@ class WatchTest {
                 KeyRange.prefix(prefix),
                 options -> options.bufferEvents(10),
                 batch -> {
-                  await().atMost(PATIENCE).until(() -> goOn.getCount() == 0);
+                  await().until(() -> goOn.getCount() == 0);
                   heard.onBatch(batch);
                 });
     client.kv().watch(KeyRange.prefix(prefix), quick);
@@ -695,12 +696,12 @@ class WatchTest {
       put("key", Integer.toString(i));
     }
     quick.awaitChanges(200);
-    await().atMost(PATIENCE).until(() -> slow.state() == WatchState.BEHIND);
+    await().until(() -> slow.state() == WatchState.BEHIND);
     goOn.countDown();
     heard.awaitChanges(200);
 
     assertThat(heard.told()).isEqualTo(puts(0, 200));
-    await().atMost(PATIENCE).until(() -> slow.state() == WatchState.ACTIVE);
+    await().until(() -> slow.state() == WatchState.ACTIVE);
   }
 
   @Test

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.integration.watch;
 
-import static java.time.Duration.ofSeconds;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
@@ -23,7 +23,6 @@ import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.etcd.GrpcProxy;
 import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +41,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("clusters")
 class WatchThroughProxyTest {
-  private static final Duration PATIENCE = ofSeconds(20);
   private static final int CACHES = 20;
 
   private final SharedCluster shared;
@@ -167,7 +165,7 @@ class WatchThroughProxyTest {
   }
 
   private static void awaitAll(List<KeyCache> caches, CacheState state) {
-    await().atMost(PATIENCE).until(() -> caches.stream().allMatch(cache -> cache.state() == state));
+    await().until(() -> caches.stream().allMatch(cache -> cache.state() == state));
   }
 
   /** Writes a key into each range, and waits until the caches have them. */
@@ -179,7 +177,6 @@ class WatchThroughProxyTest {
       written.add(own);
     }
     await()
-        .atMost(PATIENCE)
         .untilAsserted(
             () ->
                 assertThat(IntStream.range(0, CACHES))

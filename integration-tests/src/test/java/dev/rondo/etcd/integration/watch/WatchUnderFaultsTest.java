@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("dev.rondo.etcd.integration.Lengths#processes")
 @Timeout(600)
 class WatchUnderFaultsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration LONG_WAIT = Duration.ofSeconds(60);
   private static final int KEYS = 1_000;
   private static final int WRITES_PER_SECOND = 200;
   private static final int FAULTS = Lengths.of(3, 36);
@@ -131,11 +131,11 @@ class WatchUnderFaultsTest {
       disturb(i);
     }
     writer.shutdown();
-    cluster.awaitHealthy(PATIENCE);
-    await().atMost(PATIENCE).until(() -> writes.stream().allMatch(CompletableFuture::isDone));
+    cluster.awaitHealthy(LONG_WAIT);
+    await().atMost(LONG_WAIT).until(() -> writes.stream().allMatch(CompletableFuture::isDone));
 
     List<WatchEvent> history = history();
-    await().atMost(PATIENCE).until(() -> all.changes().size() >= history.size());
+    await().atMost(LONG_WAIT).until(() -> all.changes().size() >= history.size());
     assertThat(all.changes()).isEqualTo(history);
     assertThat(all.batches.stream().flatMap(WatchUnderFaultsTest::revisions))
         .as("no revision is in two batches")
@@ -143,7 +143,7 @@ class WatchUnderFaultsTest {
     Map<String, List<WatchEvent>> expected =
         history.stream().collect(Collectors.groupingBy(WatchUnderFaultsTest::key));
     await()
-        .atMost(PATIENCE)
+        .atMost(LONG_WAIT)
         .until(
             () ->
                 byKey.entrySet().stream()
@@ -223,7 +223,7 @@ class WatchUnderFaultsTest {
           .kv()
           .watch(KeyRange.prefix("fault/"), options -> options.startRevision(Revision.of(1)), told);
       await()
-          .atMost(PATIENCE)
+          .atMost(LONG_WAIT)
           .until(() -> told.changes().stream().anyMatch(it -> it.revision().equals(end)));
     }
     return told.changes();

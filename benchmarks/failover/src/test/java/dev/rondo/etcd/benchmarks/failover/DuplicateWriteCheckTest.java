@@ -6,6 +6,7 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.benchmarks.faults.TimedCall;
 import dev.rondo.etcd.benchmarks.faults.TimedCall.CalledOperation;
 import dev.rondo.etcd.benchmarks.faults.TimedCall.TimedCallEnd;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.util.Collections;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@Slow
 class DuplicateWriteCheckTest {
   private static final TimedCall ACKNOWLEDGED =
       new TimedCall(CalledOperation.WRITE, 0, 1, 2, 7, TimedCallEnd.SUCCEEDED);

@@ -6,6 +6,8 @@ import dev.rondo.etcd.benchmarks.Contestant;
 import dev.rondo.etcd.benchmarks.rondo.ExactlyOnceUnderFaults;
 import dev.rondo.etcd.benchmarks.rondo.RondoLocks;
 import dev.rondo.etcd.benchmarks.rondo.RondoUnderFaults;
+import dev.rondo.etcd.testing.CiOnly;
+import dev.rondo.etcd.testing.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +16,8 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests that the benchmark still works. It checks no times. */
 @Timeout(120)
+@Slow
+@CiOnly
 class FailoverBenchmarkTest {
   private static final Path BENCHMARKS = Path.of("..");
 

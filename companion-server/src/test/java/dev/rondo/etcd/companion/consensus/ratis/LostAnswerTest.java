@@ -1,16 +1,18 @@
 package dev.rondo.etcd.companion.consensus.ratis;
 
-import static dev.rondo.etcd.companion.consensus.ratis.TestCluster.PATIENCE;
 import static dev.rondo.etcd.companion.consensus.ratis.TestCluster.get;
 import static dev.rondo.etcd.companion.consensus.ratis.TestCluster.plus;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.companion.consensus.Configuration;
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
+import dev.rondo.etcd.testing.Slow;
 import org.junit.jupiter.api.Test;
 
 /** A member has taken entries, but its answer was lost, and nobody writes any more. */
+@Slow
 final class LostAnswerTest {
 
   @Test
@@ -20,7 +22,7 @@ final class LostAnswerTest {
       long follower = cluster.follower();
       cluster.network.cut(follower, leader);
       cluster.propose(leader, "entry");
-      await().atMost(PATIENCE).until(() -> cluster.ledger(follower).size() == 1);
+      await().until(() -> cluster.ledger(follower).size() == 1);
       cluster.network.heal(follower, leader);
 
       get(cluster.member(leader).transferLeadership(follower, PATIENCE.dividedBy(2)));
@@ -40,7 +42,7 @@ final class LostAnswerTest {
       cluster.network.cut(4, leader);
 
       var joined = cluster.member(leader).reconfigure(before, after);
-      await().atMost(PATIENCE).until(() -> cluster.ledger(4).size() == 1);
+      await().until(() -> cluster.ledger(4).size() == 1);
       cluster.network.heal(4, leader);
 
       get(joined);

@@ -1,8 +1,8 @@
 package dev.rondo.etcd.companion.consensus.ratis;
 
-import static dev.rondo.etcd.companion.consensus.ratis.TestCluster.PATIENCE;
 import static dev.rondo.etcd.companion.consensus.ratis.TestCluster.get;
 import static dev.rondo.etcd.companion.consensus.ratis.TestCluster.minus;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -11,12 +11,15 @@ import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
 import dev.rondo.etcd.companion.consensus.KnownLeader;
 import dev.rondo.etcd.companion.consensus.NotProposedException;
+import dev.rondo.etcd.testing.CiOnly;
+import dev.rondo.etcd.testing.Slow;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Slow
 final class RaftElectionTest {
 
   @ParameterizedTest
@@ -53,7 +56,7 @@ final class RaftElectionTest {
       long isolated = cluster.follower();
 
       cluster.isolate(isolated);
-      await().atMost(PATIENCE).until(() -> cluster.member(isolated).leadership().term() > term + 1);
+      await().until(() -> cluster.member(isolated).leadership().term() > term + 1);
       cluster.heal(isolated);
 
       assertThat(cluster.leaderOf(cluster.members()).leadership().term()).isGreaterThan(term + 1);
@@ -69,7 +72,6 @@ final class RaftElectionTest {
 
       cluster.isolate(old);
       await()
-          .atMost(PATIENCE)
           .until(
               () ->
                   cluster
@@ -99,7 +101,6 @@ final class RaftElectionTest {
       majority.forEach(cut -> cluster.cutBothWays(companion, cut));
 
       await()
-          .atMost(PATIENCE)
           .pollInterval(Duration.ofMillis(10))
           .until(
               () -> {
@@ -148,6 +149,7 @@ final class RaftElectionTest {
   }
 
   @Test
+  @CiOnly
   void aLeaderIsNotLostUnderLoad() throws Exception {
     try (var cluster = cluster().startVoters(3)) {
       cluster.leaderOf(cluster.members());
@@ -167,7 +169,6 @@ final class RaftElectionTest {
 
   private static void awaitThatNobodyIsKnownTo(TestCluster cluster, long member) {
     await()
-        .atMost(Duration.ofSeconds(10)) // one or two election timeouts of up to 2 s
         .pollInterval(Duration.ofMillis(10))
         .until(() -> !cluster.member(member).leadership().isKnown());
   }
@@ -177,7 +178,6 @@ final class RaftElectionTest {
     var others = minus(cluster.members(), isolated);
     var since = System.nanoTime();
     await()
-        .atMost(PATIENCE)
         .until(
             () ->
                 System.nanoTime() - since
@@ -190,7 +190,7 @@ final class RaftElectionTest {
     try (var cluster = cluster().startVoters(1)) {
       var now = cluster.leader().leadership();
 
-      await().atMost(PATIENCE).until(() -> cluster.ledger(1).leaderships.contains(now));
+      await().until(() -> cluster.ledger(1).leaderships.contains(now));
       assertThat(Set.copyOf(cluster.ledger(1).leaderships))
           .hasSameSizeAs(cluster.ledger(1).leaderships);
     }

@@ -1,8 +1,8 @@
 package dev.rondo.etcd.companion.consensus.ratis;
 
-import static dev.rondo.etcd.companion.consensus.ratis.TestCluster.PATIENCE;
 import static dev.rondo.etcd.companion.consensus.ratis.TestCluster.get;
 import static dev.rondo.etcd.companion.consensus.ratis.TestCluster.minus;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -11,9 +11,11 @@ import dev.rondo.etcd.companion.consensus.Configuration;
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
 import dev.rondo.etcd.companion.consensus.NotProposedException;
 import dev.rondo.etcd.companion.consensus.NotProposedException.NotProposedReason;
+import dev.rondo.etcd.testing.Slow;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+@Slow
 final class RatisReconfigurationTest {
   private static final Configuration THREE = Configuration.of(Set.of(1L, 2L, 3L));
   private static final Configuration THREE_AND_LEARNER =
@@ -29,7 +31,6 @@ final class RatisReconfigurationTest {
       get(cluster.leader().reconfigure(THREE, THREE_AND_LEARNER));
       cluster.awaitLedgersOfSize(5_000);
       await()
-          .atMost(PATIENCE)
           .untilAsserted(
               () ->
                   assertThat(cluster.leader().matchIndex(4))

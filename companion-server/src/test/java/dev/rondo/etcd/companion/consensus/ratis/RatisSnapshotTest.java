@@ -1,16 +1,18 @@
 package dev.rondo.etcd.companion.consensus.ratis;
 
-import static dev.rondo.etcd.companion.consensus.ratis.TestCluster.PATIENCE;
 import static dev.rondo.etcd.companion.consensus.ratis.TestCluster.get;
 import static dev.rondo.etcd.companion.consensus.ratis.TestCluster.plus;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.consensus.Configuration;
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
+import dev.rondo.etcd.testing.Slow;
 import org.junit.jupiter.api.Test;
 
+@Slow
 final class RatisSnapshotTest {
   private static final int MANY = 120_000;
 
@@ -83,7 +85,6 @@ final class RatisSnapshotTest {
 
       get(handedOver);
       await() // who leads has the snapshot, and takes it over soon after
-          .atMost(PATIENCE)
           .untilAsserted(() -> assertThat(cluster.ledger(target).loads).hasPositiveValue());
     }
   }

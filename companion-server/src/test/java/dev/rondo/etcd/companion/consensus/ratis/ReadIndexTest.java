@@ -1,6 +1,5 @@
 package dev.rondo.etcd.companion.consensus.ratis;
 
-import static dev.rondo.etcd.companion.consensus.ratis.TestCluster.PATIENCE;
 import static dev.rondo.etcd.companion.consensus.ratis.TestCluster.get;
 import static dev.rondo.etcd.companion.consensus.ratis.TestCluster.minus;
 import static dev.rondo.etcd.companion.consensus.ratis.TestCluster.plus;
@@ -12,9 +11,11 @@ import dev.rondo.etcd.companion.consensus.Configuration;
 import dev.rondo.etcd.companion.consensus.Consensus;
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
 import dev.rondo.etcd.companion.consensus.NotConfirmedException;
+import dev.rondo.etcd.testing.Slow;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
+@Slow
 final class ReadIndexTest {
 
   @Test
@@ -98,7 +99,6 @@ final class ReadIndexTest {
   /** A leader may be replaced in the first moments of a cluster. */
   private static long awaitReadIndex(Consensus member) {
     return await()
-        .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(1))
         .ignoreException(NotConfirmedException.class)
         .until(() -> get(member.readIndex()), index -> true);

@@ -1,15 +1,16 @@
 package dev.rondo.etcd.companion.consensus.ratis;
 
-import static dev.rondo.etcd.companion.consensus.ratis.TestCluster.PATIENCE;
 import static dev.rondo.etcd.companion.consensus.ratis.TestCluster.minus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
+import dev.rondo.etcd.testing.Slow;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
+@Slow
 final class RestartTest {
 
   @Test
@@ -65,7 +66,7 @@ final class RestartTest {
       startAndStop();
     }
 
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(threads()).isSubsetOf(before));
+    await().untilAsserted(() -> assertThat(threads()).isSubsetOf(before));
   }
 
   private static void startAndStop() throws Exception {

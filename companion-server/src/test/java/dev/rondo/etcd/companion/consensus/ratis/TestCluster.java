@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.consensus.ratis;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -31,7 +32,6 @@ import java.util.stream.Stream;
 
 /** Members that share a network, each with a ledger. Their ids are 1, 2, 3, … */
 final class TestCluster implements AutoCloseable {
-  static final Duration PATIENCE = Duration.ofSeconds(30);
   static final int LINES = 100;
 
   final Network<RatisConsensus> network = new Network<>();
@@ -123,7 +123,6 @@ final class TestCluster implements AutoCloseable {
   /** Waits for a leader whom a majority of the voters knows. */
   RatisConsensus leader() {
     return await()
-        .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(2))
         .until(
             () -> running.values().stream().filter(this::isBacked).findFirst(), Optional::isPresent)
@@ -147,7 +146,6 @@ final class TestCluster implements AutoCloseable {
   /** Waits until one of these leads and all of them know. */
   RatisConsensus leaderOf(Set<Long> members) {
     return await()
-        .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(2))
         .until(
             () ->
@@ -230,7 +228,6 @@ final class TestCluster implements AutoCloseable {
     for (long member : members()) {
       await()
           .alias("ledger of member " + member)
-          .atMost(PATIENCE)
           .pollInterval(Duration.ofMillis(5))
           .until(() -> ledger(member).size() >= size);
     }

@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.companion.Timings;
 import dev.rondo.etcd.examples.etcd34.StoreLoad.Commits;
+import dev.rondo.etcd.testing.CiOnly;
+import dev.rondo.etcd.testing.Slow;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs the programs briefly, and checks that each feature makes the difference that it is for. */
 @Timeout(120)
+@Slow
+@CiOnly
 class FeaturesTest {
   @Test
   void writesDoNotWaitForReads() {

@@ -3,6 +3,7 @@ package dev.rondo.etcd.examples.observability;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.testing.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.regex.MatchResult;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests that the printed figures are consistent. */
 @Timeout(120)
+@Slow
 class ObservabilityTest {
   private static String output() throws Exception {
     PrintStream console = System.out;

@@ -1,0 +1,16 @@
+package dev.rondo.etcd.testing;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.Tag;
+
+/**
+ * Marks tests that start clusters or processes, or wait for real time to pass. {@code mvn test}
+ * leaves them to {@code mvn verify}, like all of {@code integration-tests}.
+ */
+@Tag("slow")
+@Target(ElementType.TYPE)
+@Retention(RetentionPolicy.RUNTIME)
+public @interface Slow {}
