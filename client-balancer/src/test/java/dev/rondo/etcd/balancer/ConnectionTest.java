@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.KeyValue;
@@ -30,12 +31,9 @@ import org.junit.jupiter.api.Timeout;
 /** Tests a connection to scripted servers without faults. */
 @Timeout(30)
 class ConnectionTest {
-  static final Rpc<RangeRequest, RangeResponse> GET =
-      Rpc.read("get", KVGrpc.getRangeMethod(), RangeResponse::getHeader);
-  static final Rpc<RangeRequest, RangeResponse> LOCAL_GET =
-      Rpc.localRead("get", KVGrpc.getRangeMethod(), RangeResponse::getHeader);
-  static final Rpc<PutRequest, PutResponse> PUT =
-      Rpc.write("put", KVGrpc.getPutMethod(), PutResponse::getHeader);
+  static final Rpc<RangeRequest, RangeResponse> GET = Rpcs.Kv.GET;
+  static final Rpc<RangeRequest, RangeResponse> LOCAL_GET = Rpcs.Kv.LOCAL_GET;
+  static final Rpc<PutRequest, PutResponse> PUT = Rpcs.Kv.PUT;
   static final Metadata.Key<String> HAS_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 

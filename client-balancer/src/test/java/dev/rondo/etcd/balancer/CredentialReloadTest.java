@@ -12,6 +12,7 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
@@ -62,10 +63,8 @@ class CredentialReloadTest {
   private static final MethodDescriptor<RangeRequest, RangeResponse> RANGE =
       KVGrpc.getRangeMethod();
   private static final Rpc<LeaseKeepAliveRequest, LeaseKeepAliveResponse> KEEP_ALIVE =
-      Rpc.repeatable(
-          "keep alive", LeaseGrpc.getLeaseKeepAliveMethod(), LeaseKeepAliveResponse::getHeader);
-  private static final Rpc<SnapshotRequest, SnapshotResponse> SNAPSHOT =
-      Rpc.localRead("snapshot", MaintenanceGrpc.getSnapshotMethod(), SnapshotResponse::getHeader);
+      Rpcs.Lease.KEEP_ALIVE.named("keep alive");
+  private static final Rpc<SnapshotRequest, SnapshotResponse> SNAPSHOT = Rpcs.Maintenance.SNAPSHOT;
 
   private final List<ConnectionEvent> events = new CopyOnWriteArrayList<>();
   @TempDir private Path folder;

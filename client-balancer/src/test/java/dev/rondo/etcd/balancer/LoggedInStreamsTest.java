@@ -12,6 +12,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.ScriptedCall;
@@ -39,8 +40,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(CapturedLog.class)
 class LoggedInStreamsTest {
   private static final Rpc<LeaseKeepAliveRequest, LeaseKeepAliveResponse> KEEP_ALIVE =
-      Rpc.repeatable(
-          "keep alive", LeaseGrpc.getLeaseKeepAliveMethod(), LeaseKeepAliveResponse::getHeader);
+      Rpcs.Lease.KEEP_ALIVE.named("keep alive");
 
   private final GuardedServers servers = new GuardedServers(1);
   private final Connection connection =

@@ -18,6 +18,7 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
@@ -332,8 +333,7 @@ class RetryTest {
 
   @Test
   void aChangeThatMayBeRepeatedTellsThatAnEarlierAttemptMayHaveBeenApplied() {
-    Rpc<LeaseGrantRequest, LeaseGrantResponse> grant =
-        Rpc.repeatable("grant", LeaseGrpc.getLeaseGrantMethod(), LeaseGrantResponse::getHeader);
+    Rpc<LeaseGrantRequest, LeaseGrantResponse> grant = Rpcs.Lease.GRANT.named("grant");
     AtomicInteger calls = new AtomicInteger();
     for (ScriptedServer server : servers) {
       server.on(

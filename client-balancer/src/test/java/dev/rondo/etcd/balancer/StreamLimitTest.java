@@ -15,6 +15,7 @@ import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.wire.KVGrpc;
@@ -51,8 +52,7 @@ class StreamLimitTest {
   private static final int CALLS = 60;
 
   private static final Rpc<LeaseKeepAliveRequest, LeaseKeepAliveResponse> KEEP_ALIVE =
-      Rpc.repeatable(
-          "keep alive", LeaseGrpc.getLeaseKeepAliveMethod(), LeaseKeepAliveResponse::getHeader);
+      Rpcs.Lease.KEEP_ALIVE.named("keep alive");
 
   private final ScriptedServer leader = ScriptedServer.builder().maxStreams(LIMIT).start();
   private final ScriptedServer follower = ScriptedServer.builder().maxStreams(LIMIT).start();

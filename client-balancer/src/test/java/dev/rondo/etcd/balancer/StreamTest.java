@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.wire.LeaseGrpc;
@@ -31,8 +32,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 class StreamTest {
   private static final Rpc<LeaseKeepAliveRequest, LeaseKeepAliveResponse> KEEP_ALIVE =
-      Rpc.repeatable(
-          "keep alive", LeaseGrpc.getLeaseKeepAliveMethod(), LeaseKeepAliveResponse::getHeader);
+      Rpcs.Lease.KEEP_ALIVE.named("keep alive");
 
   private final List<ScriptedServer> servers =
       List.of(ScriptedServer.start(), ScriptedServer.start());

@@ -18,6 +18,7 @@ import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.testing.ScriptedCall;
 import dev.rondo.etcd.testing.ScriptedServer;
@@ -53,8 +54,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Slow
 class UnresponsiveEndpointTest {
   private static final Rpc<LeaseKeepAliveRequest, LeaseKeepAliveResponse> KEEP_ALIVE =
-      Rpc.repeatable(
-          "keep alive", LeaseGrpc.getLeaseKeepAliveMethod(), LeaseKeepAliveResponse::getHeader);
+      Rpcs.Lease.KEEP_ALIVE.named("keep alive");
 
   private static final Rpc<PutRequest, PutResponse> BLOCKING =
       new Rpc<>(
@@ -62,7 +62,8 @@ class UnresponsiveEndpointTest {
           KVGrpc.getPutMethod(),
           PutResponse::getHeader,
           Rpc.Idempotency.BLOCKING,
-          false);
+          Rpcs.Maintenance.DEFRAGMENT.traits(),
+          request -> request);
 
   private final List<ScriptedServer> servers =
       List.of(ScriptedServer.start(), ScriptedServer.start());

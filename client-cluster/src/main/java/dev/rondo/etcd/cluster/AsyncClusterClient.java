@@ -5,8 +5,8 @@ import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MemberChanges;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import dev.rondo.etcd.wire.ClusterGrpc;
 import dev.rondo.etcd.wire.MemberAddRequest;
 import dev.rondo.etcd.wire.MemberListRequest;
 import dev.rondo.etcd.wire.MemberListResponse;
@@ -45,17 +45,12 @@ public class AsyncClusterClient {
 
   /** See {@link ClusterClient#list}. */
   public CompletableFuture<List<Member>> list() {
-    return list(
-        Rpc.read("member list", ClusterGrpc.getMemberListMethod(), answer -> answer.getHeader()),
-        true);
+    return list(Rpcs.Cluster.LIST, true);
   }
 
   /** See {@link ClusterClient#listLocally}. */
   public CompletableFuture<List<Member>> listLocally() {
-    return list(
-        Rpc.voterRead(
-            "member list", ClusterGrpc.getMemberListMethod(), answer -> answer.getHeader()),
-        false);
+    return list(Rpcs.Cluster.LOCAL_LIST, false);
   }
 
   private CompletableFuture<List<Member>> list(
@@ -79,7 +74,7 @@ public class AsyncClusterClient {
   private CompletableFuture<MemberAdded> add(boolean isLearner, URI... peerUrls) {
     return MemberChanges.call(
         calls,
-        Rpc.write("member add", ClusterGrpc.getMemberAddMethod(), answer -> answer.getHeader()),
+        Rpcs.Cluster.ADD,
         MemberAddRequest.newBuilder()
             .addAllPeerURLs(PeerUrlRules.checked(peerUrls))
             .setIsLearner(isLearner)
@@ -91,8 +86,7 @@ public class AsyncClusterClient {
   public CompletableFuture<List<Member>> promote(MemberId member) {
     return MemberChanges.call(
         calls,
-        Rpc.write(
-            "member promote", ClusterGrpc.getMemberPromoteMethod(), answer -> answer.getHeader()),
+        Rpcs.Cluster.PROMOTE,
         MemberPromoteRequest.newBuilder().setID(checked(member)).build(),
         answer -> members(answer.getMembersList()));
   }
@@ -101,8 +95,7 @@ public class AsyncClusterClient {
   public CompletableFuture<List<Member>> update(MemberId member, URI... peerUrls) {
     return MemberChanges.call(
         calls,
-        Rpc.write(
-            "member update", ClusterGrpc.getMemberUpdateMethod(), answer -> answer.getHeader()),
+        Rpcs.Cluster.UPDATE,
         MemberUpdateRequest.newBuilder()
             .setID(checked(member))
             .addAllPeerURLs(PeerUrlRules.checked(peerUrls))
@@ -114,8 +107,7 @@ public class AsyncClusterClient {
   public CompletableFuture<List<Member>> remove(MemberId member) {
     return MemberChanges.call(
         calls,
-        Rpc.write(
-            "member remove", ClusterGrpc.getMemberRemoveMethod(), answer -> answer.getHeader()),
+        Rpcs.Cluster.REMOVE,
         MemberRemoveRequest.newBuilder().setID(checked(member)).build(),
         answer -> members(answer.getMembersList()));
   }

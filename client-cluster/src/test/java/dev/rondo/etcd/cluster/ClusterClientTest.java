@@ -75,7 +75,7 @@ class ClusterClientTest {
     assertThat(list).extracting(Member::isStarted).containsExactly(true, false);
     assertThat(calls.last().request(MemberListRequest.class).getLinearizable()).isTrue();
     assertThat(calls.last().rpc().kind()).isEqualTo(Rpc.Idempotency.READ);
-    assertThat(calls.last().rpc().requiresLeader()).isTrue();
+    assertThat(calls.last().rpc().has(Rpc.Trait.LEADER)).isTrue();
   }
 
   @Test
@@ -86,8 +86,8 @@ class ClusterClientTest {
 
     assertThat(calls.last().request(MemberListRequest.class).getLinearizable()).isFalse();
     assertThat(calls.last().rpc().kind()).isEqualTo(Rpc.Idempotency.READ);
-    assertThat(calls.last().rpc().requiresLeader()).isFalse();
-    assertThat(calls.last().rpc().isServedByLearners()).isFalse();
+    assertThat(calls.last().rpc().has(Rpc.Trait.LEADER)).isFalse();
+    assertThat(calls.last().rpc().has(Rpc.Trait.LEARNERS)).isFalse();
   }
 
   @Test
@@ -181,7 +181,7 @@ class ClusterClientTest {
 
   private void assertIsWrite() {
     assertThat(calls.last().rpc().kind()).isEqualTo(Rpc.Idempotency.WRITE);
-    assertThat(calls.last().rpc().requiresLeader()).isTrue();
+    assertThat(calls.last().rpc().has(Rpc.Trait.LEADER)).isTrue();
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.kv.cache.CacheOptions;
 import dev.rondo.etcd.kv.cache.KeyCache;
@@ -26,17 +27,12 @@ import dev.rondo.etcd.kv.write.Guards;
 import dev.rondo.etcd.kv.write.OpenEndedDeleteCheck;
 import dev.rondo.etcd.kv.write.WriteSender;
 import dev.rondo.etcd.wire.CompactionRequest;
-import dev.rondo.etcd.wire.CompactionResponse;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
-import dev.rondo.etcd.wire.DeleteRangeResponse;
-import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.PutRequest;
-import dev.rondo.etcd.wire.PutResponse;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
-import dev.rondo.etcd.wire.TxnResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,21 +54,6 @@ import org.jspecify.annotations.Nullable;
  * a future cancels the call. Futures complete on the executor of the connection.
  */
 public class AsyncKvClient {
-  private static final Rpc<RangeRequest, RangeResponse> GET =
-      Rpc.read("get", KVGrpc.getRangeMethod(), RangeResponse::getHeader);
-  private static final Rpc<RangeRequest, RangeResponse> LOCAL_GET =
-      Rpc.localRead("get", KVGrpc.getRangeMethod(), RangeResponse::getHeader);
-  private static final Rpc<PutRequest, PutResponse> PUT =
-      Rpc.write("put", KVGrpc.getPutMethod(), PutResponse::getHeader);
-  private static final Rpc<DeleteRangeRequest, DeleteRangeResponse> DELETE =
-      Rpc.write("delete", KVGrpc.getDeleteRangeMethod(), DeleteRangeResponse::getHeader);
-  private static final Rpc<TxnRequest, TxnResponse> READ_TXN =
-      Rpc.read("txn", KVGrpc.getTxnMethod(), TxnResponse::getHeader);
-  private static final Rpc<TxnRequest, TxnResponse> LOCAL_TXN =
-      Rpc.voterRead("txn", KVGrpc.getTxnMethod(), TxnResponse::getHeader);
-  private static final Rpc<CompactionRequest, CompactionResponse> COMPACT =
-      Rpc.write("compact", KVGrpc.getCompactMethod(), CompactionResponse::getHeader);
-
   private final Calls calls;
   private final Namespace namespace;
   private final Requests requests;
@@ -153,7 +134,9 @@ public class AsyncKvClient {
   private <T> CompletableFuture<T> get(
       KeyRange range, RangeRequest options, Function<RangeResponse, T> result) {
     return calls.call(
-        options.getSerializable() ? LOCAL_GET : GET, requests.get(range, options), result);
+        options.getSerializable() ? Rpcs.Kv.LOCAL_GET : Rpcs.Kv.GET,
+        requests.get(range, options),
+        result);
   }
 
   /** Writes a key and its value, both encoded in UTF-8. */
@@ -179,8 +162,9 @@ public class AsyncKvClient {
   public CompletableFuture<PutResult> put(Bytes key, Bytes value, Consumer<PutOptions> options) {
     PutRequest request = requests.put(key, value, PutOptions.request(options));
     return writes.isPlain()
-        ? calls.call(PUT, request, results::put)
-        : inTxn(PUT, RequestOp.newBuilder().setRequestPut(request), result -> result.put(0));
+        ? calls.call(Rpcs.Kv.PUT, request, results::put)
+        : inTxn(
+            Rpcs.Kv.PUT, RequestOp.newBuilder().setRequestPut(request), result -> result.put(0));
   }
 
   /** Deletes one key, encoded in UTF-8. Does not fail if the key does not exist. */
@@ -212,9 +196,9 @@ public class AsyncKvClient {
   public CompletableFuture<DeleteResult> delete(KeyRange range, Consumer<DeleteOptions> options) {
     DeleteRangeRequest request = requests.delete(range, DeleteOptions.request(options));
     return writes.isPlain()
-        ? calls.call(DELETE, request, results::delete)
+        ? calls.call(Rpcs.Kv.DELETE, request, results::delete)
         : inTxn(
-            DELETE,
+            Rpcs.Kv.DELETE,
             RequestOp.newBuilder().setRequestDeleteRange(request),
             result -> result.delete(0));
   }
@@ -241,7 +225,8 @@ public class AsyncKvClient {
       return CompletableFuture.failedFuture(e);
     }
     return isReadOnly(request)
-        ? calls.call(isSerializable(request) ? LOCAL_TXN : READ_TXN, request, results::txn)
+        ? calls.call(
+            isSerializable(request) ? Rpcs.Kv.LOCAL_TXN : Rpcs.Kv.READ_TXN, request, results::txn)
         : writes.send("txn", request, results::txn);
   }
 
@@ -402,7 +387,7 @@ public class AsyncKvClient {
             .mergeFrom(CompactOptions.request(options))
             .build();
     return calls.call(
-        COMPACT, request, response -> new CompactResult(Wire.header(response.getHeader())));
+        Rpcs.Kv.COMPACT, request, response -> new CompactResult(Wire.header(response.getHeader())));
   }
 
   /** Reads a large range page by page; see {@link #scan(KeyRange, Consumer)}. */

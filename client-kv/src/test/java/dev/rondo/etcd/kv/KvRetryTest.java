@@ -97,7 +97,7 @@ class KvRetryTest {
     Rpc<?, ?> rpc = calls.called.get(0);
     assertThat(rpc.operation()).isEqualTo(name);
     assertThat(rpc.kind()).isEqualTo(idempotency);
-    assertThat(rpc.requiresLeader()).isEqualTo(requiresLeader);
-    assertThat(rpc.isServedByLearners()).isEqualTo(name.equals("get") && !requiresLeader);
+    assertThat(rpc.has(Rpc.Trait.LEADER)).isEqualTo(requiresLeader);
+    assertThat(rpc.has(Rpc.Trait.LEARNERS)).isEqualTo(name.equals("get") && !requiresLeader);
   }
 }

@@ -10,12 +10,11 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.ChainedCall;
 import dev.rondo.etcd.balancer.internal.MalformedResponse;
 import dev.rondo.etcd.balancer.internal.Namespace;
-import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.TaskFuture;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
-import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseLeasesRequest;
 import dev.rondo.etcd.wire.LeaseRevokeRequest;
@@ -138,8 +137,7 @@ public class AsyncLeaseClient {
       calls.shared(NegativeIdWarning.class, NegativeIdWarning::new).logOnce(id);
     }
     return calls.call(
-        // Safe to retry, because the id is in the request.
-        Rpc.repeatable(GRANT, LeaseGrpc.getLeaseGrantMethod(), answer -> answer.getHeader()),
+        Rpcs.Lease.GRANT,
         LeaseGrantRequest.newBuilder().setID(checked(id)).setTTL(seconds(ttl)).build(),
         answer -> {
           if (answer.getID() != id.value() || answer.getTTL() < 1) {
@@ -156,7 +154,7 @@ public class AsyncLeaseClient {
   public CompletableFuture<Void> revoke(LeaseId id) {
     CompletableFuture<Void> revoked =
         calls.call(
-            Rpc.repeatable(REVOKE, LeaseGrpc.getLeaseRevokeMethod(), answer -> answer.getHeader()),
+            Rpcs.Lease.REVOKE,
             LeaseRevokeRequest.newBuilder().setID(checked(id)).build(),
             answer -> null);
     return ChainedCall.of(
@@ -180,10 +178,7 @@ public class AsyncLeaseClient {
 
   private CompletableFuture<Optional<LeaseTimeToLive>> timeToLive(LeaseId id, boolean keys) {
     return calls.call(
-        Rpc.read(
-            "lease time to live",
-            LeaseGrpc.getLeaseTimeToLiveMethod(),
-            answer -> answer.getHeader()),
+        Rpcs.Lease.TIME_TO_LIVE,
         LeaseTimeToLiveRequest.newBuilder().setID(checked(id)).setKeys(keys).build(),
         answer -> found(id, answer));
   }
@@ -212,7 +207,7 @@ public class AsyncLeaseClient {
   /** See {@link LeaseClient#list}. */
   public CompletableFuture<List<LeaseId>> list() {
     return calls.call(
-        Rpc.read("lease list", LeaseGrpc.getLeaseLeasesMethod(), answer -> answer.getHeader()),
+        Rpcs.Lease.LIST,
         LeaseLeasesRequest.getDefaultInstance(),
         answer -> answer.getLeasesList().stream().map(lease -> LeaseId.of(lease.getID())).toList());
   }
@@ -220,7 +215,7 @@ public class AsyncLeaseClient {
   /** See {@link LeaseClient#keepAliveOnce}. */
   public CompletableFuture<LeaseGrant> keepAliveOnce(LeaseId id) {
     return calls.call(
-        LeaseRenewer.KEEP_ALIVE,
+        Rpcs.Lease.KEEP_ALIVE,
         LeaseKeepAliveRequest.newBuilder().setID(checked(id)).build(),
         answer -> {
           if (answer.getTTL() <= 0) {
@@ -235,7 +230,7 @@ public class AsyncLeaseClient {
     return EtcdException.of(
         Code.LEASE_NOT_FOUND,
         WriteOutcome.NOT_APPLIED,
-        LeaseRenewer.KEEP_ALIVE.operation(),
+        Rpcs.Lease.KEEP_ALIVE.operation(),
         "requested lease not found",
         null);
   }
@@ -277,7 +272,7 @@ public class AsyncLeaseClient {
   }
 
   private EtcdException unconfirmed(KeptLease lease, Duration timeout) {
-    String operation = LeaseRenewer.KEEP_ALIVE.operation();
+    String operation = Rpcs.Lease.KEEP_ALIVE.operation();
     String detail = "no response within " + timeout;
     EtcdException last = lease.status().reason().orElse(null);
     return calls

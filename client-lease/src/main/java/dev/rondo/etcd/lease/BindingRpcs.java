@@ -7,11 +7,10 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.wire.Compare;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
-import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.KeyValue;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -58,7 +57,7 @@ final class BindingRpcs {
   /** Puts the key, and overwrites what is there. */
   static CompletableFuture<StoredKey> put(Calls calls, LeaseId id, Bytes key, Bytes value) {
     return calls.call(
-        Rpc.repeatable(OPERATION, KVGrpc.getPutMethod(), answer -> answer.getHeader()),
+        Rpcs.Kv.REPEATABLE_PUT.named(OPERATION),
         put(id, key, value),
         answer -> StoredKey.bound(answer.getHeader().getRevision()));
   }
@@ -81,10 +80,7 @@ final class BindingRpcs {
             .addSuccess(put)
             .addFailure(RequestOp.newBuilder().setRequestTxn(ifAbsent))
             .build();
-    return calls.call(
-        Rpc.repeatable(OPERATION, KVGrpc.getTxnMethod(), answer -> answer.getHeader()),
-        unlessTaken,
-        BindingRpcs::restored);
+    return calls.call(Rpcs.Kv.REPEATABLE_TXN.named(OPERATION), unlessTaken, BindingRpcs::restored);
   }
 
   private static StoredKey restored(TxnResponse answer) {
@@ -102,7 +98,7 @@ final class BindingRpcs {
    */
   static CompletableFuture<StoredKey> check(Calls calls, LeaseId id, Bytes key, long known) {
     return calls.call(
-        Rpc.read(OPERATION, KVGrpc.getRangeMethod(), answer -> answer.getHeader()),
+        Rpcs.Kv.GET.named(OPERATION),
         // With its value, because etcd 3.7 leaves out the lease as well if only keys are requested.
         RangeRequest.newBuilder().setKey(Wire.bytes(key)).build(),
         answer ->
@@ -127,9 +123,7 @@ final class BindingRpcs {
             .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(delete))
             .build();
     return calls.call(
-        Rpc.repeatable("lease unbind", KVGrpc.getTxnMethod(), answer -> answer.getHeader()),
-        ifOurs,
-        answer -> StoredKey.MISSING);
+        Rpcs.Kv.REPEATABLE_TXN.named("lease unbind"), ifOurs, answer -> StoredKey.MISSING);
   }
 
   private static Compare isUnder(LeaseId id, Bytes key) {

@@ -4,10 +4,7 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.OutageWait;
 import dev.rondo.etcd.balancer.internal.AvoidedEndpoints;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
-import dev.rondo.etcd.wire.LeaseGrpc;
-import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
 import java.time.Duration;
 import java.util.HashSet;
@@ -29,12 +26,6 @@ import java.util.concurrent.Executor;
  * <p>All state is confined to a {@link TaskLoop}.
  */
 final class LeaseRenewer implements AutoCloseable {
-  static final Rpc<LeaseKeepAliveRequest, LeaseKeepAliveResponse> KEEP_ALIVE =
-      Rpc.repeatable(
-          "lease keep-alive",
-          LeaseGrpc.getLeaseKeepAliveMethod(),
-          LeaseKeepAliveResponse::getHeader);
-
   private final Calls calls;
   private final TaskLoop tasks;
   private final OutageWait revocationWait;

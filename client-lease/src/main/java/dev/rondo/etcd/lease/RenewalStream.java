@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.RpcStream;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
@@ -37,7 +38,7 @@ final class RenewalStream implements StreamListener<LeaseKeepAliveResponse> {
     this.renewer = renewer;
     this.lastResponse = renewer.now();
     this.lastAnswered = lastResponse;
-    this.rpc = calls.open(LeaseRenewer.KEEP_ALIVE, renewer.tasks(), this);
+    this.rpc = calls.open(Rpcs.Lease.KEEP_ALIVE, renewer.tasks(), this);
     rpc.request(MAX_PENDING_RESPONSES);
   }
 

@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.AvoidedEndpoints;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.Timer;
@@ -121,7 +122,7 @@ final class RenewalStreams {
       // No endpoint is connected, so another stream would not help.
       lease.unconfirmed(
           calls
-              .outage(LeaseRenewer.KEEP_ALIVE.operation(), lease.responseTimeout())
+              .outage(Rpcs.Lease.KEEP_ALIVE.operation(), lease.responseTimeout())
               .orElseGet(() -> failure(Code.UNAVAILABLE, null, "no endpoint is connected")));
       lease.awaitResponse();
     } else if (silent.hasSkipped(lease.id()) && renewer.separate(lease.id())) {
@@ -250,7 +251,7 @@ final class RenewalStreams {
     return EtcdException.of(
         code,
         WriteOutcome.UNKNOWN,
-        new EtcdException.Call(LeaseRenewer.KEEP_ALIVE.operation(), endpoint, 1),
+        new EtcdException.Call(Rpcs.Lease.KEEP_ALIVE.operation(), endpoint, 1),
         detail,
         null);
   }

@@ -12,12 +12,10 @@ import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.PendingWrite;
 import dev.rondo.etcd.balancer.transport.PickRequest;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
-import dev.rondo.etcd.wire.KVGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.Objects;
 import java.util.Set;
@@ -104,38 +102,28 @@ final class AttemptSender<Q, R> {
   }
 
   private RequiredMember requiredMember() {
-    if (rpc.requiresLeader()) {
+    if (rpc.has(Rpc.Trait.LEADER)) {
       return rpc.kind() == Rpc.Idempotency.READ ? RequiredMember.QUORUM : RequiredMember.LEADER;
     }
-    return rpc.isServedByLearners() ? RequiredMember.ANY : RequiredMember.VOTERS;
+    return rpc.has(Rpc.Trait.LEARNERS) ? RequiredMember.ANY : RequiredMember.VOTERS;
   }
 
   /** Returns what decides whether the next attempt counts as lost; null if it never does. */
   private @Nullable PendingWrite pendingWrite() {
-    if (!rpc.requiresLeader() || calls.pinned() != null) {
+    if (!rpc.has(Rpc.Trait.LEADER) || calls.pinned() != null) {
       return null;
     }
     return switch (rpc.kind()) {
       case READ, BLOCKING -> null;
-      // etcd may refuse the retry of other requests, such as a grant, if the first was applied
       case REPEATABLE ->
-          isTxn() ? PendingWrite.lostAtAnyTime(losses) : PendingWrite.lostWithLeaderOnly(losses);
-      // other writes, such as a compaction, may take long while their member serves reads
+          rpc.has(Rpc.Trait.OVERLAPPING_ATTEMPTS)
+              ? PendingWrite.lostAtAnyTime(losses)
+              : PendingWrite.lostWithLeaderOnly(losses);
       case WRITE ->
-          writesKeys() && calls.patience() == null ? PendingWrite.lostWithLeaderOnly(losses) : null;
+          rpc.has(Rpc.Trait.WRITES_KEYS) && calls.patience() == null
+              ? PendingWrite.lostWithLeaderOnly(losses)
+              : null;
     };
-  }
-
-  private boolean isTxn() {
-    return isCallOf(KVGrpc.getTxnMethod());
-  }
-
-  private boolean writesKeys() {
-    return isCallOf(KVGrpc.getPutMethod()) || isCallOf(KVGrpc.getDeleteRangeMethod()) || isTxn();
-  }
-
-  private boolean isCallOf(MethodDescriptor<?, ?> method) {
-    return rpc.method().getFullMethodName().equals(method.getFullMethodName());
   }
 
   /** Records the failure of the attempt in flight. Recording it again changes nothing. */
@@ -255,7 +243,9 @@ final class AttemptSender<Q, R> {
     if (rpc.kind() != Rpc.Idempotency.WRITE) {
       return Advice.UnknownOutcome.NONE;
     }
-    return writesKeys() ? Advice.UnknownOutcome.PLAIN_WRITE : Advice.UnknownOutcome.OTHER_CHANGE;
+    return rpc.has(Rpc.Trait.WRITES_KEYS)
+        ? Advice.UnknownOutcome.PLAIN_WRITE
+        : Advice.UnknownOutcome.OTHER_CHANGE;
   }
 
   /** Receives the single response of an attempt. */

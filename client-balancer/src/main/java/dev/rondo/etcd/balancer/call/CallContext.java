@@ -45,7 +45,7 @@ public record CallContext(
    */
   void succeeded(Rpc<?, ?> rpc, RestoreDetector.StorePosition begun, ResponseHeader header) {
     channel.observeTerm(header.getRaftTerm());
-    history.observe(begun, header, rpc.hasConfirmedRevision());
+    history.observe(begun, header, rpc.has(Rpc.Trait.CONFIRMED_REVISION));
     budget.succeeded();
   }
 }

@@ -71,7 +71,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R> implements RpcStream
    * requests and waits for the response before it looks at the next one.
    */
   private RequiredMember requiredMember() {
-    if (!rpc.requiresLeader()) {
+    if (!rpc.has(Rpc.Trait.LEADER)) {
       return RequiredMember.ANY;
     }
     return rpc.kind() == Rpc.Idempotency.READ || !calls.avoided().isEmpty()

@@ -3,10 +3,10 @@ package dev.rondo.etcd.balancer.channel;
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.MemberProbe;
-import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberProbes {
   private static final Rpc<RangeRequest, RangeResponse> QUORUM_READ =
-      Rpc.read("quorum probe", KVGrpc.getRangeMethod(), RangeResponse::getHeader);
+      Rpcs.Kv.GET.named("quorum probe");
 
   /** A linearizable read that returns no keys. */
   private static final RangeRequest EMPTY_READ =

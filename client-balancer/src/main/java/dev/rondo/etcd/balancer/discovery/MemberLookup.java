@@ -4,8 +4,7 @@ import dev.rondo.etcd.balancer.channel.KnownCluster;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
-import dev.rondo.etcd.balancer.internal.Rpc;
-import dev.rondo.etcd.wire.ClusterGrpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.wire.Member;
 import dev.rondo.etcd.wire.MemberListRequest;
 import dev.rondo.etcd.wire.MemberListResponse;
@@ -21,8 +20,6 @@ import org.slf4j.Logger;
 final class MemberLookup {
   private static final Logger log = ConnectionLog.get();
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final Rpc<MemberListRequest, MemberListResponse> LIST =
-      Rpc.read("member list", ClusterGrpc.getMemberListMethod(), MemberListResponse::getHeader);
   private static final MemberListRequest REQUEST =
       MemberListRequest.newBuilder().setLinearizable(true).build();
 
@@ -67,7 +64,7 @@ final class MemberLookup {
     return calls
         .async()
         .with(calls.settings().with(call -> call.timeout(TIMEOUT)))
-        .call(LIST, REQUEST, answer -> answer);
+        .call(Rpcs.Cluster.LIST, REQUEST, answer -> answer);
   }
 
   /**

@@ -1,7 +1,6 @@
 package dev.rondo.etcd.balancer.internal;
 
 import com.google.protobuf.ByteString;
-import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +23,7 @@ public final class MemberChanges {
       Calls calls, Rpc<Q, R> rpc, Q request, Function<R, T> result) {
     long start = calls.scheduler().nanoTime();
     Duration timeout = calls.settings().timeout();
-    var read = Rpc.read(rpc.operation(), KVGrpc.getRangeMethod(), answer -> answer.getHeader());
+    var read = Rpcs.Kv.GET.named(rpc.operation());
     return ChainedCall.of(
         rpc.operation(),
         calls.within(timeout.dividedBy(4)).background().call(read, ANY_READ, Function.identity()),

@@ -1,21 +1,18 @@
 package dev.rondo.etcd.balancer.internal;
 
-import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.ResponseHeader;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
- * One of etcd's RPCs, and the rules for retrying it.
+ * One of etcd's RPCs, and what the client must know to route and retry it. {@link Rpcs} lists them.
  *
  * @param operation its name in messages, such as {@code put}
  * @param method the gRPC method
  * @param header returns the header of a response
  * @param kind whether it may be retried
- * @param requiresLeader whether a member without a leader must refuse it immediately (metadata
- *     {@code hasleader}). True for all RPCs except those that a member serves alone.
- * @param isServedByLearners whether learners serve it
  * @param inWireClass returns a request in its class of {@code client-wire}, in which it is examined
  *     after a failure
  * @param <Q> request
@@ -26,44 +23,10 @@ public record Rpc<Q, R>(
     MethodDescriptor<Q, R> method,
     Function<R, ResponseHeader> header,
     Idempotency kind,
-    boolean requiresLeader,
-    boolean isServedByLearners,
+    Set<Trait> traits,
     Function<Q, ?> inWireClass) {
-  /** Creates an RPC that learners serve if it does not require a leader. */
-  public Rpc(
-      String operation,
-      MethodDescriptor<Q, R> method,
-      Function<R, ResponseHeader> header,
-      Idempotency kind,
-      boolean requiresLeader) {
-    this(operation, method, header, kind, requiresLeader, !requiresLeader, Function.identity());
-  }
-
-  /** Returns this RPC for requests of another class, which {@code convert} turns into ours. */
-  public Rpc<Q, R> examinedAs(Function<Q, ?> convert) {
-    return new Rpc<>(operation, method, header, kind, requiresLeader, isServedByLearners, convert);
-  }
-
-  private static final String KV = KVGrpc.SERVICE_NAME + "/";
   private static final Metadata.Key<String> HAS_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
-
-  /** Returns new headers for a call of this RPC. */
-  public Metadata headers() {
-    Metadata headers = new Metadata();
-    if (requiresLeader) {
-      headers.put(HAS_LEADER, "true");
-    }
-    return headers;
-  }
-
-  /**
-   * Whether a quorum has confirmed the revision in the response header. Only the KV service
-   * guarantees that. Other services return the revision of the member that served the request.
-   */
-  public boolean hasConfirmedRevision() {
-    return requiresLeader && method.getFullMethodName().startsWith(KV);
-  }
 
   /** Whether an RPC may be retried after an attempt with an unknown outcome. */
   public enum Idempotency {
@@ -82,36 +45,63 @@ public record Rpc<Q, R>(
     WRITE
   }
 
-  /** Returns a read that requires a quorum. */
-  public static <Q, R> Rpc<Q, R> read(
-      String operation, MethodDescriptor<Q, R> method, Function<R, ResponseHeader> header) {
-    return new Rpc<>(operation, method, header, Idempotency.READ, true);
+  /** How etcd serves an RPC. */
+  public enum Trait {
+    /**
+     * A member without a leader must refuse it immediately (metadata {@code hasleader}). Without
+     * this trait, a member serves it alone.
+     */
+    LEADER,
+    /** Learners serve it as well. */
+    LEARNERS,
+    /**
+     * A quorum has confirmed the revision in the response header. Only the KV service guarantees
+     * that. Other services return the revision of the member that served the request.
+     */
+    CONFIRMED_REVISION,
+    /**
+     * It puts or deletes keys, which is quick. Other changes, such as a compaction, may take long
+     * while their member serves reads.
+     */
+    WRITES_KEYS,
+    /**
+     * It may be sent again while an earlier attempt is still on its way. etcd may refuse the retry
+     * of other requests, such as a grant, if the first attempt was applied.
+     */
+    OVERLAPPING_ATTEMPTS
   }
 
-  /**
-   * Returns a read that a voting member serves alone, with or without a leader. Learners refuse it.
-   */
-  public static <Q, R> Rpc<Q, R> voterRead(
-      String operation, MethodDescriptor<Q, R> method, Function<R, ResponseHeader> header) {
-    return new Rpc<>(
-        operation, method, header, Idempotency.READ, false, false, Function.identity());
+  /** Returns whether this RPC has the trait. */
+  public boolean has(Trait trait) {
+    return traits.contains(trait);
   }
 
-  /** Returns a read that any member serves alone, with or without a leader, including learners. */
-  public static <Q, R> Rpc<Q, R> localRead(
-      String operation, MethodDescriptor<Q, R> method, Function<R, ResponseHeader> header) {
-    return new Rpc<>(operation, method, header, Idempotency.READ, false);
+  /** Returns this RPC as a step of another operation, whose name its messages then have. */
+  public Rpc<Q, R> named(String other) {
+    return new Rpc<>(other, method, header, kind, traits, inWireClass);
   }
 
-  /** Returns a change that may be applied twice. */
-  public static <Q, R> Rpc<Q, R> repeatable(
-      String operation, MethodDescriptor<Q, R> method, Function<R, ResponseHeader> header) {
-    return new Rpc<>(operation, method, header, Idempotency.REPEATABLE, true);
+  /** Returns this RPC for the same messages in other classes. */
+  public <P, S> Rpc<P, S> withMessages(
+      MethodDescriptor<P, S> same, Function<S, ResponseHeader> itsHeader) {
+    if (!same.getFullMethodName().equals(method.getFullMethodName())) {
+      throw new IllegalArgumentException(
+          "method must be " + method.getFullMethodName() + ", was " + same.getFullMethodName());
+    }
+    return new Rpc<>(operation, same, itsHeader, kind, traits, Function.identity());
   }
 
-  /** Returns a change that must not be applied twice. */
-  public static <Q, R> Rpc<Q, R> write(
-      String operation, MethodDescriptor<Q, R> method, Function<R, ResponseHeader> header) {
-    return new Rpc<>(operation, method, header, Idempotency.WRITE, true);
+  /** Returns this RPC for requests of another class, which {@code convert} turns into ours. */
+  public Rpc<Q, R> examinedAs(Function<Q, ?> convert) {
+    return new Rpc<>(operation, method, header, kind, traits, convert);
+  }
+
+  /** Returns new headers for a call of this RPC. */
+  public Metadata headers() {
+    Metadata headers = new Metadata();
+    if (has(Trait.LEADER)) {
+      headers.put(HAS_LEADER, "true");
+    }
+    return headers;
   }
 }

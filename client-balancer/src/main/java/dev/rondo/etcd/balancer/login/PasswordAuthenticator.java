@@ -2,9 +2,7 @@ package dev.rondo.etcd.balancer.login;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Rpc;
-import dev.rondo.etcd.wire.AuthGrpc;
-import dev.rondo.etcd.wire.AuthenticateRequest;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.wire.AuthenticateResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,9 +15,6 @@ import java.util.concurrent.CompletableFuture;
  * tried, starting with the one that was last accepted, or else with the one that was given.
  */
 final class PasswordAuthenticator implements Login.Authenticator {
-  private static final Rpc<AuthenticateRequest, AuthenticateResponse> AUTHENTICATE =
-      Rpc.repeatable("login", AuthGrpc.getAuthenticateMethod(), AuthenticateResponse::getHeader);
-
   private final Calls calls;
   private final Account account;
   private volatile boolean prefersTrimmed;
@@ -64,7 +59,7 @@ final class PasswordAuthenticator implements Login.Authenticator {
   }
 
   private CompletableFuture<String> send(Account reading) {
-    return calls.call(AUTHENTICATE, reading.toRequest(), AuthenticateResponse::getToken);
+    return calls.call(Rpcs.Auth.LOGIN, reading.toRequest(), AuthenticateResponse::getToken);
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.wire.LeaseGrpc;
@@ -36,8 +37,7 @@ import org.junit.jupiter.api.Test;
 /** Tests a stream whose interceptor passes on the responses on a thread of its own. */
 class InterceptedStreamTest implements StreamListener<LeaseKeepAliveResponse> {
   private static final Rpc<LeaseKeepAliveRequest, LeaseKeepAliveResponse> KEEP_ALIVE =
-      Rpc.repeatable(
-          "keep alive", LeaseGrpc.getLeaseKeepAliveMethod(), LeaseKeepAliveResponse::getHeader);
+      Rpcs.Lease.KEEP_ALIVE.named("keep alive");
   private static final long REFUSED_ID = -1;
 
   private final ExecutorService ofOwner = thread("owner");

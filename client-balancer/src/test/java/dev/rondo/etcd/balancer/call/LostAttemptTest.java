@@ -8,6 +8,7 @@ import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.wire.CompactionRequest;
 import dev.rondo.etcd.wire.Compare;
@@ -17,11 +18,9 @@ import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.RangeResponse;
-import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.StatusResponse;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
-import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
@@ -57,23 +56,21 @@ class LostAttemptTest {
     return member;
   }
 
-  private <Q, R> CompletableFuture<R> unanswered(
-      Rpc.Idempotency kind, MethodDescriptor<Q, R> method, Q request) {
-    server.on(method, (received, call) -> {});
-    var rpc = new Rpc<>("write", method, answer -> ResponseHeader.getDefaultInstance(), kind, true);
+  private <Q, R> CompletableFuture<R> unanswered(Rpc<Q, R> rpc, Q request) {
+    server.on(rpc.method(), (received, call) -> {});
     CompletableFuture<R> response = Calls.over(connection).call(rpc, request, answer -> answer);
-    server.awaitReceived(method, 1);
+    server.awaitReceived(rpc.method(), 1);
     return response;
   }
 
   @Test
   void underOneLeaderOnlyARepeatableTransactionIsRetried() {
-    var put = unanswered(Rpc.Idempotency.WRITE, KVGrpc.getPutMethod(), PUT);
-    var grant = unanswered(Rpc.Idempotency.REPEATABLE, LeaseGrpc.getLeaseGrantMethod(), GRANT);
+    var put = unanswered(Rpcs.Kv.PUT, PUT);
+    var grant = unanswered(Rpcs.Lease.GRANT, GRANT);
     var request = TxnRequest.newBuilder().addCompare(Compare.getDefaultInstance()).build();
     long start = System.nanoTime();
 
-    var txn = unanswered(Rpc.Idempotency.REPEATABLE, KVGrpc.getTxnMethod(), request);
+    var txn = unanswered(Rpcs.Kv.REPEATABLE_TXN, request);
     server.awaitReceived(KVGrpc.getTxnMethod(), 3);
     server.calls(KVGrpc.getTxnMethod()).get(2).reply(TxnResponse.getDefaultInstance());
     txn.join();
@@ -88,9 +85,9 @@ class LostAttemptTest {
   @Test
   void underANewLeaderAPutEndsAsUnknownAGrantIsRetriedAndACompactionWaits() {
     var request = CompactionRequest.newBuilder().setPhysical(true).build();
-    var compaction = unanswered(Rpc.Idempotency.WRITE, KVGrpc.getCompactMethod(), request);
-    var put = unanswered(Rpc.Idempotency.WRITE, KVGrpc.getPutMethod(), PUT);
-    var grant = unanswered(Rpc.Idempotency.REPEATABLE, LeaseGrpc.getLeaseGrantMethod(), GRANT);
+    var compaction = unanswered(Rpcs.Kv.COMPACT, request);
+    var put = unanswered(Rpcs.Kv.PUT, PUT);
+    var grant = unanswered(Rpcs.Lease.GRANT, GRANT);
 
     term = 2;
 

@@ -16,8 +16,8 @@ import dev.rondo.etcd.balancer.UserPassword;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.testing.CapturedLog;
-import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import java.io.IOException;
@@ -42,8 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests credentials from files and suppliers, and all that may be wrong with them. */
 @Timeout(30)
 class RotatingCredentialsTest {
-  private static final Rpc<RangeRequest, RangeResponse> GET =
-      Rpc.read("get", KVGrpc.getRangeMethod(), RangeResponse::getHeader);
+  private static final Rpc<RangeRequest, RangeResponse> GET = Rpcs.Kv.GET;
 
   @RegisterExtension final CapturedLog log = new CapturedLog();
   @TempDir private Path folder;

@@ -13,9 +13,9 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.ChainedCall;
 import dev.rondo.etcd.balancer.internal.Passwords;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.wire.AuthDisableRequest;
 import dev.rondo.etcd.wire.AuthEnableRequest;
-import dev.rondo.etcd.wire.AuthGrpc;
 import dev.rondo.etcd.wire.AuthRoleAddRequest;
 import dev.rondo.etcd.wire.AuthRoleDeleteRequest;
 import dev.rondo.etcd.wire.AuthRoleGetRequest;
@@ -62,22 +62,18 @@ public class AsyncAuthClient {
 
   /** See {@link AuthClient#enable}. */
   public CompletableFuture<Void> enable() {
-    return change(
-        Rpc.write("auth enable", AuthGrpc.getAuthEnableMethod(), answer -> answer.getHeader()),
-        AuthEnableRequest.getDefaultInstance());
+    return change(Rpcs.Auth.ENABLE, AuthEnableRequest.getDefaultInstance());
   }
 
   /** See {@link AuthClient#disable}. */
   public CompletableFuture<Void> disable() {
-    return change(
-        Rpc.write("auth disable", AuthGrpc.getAuthDisableMethod(), answer -> answer.getHeader()),
-        AuthDisableRequest.getDefaultInstance());
+    return change(Rpcs.Auth.DISABLE, AuthDisableRequest.getDefaultInstance());
   }
 
   /** See {@link AuthClient#status}. */
   public CompletableFuture<AuthStatus> status() {
     return calls.call(
-        Rpc.read("auth status", AuthGrpc.getAuthStatusMethod(), answer -> answer.getHeader()),
+        Rpcs.Auth.STATUS,
         AuthStatusRequest.getDefaultInstance(),
         answer -> new AuthStatus(answer.getEnabled(), answer.getAuthRevision()));
   }
@@ -85,7 +81,7 @@ public class AsyncAuthClient {
   /** See {@link AuthClient#addUser(String, char[])}. */
   public CompletableFuture<Void> addUser(String user, char[] password) {
     return change(
-        Rpc.write("user add", AuthGrpc.getUserAddMethod(), answer -> answer.getHeader()),
+        Rpcs.Auth.USER_ADD,
         AuthUserAddRequest.newBuilder()
             .setName(named("user", user))
             .setPasswordBytes(encoded(password))
@@ -100,7 +96,7 @@ public class AsyncAuthClient {
   /** See {@link AuthClient#addUserWithoutPassword}. */
   public CompletableFuture<Void> addUserWithoutPassword(String user) {
     return change(
-        Rpc.write("user add", AuthGrpc.getUserAddMethod(), answer -> answer.getHeader()),
+        Rpcs.Auth.USER_ADD,
         AuthUserAddRequest.newBuilder()
             .setName(named("user", user))
             .setOptions(UserAddOptions.newBuilder().setNoPassword(true))
@@ -110,7 +106,7 @@ public class AsyncAuthClient {
   /** See {@link AuthClient#deleteUser}. */
   public CompletableFuture<Void> deleteUser(String user) {
     return removal(
-        Rpc.write("user delete", AuthGrpc.getUserDeleteMethod(), answer -> answer.getHeader()),
+        Rpcs.Auth.USER_DELETE,
         AuthUserDeleteRequest.newBuilder().setName(named("user", user)).build(),
         Code.USER_NOT_FOUND);
   }
@@ -118,10 +114,7 @@ public class AsyncAuthClient {
   /** See {@link AuthClient#changePassword(String, char[])}. */
   public CompletableFuture<Void> changePassword(String user, char[] password) {
     return change(
-        Rpc.write(
-            "user change password",
-            AuthGrpc.getUserChangePasswordMethod(),
-            answer -> answer.getHeader()),
+        Rpcs.Auth.USER_CHANGE_PASSWORD,
         AuthUserChangePasswordRequest.newBuilder()
             .setName(named("user", user))
             .setPasswordBytes(encoded(password))
@@ -136,7 +129,7 @@ public class AsyncAuthClient {
   /** See {@link AuthClient#user}. */
   public CompletableFuture<User> user(String user) {
     return calls.call(
-        Rpc.read("user get", AuthGrpc.getUserGetMethod(), answer -> answer.getHeader()),
+        Rpcs.Auth.USER_GET,
         AuthUserGetRequest.newBuilder().setName(named("user", user)).build(),
         answer -> new User(user, answer.getRolesList()));
   }
@@ -144,7 +137,7 @@ public class AsyncAuthClient {
   /** See {@link AuthClient#users}. */
   public CompletableFuture<List<String>> users() {
     return calls.call(
-        Rpc.read("user list", AuthGrpc.getUserListMethod(), answer -> answer.getHeader()),
+        Rpcs.Auth.USER_LIST,
         AuthUserListRequest.getDefaultInstance(),
         answer -> List.copyOf(answer.getUsersList()));
   }
@@ -152,8 +145,7 @@ public class AsyncAuthClient {
   /** See {@link AuthClient#grantRole}. */
   public CompletableFuture<Void> grantRole(String user, String role) {
     return change(
-        Rpc.write(
-            "user grant role", AuthGrpc.getUserGrantRoleMethod(), answer -> answer.getHeader()),
+        Rpcs.Auth.USER_GRANT_ROLE,
         AuthUserGrantRoleRequest.newBuilder()
             .setUser(named("user", user))
             .setRole(named("role", role))
@@ -163,8 +155,7 @@ public class AsyncAuthClient {
   /** See {@link AuthClient#revokeRole}. */
   public CompletableFuture<Void> revokeRole(String user, String role) {
     return removal(
-        Rpc.write(
-            "user revoke role", AuthGrpc.getUserRevokeRoleMethod(), answer -> answer.getHeader()),
+        Rpcs.Auth.USER_REVOKE_ROLE,
         AuthUserRevokeRoleRequest.newBuilder()
             .setName(named("user", user))
             .setRole(named("role", role))
@@ -175,14 +166,13 @@ public class AsyncAuthClient {
   /** See {@link AuthClient#addRole}. */
   public CompletableFuture<Void> addRole(String role) {
     return change(
-        Rpc.write("role add", AuthGrpc.getRoleAddMethod(), answer -> answer.getHeader()),
-        AuthRoleAddRequest.newBuilder().setName(named("role", role)).build());
+        Rpcs.Auth.ROLE_ADD, AuthRoleAddRequest.newBuilder().setName(named("role", role)).build());
   }
 
   /** See {@link AuthClient#deleteRole}. */
   public CompletableFuture<Void> deleteRole(String role) {
     return removal(
-        Rpc.write("role delete", AuthGrpc.getRoleDeleteMethod(), answer -> answer.getHeader()),
+        Rpcs.Auth.ROLE_DELETE,
         AuthRoleDeleteRequest.newBuilder().setRole(named("role", role)).build(),
         Code.ROLE_NOT_FOUND);
   }
@@ -190,7 +180,7 @@ public class AsyncAuthClient {
   /** See {@link AuthClient#role}. */
   public CompletableFuture<Role> role(String role) {
     return calls.call(
-        Rpc.read("role get", AuthGrpc.getRoleGetMethod(), answer -> answer.getHeader()),
+        Rpcs.Auth.ROLE_GET,
         AuthRoleGetRequest.newBuilder().setRole(named("role", role)).build(),
         answer -> new Role(role, Permissions.read(answer.getPermList())));
   }
@@ -198,7 +188,7 @@ public class AsyncAuthClient {
   /** See {@link AuthClient#roles}. */
   public CompletableFuture<List<String>> roles() {
     return calls.call(
-        Rpc.read("role list", AuthGrpc.getRoleListMethod(), answer -> answer.getHeader()),
+        Rpcs.Auth.ROLE_LIST,
         AuthRoleListRequest.getDefaultInstance(),
         answer -> List.copyOf(answer.getRolesList()));
   }
@@ -206,10 +196,7 @@ public class AsyncAuthClient {
   /** See {@link AuthClient#grantPermission}. */
   public CompletableFuture<Void> grantPermission(String role, Permission permission) {
     return change(
-        Rpc.write(
-            "role grant permission",
-            AuthGrpc.getRoleGrantPermissionMethod(),
-            answer -> answer.getHeader()),
+        Rpcs.Auth.ROLE_GRANT_PERMISSION,
         AuthRoleGrantPermissionRequest.newBuilder()
             .setName(named("role", role))
             .setPerm(Permissions.written(permission))
@@ -219,10 +206,7 @@ public class AsyncAuthClient {
   /** See {@link AuthClient#revokePermission}. */
   public CompletableFuture<Void> revokePermission(String role, KeyRange range) {
     return removal(
-        Rpc.write(
-            "role revoke permission",
-            AuthGrpc.getRoleRevokePermissionMethod(),
-            answer -> answer.getHeader()),
+        Rpcs.Auth.ROLE_REVOKE_PERMISSION,
         AuthRoleRevokePermissionRequest.newBuilder()
             .setRole(named("role", role))
             .setKey(bytes(range.start()))

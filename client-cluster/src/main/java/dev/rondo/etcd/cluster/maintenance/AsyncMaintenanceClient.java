@@ -9,12 +9,12 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.wire.AlarmRequest;
 import dev.rondo.etcd.wire.AlarmRequest.AlarmAction;
 import dev.rondo.etcd.wire.AlarmResponse;
 import dev.rondo.etcd.wire.DefragmentRequest;
 import dev.rondo.etcd.wire.HashKVRequest;
-import dev.rondo.etcd.wire.MaintenanceGrpc;
 import dev.rondo.etcd.wire.MoveLeaderRequest;
 import dev.rondo.etcd.wire.StatusRequest;
 import dev.rondo.etcd.wire.StatusResponse;
@@ -57,8 +57,7 @@ public class AsyncMaintenanceClient {
     return calls
         .at(endpoint)
         .call(
-            Rpc.localRead(
-                "status", MaintenanceGrpc.getStatusMethod(), answer -> answer.getHeader()),
+            Rpcs.Maintenance.STATUS,
             StatusRequest.getDefaultInstance(),
             AsyncMaintenanceClient::memberStatus);
   }
@@ -92,15 +91,13 @@ public class AsyncMaintenanceClient {
   /** See {@link MaintenanceClient#alarms}. */
   public CompletableFuture<List<Alarm>> alarms() {
     return alarms(
-        Rpc.read("alarm list", MaintenanceGrpc.getAlarmMethod(), answer -> answer.getHeader()),
-        AlarmRequest.newBuilder().setAction(AlarmAction.GET));
+        Rpcs.Maintenance.ALARM_LIST, AlarmRequest.newBuilder().setAction(AlarmAction.GET));
   }
 
   /** See {@link MaintenanceClient#disarm}. */
   public CompletableFuture<List<Alarm>> disarm(Alarm alarm) {
     return alarms(
-        Rpc.repeatable(
-            "alarm disarm", MaintenanceGrpc.getAlarmMethod(), answer -> answer.getHeader()),
+        Rpcs.Maintenance.ALARM_DISARM,
         AlarmRequest.newBuilder()
             .setAction(AlarmAction.DEACTIVATE)
             .setMemberID(alarm.member().value())
@@ -125,15 +122,7 @@ public class AsyncMaintenanceClient {
   public CompletableFuture<Void> defragment(Endpoint endpoint) {
     return calls
         .at(endpoint)
-        .call(
-            new Rpc<>(
-                "defragment",
-                MaintenanceGrpc.getDefragmentMethod(),
-                answer -> answer.getHeader(),
-                Rpc.Idempotency.BLOCKING,
-                false),
-            DefragmentRequest.getDefaultInstance(),
-            answer -> null);
+        .call(Rpcs.Maintenance.DEFRAGMENT, DefragmentRequest.getDefaultInstance(), answer -> null);
   }
 
   /** See {@link MaintenanceClient#hashKv}. */
@@ -141,8 +130,7 @@ public class AsyncMaintenanceClient {
     return calls
         .at(endpoint)
         .call(
-            Rpc.localRead(
-                "hash kv", MaintenanceGrpc.getHashKVMethod(), answer -> answer.getHeader()),
+            Rpcs.Maintenance.HASH_KV,
             HashKVRequest.newBuilder().setRevision(revision.value()).build(),
             answer ->
                 new KeyValueHash(
@@ -158,8 +146,7 @@ public class AsyncMaintenanceClient {
       throw new IllegalArgumentException("target must be the id of a member, was 0");
     }
     return calls.call(
-        Rpc.write(
-            "move leader", MaintenanceGrpc.getMoveLeaderMethod(), answer -> answer.getHeader()),
+        Rpcs.Maintenance.MOVE_LEADER,
         MoveLeaderRequest.newBuilder().setTargetID(target.value()).build(),
         answer -> null);
   }

@@ -9,14 +9,13 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Blocking.Awaited;
 import dev.rondo.etcd.balancer.internal.CallerFuture;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.internal.TokenRenewals;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
-import dev.rondo.etcd.wire.MaintenanceGrpc;
 import dev.rondo.etcd.wire.SnapshotRequest;
 import dev.rondo.etcd.wire.SnapshotResponse;
 import java.io.IOException;
@@ -35,8 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class SnapshotDownload extends CallerFuture<Snapshot>
     implements StreamListener<SnapshotResponse>, Awaited {
-  private static final Rpc<SnapshotRequest, SnapshotResponse> SNAPSHOT =
-      Rpc.localRead("snapshot", MaintenanceGrpc.getSnapshotMethod(), SnapshotResponse::getHeader);
   private static final int PAGE_SIZE = 512; // page sizes of backend files are multiples of this
   private static final int DIGEST_SIZE = 32;
   private static final long NOTHING = -1;
@@ -75,7 +72,7 @@ final class SnapshotDownload extends CallerFuture<Snapshot>
 
   private void open() {
     var inOrder = new SerialExecutor(calls.background().executor());
-    RpcStream<SnapshotRequest> opened = calls.open(SNAPSHOT, inOrder, this);
+    RpcStream<SnapshotRequest> opened = calls.open(Rpcs.Maintenance.SNAPSHOT, inOrder, this);
     stream = opened;
     opened.send(SnapshotRequest.getDefaultInstance());
     opened.halfClose();
@@ -230,7 +227,7 @@ final class SnapshotDownload extends CallerFuture<Snapshot>
     return EtcdException.of(
         code,
         WriteOutcome.NOT_APPLIED,
-        new EtcdException.Call(SNAPSHOT.operation(), endpoint.toString(), 1),
+        new EtcdException.Call(Rpcs.Maintenance.SNAPSHOT.operation(), endpoint.toString(), 1),
         detail,
         cause);
   }

@@ -59,13 +59,13 @@ class AuthClientTest {
   /** What was sent, as the change that it was. */
   private <Q extends Message> Q change(Class<Q> type) {
     assertThat(calls.last().rpc().kind()).isEqualTo(Rpc.Idempotency.WRITE);
-    assertThat(calls.last().rpc().requiresLeader()).isTrue();
+    assertThat(calls.last().rpc().has(Rpc.Trait.LEADER)).isTrue();
     return calls.last().request(type);
   }
 
   private void assertIsRead() {
     assertThat(calls.last().rpc().kind()).isEqualTo(Rpc.Idempotency.READ);
-    assertThat(calls.last().rpc().requiresLeader()).isTrue();
+    assertThat(calls.last().rpc().has(Rpc.Trait.LEADER)).isTrue();
   }
 
   @Test

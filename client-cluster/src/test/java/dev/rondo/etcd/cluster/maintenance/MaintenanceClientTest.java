@@ -73,7 +73,7 @@ class MaintenanceClientTest {
     assertThat(status.downgradeTarget()).contains("3.5.0");
     assertThat(calls.last().endpoint()).contains(SECOND);
     assertThat(calls.last().rpc().kind()).isEqualTo(Rpc.Idempotency.READ);
-    assertThat(calls.last().rpc().requiresLeader()).isFalse();
+    assertThat(calls.last().rpc().has(Rpc.Trait.LEADER)).isFalse();
   }
 
   @Test
@@ -112,7 +112,7 @@ class MaintenanceClientTest {
     AlarmRequest request = calls.last().request(AlarmRequest.class);
     assertThat(request).isEqualTo(AlarmRequest.getDefaultInstance());
     assertThat(calls.last().rpc().kind()).isEqualTo(Rpc.Idempotency.READ);
-    assertThat(calls.last().rpc().requiresLeader()).isTrue();
+    assertThat(calls.last().rpc().has(Rpc.Trait.LEADER)).isTrue();
   }
 
   @Test
@@ -145,7 +145,7 @@ class MaintenanceClientTest {
 
     assertThat(calls.last().endpoint()).contains(THIRD);
     assertThat(calls.last().rpc().kind()).isEqualTo(Rpc.Idempotency.BLOCKING);
-    assertThat(calls.last().rpc().requiresLeader()).isFalse();
+    assertThat(calls.last().rpc().has(Rpc.Trait.LEADER)).isFalse();
   }
 
   @Test
@@ -166,7 +166,7 @@ class MaintenanceClientTest {
     assertThat(calls.last().request(HashKVRequest.class).getRevision()).isEqualTo(5);
     assertThat(calls.last().endpoint()).contains(SECOND);
     assertThat(calls.last().rpc().kind()).isEqualTo(Rpc.Idempotency.READ);
-    assertThat(calls.last().rpc().requiresLeader()).isFalse();
+    assertThat(calls.last().rpc().has(Rpc.Trait.LEADER)).isFalse();
   }
 
   @Test

@@ -90,7 +90,7 @@ class SnapshotDownloadTest {
 
     assertThat(stream().endpoint()).contains(ENDPOINT);
     assertThat(stream().rpc().kind()).isEqualTo(Rpc.Idempotency.READ);
-    assertThat(stream().rpc().requiresLeader()).isFalse();
+    assertThat(stream().rpc().has(Rpc.Trait.LEADER)).isFalse();
     assertThat(stream().sent()).containsExactly(SnapshotRequest.getDefaultInstance());
     assertThat(stream().isHalfClosed()).isTrue();
   }

@@ -12,8 +12,8 @@ import dev.rondo.etcd.balancer.internal.ChainedCall;
 import dev.rondo.etcd.balancer.internal.MalformedResponse;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.Wire;
-import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import java.time.Duration;
@@ -63,7 +63,7 @@ public final class RangeReader {
   public RangeReader(Calls calls, Namespace namespace, String operation) {
     this.calls = calls;
     this.namespace = namespace;
-    this.rpc = Rpc.read(operation, KVGrpc.getRangeMethod(), RangeResponse::getHeader);
+    this.rpc = Rpcs.Kv.GET.named(operation);
   }
 
   /**
@@ -168,7 +168,7 @@ public final class RangeReader {
                 calls.scheduler().uniqueId() >>> 2) // gets past the cache of etcd's gRPC proxy
             .build();
     return calls.call(
-        Rpc.localRead(rpc.operation(), rpc.method(), rpc.header()),
+        Rpcs.Kv.LOCAL_GET.named(rpc.operation()),
         request,
         response -> Wire.revision(response.getHeader().getRevision()));
   }

@@ -3,12 +3,9 @@ package dev.rondo.etcd.kv.write;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.kv.write.WriteSlot.SlotReading;
 import dev.rondo.etcd.kv.write.WriteSlot.SlotState;
-import dev.rondo.etcd.wire.DeleteRangeRequest;
-import dev.rondo.etcd.wire.DeleteRangeResponse;
-import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
@@ -28,9 +25,6 @@ import java.util.stream.Stream;
  * back to the pool once.
  */
 final class ExactlyOnceWrite {
-  private static final Rpc<DeleteRangeRequest, DeleteRangeResponse> DELETE_SLOT =
-      Rpc.repeatable("delete", KVGrpc.getDeleteRangeMethod(), DeleteRangeResponse::getHeader);
-
   private final WriteFuture<?> caller;
   private final Guards guards;
   private final String operation;
@@ -181,7 +175,7 @@ final class ExactlyOnceWrite {
     return marked.exceptionallyCompose(
         failure ->
             has(failure, Code.NO_SPACE)
-                ? caller.step().call(DELETE_SLOT, slot.deletion(), slot::readDeleted)
+                ? caller.step().call(Rpcs.Kv.REPEATABLE_DELETE, slot.deletion(), slot::readDeleted)
                 : marked);
   }
 

@@ -1,16 +1,14 @@
 package dev.rondo.etcd.kv.write;
 
 import com.google.protobuf.ByteString;
-import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.kv.write.GuardedTxn.GuardForm;
 import dev.rondo.etcd.wire.Compare;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
-import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
-import dev.rondo.etcd.wire.TxnResponse;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -27,10 +25,6 @@ import java.util.stream.Stream;
  */
 record NestedOperations(TxnRequest txn, GuardForm form) {
   private static final CompletableFuture<Boolean> NOTHING = CompletableFuture.completedFuture(true);
-
-  /** A transaction of comparisons alone, which one member answers. */
-  private static final Rpc<TxnRequest, TxnResponse> COMPARE =
-      Rpc.voterRead("txn", KVGrpc.getTxnMethod(), TxnResponse::getHeader);
 
   /** What etcd checks for an operation. */
   private record KeyAccess(RequestOp.RequestCase kind, ByteString key, ByteString end) {}
@@ -159,7 +153,10 @@ record NestedOperations(TxnRequest txn, GuardForm form) {
         ? NOTHING
         : caller
             .step()
-            .call(COMPARE, TxnRequest.newBuilder().addAllCompare(keys).build(), response -> true)
+            .call(
+                Rpcs.Kv.LOCAL_TXN,
+                TxnRequest.newBuilder().addAllCompare(keys).build(),
+                response -> true)
             .exceptionally(failure -> false);
   }
 

@@ -5,13 +5,12 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.ResultLostException;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.kv.range.KeyRanges;
 import dev.rondo.etcd.kv.write.WriteSlot.SlotReading;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
 import dev.rondo.etcd.wire.DeleteRangeResponse;
-import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.KeyValue;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.PutResponse;
@@ -36,9 +35,6 @@ import org.jspecify.annotations.Nullable;
  * writes can make members diverge.
  */
 final class ResponseRecovery {
-  static final Rpc<RangeRequest, RangeResponse> GET =
-      Rpc.read("get", KVGrpc.getRangeMethod(), RangeResponse::getHeader);
-
   private final Calls calls;
   private final String operation;
   private final boolean succeeded;
@@ -147,7 +143,7 @@ final class ResponseRecovery {
 
   private CompletableFuture<RangeResponse> read(RangeRequest.Builder range, long at) {
     return calls
-        .call(GET, range.setRevision(at).build(), Function.identity())
+        .call(Rpcs.Kv.GET, range.setRevision(at).build(), Function.identity())
         .exceptionally(
             failure -> {
               throw lost(

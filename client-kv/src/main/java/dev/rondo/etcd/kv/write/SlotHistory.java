@@ -3,6 +3,7 @@ package dev.rondo.etcd.kv.write;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.kv.write.WriteSlot.SlotReading;
 import dev.rondo.etcd.kv.write.WriteSlot.SlotState;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -68,6 +69,6 @@ record SlotHistory(WriteSlot slot, Supplier<Calls> calls) {
   private CompletableFuture<RangeResponse> get(long revision) {
     RangeRequest request =
         RangeRequest.newBuilder().setKey(slot.key()).setRevision(revision).build();
-    return calls.get().call(ResponseRecovery.GET, request, Function.identity());
+    return calls.get().call(Rpcs.Kv.GET, request, Function.identity());
   }
 }

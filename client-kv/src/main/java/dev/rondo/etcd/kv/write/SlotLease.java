@@ -3,9 +3,8 @@ package dev.rondo.etcd.kv.write;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
-import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseRevokeRequest;
 import java.time.Duration;
@@ -41,12 +40,9 @@ final class SlotLease {
     if (isGranted) {
       return CompletableFuture.completedFuture(null);
     }
-    var rpc =
-        Rpc.repeatable(
-            "lease grant", LeaseGrpc.getLeaseGrantMethod(), answer -> answer.getHeader());
     CompletableFuture<Boolean> grant =
         calls.call(
-            rpc,
+            Rpcs.Lease.GRANT,
             LeaseGrantRequest.newBuilder().setID(id).setTTL(TTL.toSeconds()).build(),
             answer -> true);
     return grant
@@ -61,11 +57,7 @@ final class SlotLease {
   /** Renews the lease if it was granted, and runs {@code ifGone} if it no longer exists. */
   void renew(Calls calls, Runnable ifGone) {
     if (isGranted) {
-      var rpc =
-          Rpc.repeatable(
-              "lease keep alive",
-              LeaseGrpc.getLeaseKeepAliveMethod(),
-              answer -> answer.getHeader());
+      var rpc = Rpcs.Lease.KEEP_ALIVE.named("lease keep alive");
       var unused =
           calls
               .call(
@@ -83,11 +75,9 @@ final class SlotLease {
 
   /** Revokes the lease if it was granted. */
   CompletableFuture<?> revoke(Calls calls) {
-    var rpc =
-        Rpc.repeatable(
-            "lease revoke", LeaseGrpc.getLeaseRevokeMethod(), answer -> answer.getHeader());
     return isGranted
-        ? calls.call(rpc, LeaseRevokeRequest.newBuilder().setID(id).build(), answer -> true)
+        ? calls.call(
+            Rpcs.Lease.REVOKE, LeaseRevokeRequest.newBuilder().setID(id).build(), answer -> true)
         : CompletableFuture.completedFuture(null);
   }
 }

@@ -1,11 +1,8 @@
 package dev.rondo.etcd.kv.write;
 
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.wire.Compare;
-import dev.rondo.etcd.wire.DeleteRangeRequest;
-import dev.rondo.etcd.wire.DeleteRangeResponse;
-import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.ResponseOp;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
@@ -15,9 +12,6 @@ import java.util.function.Function;
 
 /** Sends the transactions of one client that write. Keys are those of the whole store. */
 public record WriteSender(Calls calls, Guards guards) {
-  private static final Rpc<DeleteRangeRequest, DeleteRangeResponse> DELETE =
-      Rpc.write("delete", KVGrpc.getDeleteRangeMethod(), DeleteRangeResponse::getHeader);
-
   /** Returns whether nothing is added to writes, so that a put or a delete needs no transaction. */
   public boolean isPlain() {
     return guards.isEmpty() && !calls.settings().isExactlyOnce();
@@ -72,7 +66,7 @@ public record WriteSender(Calls calls, Guards guards) {
       return new WriteSender(once, guards).sendWithoutSlot(operation, txn, Function.identity());
     }
     return once.call(
-        DELETE,
+        Rpcs.Kv.DELETE,
         txn.getSuccess(0).getRequestDeleteRange(),
         deleted ->
             TxnResponse.newBuilder()
@@ -84,7 +78,7 @@ public record WriteSender(Calls calls, Guards guards) {
 
   private <T> CompletableFuture<T> sendWithoutSlot(
       String operation, TxnRequest txn, Function<TxnResponse, T> result) {
-    var rpc = Rpc.write(operation, KVGrpc.getTxnMethod(), TxnResponse::getHeader);
+    var rpc = Rpcs.Kv.TXN.named(operation);
     if (guards.isEmpty()) {
       return calls.call(rpc, txn, result);
     }

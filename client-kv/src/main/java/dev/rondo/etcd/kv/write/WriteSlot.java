@@ -3,10 +3,10 @@ package dev.rondo.etcd.kv.write;
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.balancer.internal.MalformedResponse;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.wire.Compare;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
 import dev.rondo.etcd.wire.DeleteRangeResponse;
-import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.KeyValue;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -55,7 +55,7 @@ record WriteSlot(ByteString key, SlotLease lease, long revision, long write) {
 
   /** Returns the RPC for the transactions of a slot, each of which may be repeated. */
   static Rpc<TxnRequest, TxnResponse> rpc(String operation) {
-    return Rpc.repeatable(operation, KVGrpc.getTxnMethod(), TxnResponse::getHeader);
+    return Rpcs.Kv.REPEATABLE_TXN.named(operation);
   }
 
   WriteSlot forWrite(long id) {

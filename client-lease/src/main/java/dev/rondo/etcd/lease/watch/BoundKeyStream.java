@@ -5,8 +5,8 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.balancer.internal.time.Timer;
@@ -14,7 +14,6 @@ import dev.rondo.etcd.lease.watch.BoundKeyWatcher.KeyListener;
 import dev.rondo.etcd.wire.Event;
 import dev.rondo.etcd.wire.WatchCancelRequest;
 import dev.rondo.etcd.wire.WatchCreateRequest;
-import dev.rondo.etcd.wire.WatchGrpc;
 import dev.rondo.etcd.wire.WatchRequest;
 import dev.rondo.etcd.wire.WatchResponse;
 import java.time.Duration;
@@ -32,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  * of the {@link BoundKeyWatcher} only.
  */
 final class BoundKeyStream implements StreamListener<WatchResponse> {
-  private static final Rpc<WatchRequest, WatchResponse> WATCH =
-      Rpc.read("watch", WatchGrpc.getWatchMethod(), WatchResponse::getHeader);
   private static final Duration CREATION_TIMEOUT = Duration.ofSeconds(5);
 
   private final BoundKeyWatcher watcher;
@@ -47,7 +44,7 @@ final class BoundKeyStream implements StreamListener<WatchResponse> {
 
   BoundKeyStream(BoundKeyWatcher watcher, Calls calls) {
     this.watcher = watcher;
-    this.rpc = calls.open(WATCH, watcher.tasks(), this);
+    this.rpc = calls.open(Rpcs.Watch.STREAM, watcher.tasks(), this);
     rpc.request(1);
   }
 

@@ -7,12 +7,11 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.internal.AvoidedEndpoints;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.internal.time.Timer;
-import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import java.time.Duration;
@@ -33,9 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class BoundKeyWatcher implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(BoundKeyWatcher.class);
-
-  private static final Rpc<RangeRequest, RangeResponse> GET =
-      Rpc.read("get", KVGrpc.getRangeMethod(), RangeResponse::getHeader);
 
   /** A stream that ends after this time is replaced with the shortest delay again. */
   private static final Duration STABLE = Duration.ofSeconds(10);
@@ -190,7 +186,7 @@ public final class BoundKeyWatcher implements AutoCloseable {
           RangeRequest.newBuilder().setKey(Wire.bytes(key)).setCountOnly(true).build();
       var unused =
           calls
-              .call(GET, count, RangeResponse::getCount)
+              .call(Rpcs.Kv.GET, count, RangeResponse::getCount)
               .whenCompleteAsync((found, failure) -> readEnded(key, watched, failure), tasks);
     }
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
@@ -15,6 +16,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.cluster.maintenance.Alarm;
 import dev.rondo.etcd.cluster.maintenance.AlarmType;
 import dev.rondo.etcd.cluster.maintenance.KeyValueHash;
@@ -25,7 +27,6 @@ import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.wire.CompactionRequest;
 import dev.rondo.etcd.wire.CompactionResponse;
-import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.PutResponse;
 import java.time.Duration;
@@ -42,10 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("dev.rondo.etcd.integration.Lengths#backends")
 @Timeout(120)
 class ClusterMaintenanceTest {
-  private static final Rpc<PutRequest, PutResponse> PUT =
-      Rpc.repeatable("put", KVGrpc.getPutMethod(), PutResponse::getHeader);
-  private static final Rpc<CompactionRequest, CompactionResponse> COMPACT =
-      Rpc.repeatable("compact", KVGrpc.getCompactMethod(), CompactionResponse::getHeader);
+  private static final Rpc<PutRequest, PutResponse> PUT = Rpcs.Kv.REPEATABLE_PUT;
 
   @Parameter EtcdBackend backend;
 
@@ -278,7 +276,10 @@ class ClusterMaintenanceTest {
   private void compact(Revision revision) {
     CompactionRequest request =
         CompactionRequest.newBuilder().setRevision(revision.value()).setPhysical(true).build();
-    Calls.over(connection).call(COMPACT, request, CompactionResponse::getHeader).join();
+    Calls.over(connection)
+        .with(CallSettings.DEFAULT.with(call -> call.idempotent(true)))
+        .call(Rpcs.Kv.COMPACT, request, CompactionResponse::getHeader)
+        .join();
   }
 
   private static Code codeOf(Runnable call) {

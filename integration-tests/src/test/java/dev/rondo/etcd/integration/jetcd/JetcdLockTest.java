@@ -9,7 +9,7 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.integration.LostResponses;
 import dev.rondo.etcd.integration.SharedCluster;
@@ -340,10 +340,7 @@ class JetcdLockTest {
   /** Does what a member does when it continues after a freeze. Returns whether that succeeded. */
   private boolean applyLate(TxnRequest request) {
     return Calls.over(etcd.connection())
-        .call(
-            Rpc.write("txn", KVGrpc.getTxnMethod(), Messages::headerOf),
-            request,
-            TxnResponse::getSucceeded)
+        .call(Messages.rpc(Rpcs.Kv.TXN, KVGrpc.getTxnMethod()), request, TxnResponse::getSucceeded)
         .join();
   }
 

@@ -12,6 +12,7 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.ResponseHeader;
+import io.grpc.MethodDescriptor;
 
 /** Converts between Rondo's values and the messages in jetcd's package. */
 public final class Messages {
@@ -24,6 +25,11 @@ public final class Messages {
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalArgumentException("the parser is for another message", e);
     }
+  }
+
+  /** Returns an RPC of the table for jetcd's messages. */
+  public static <Q, R extends Message> Rpc<Q, R> rpc(Rpc<?, ?> row, MethodDescriptor<Q, R> method) {
+    return row.withMessages(method, Messages::headerOf);
   }
 
   /** Returns an RPC whose failures are explained by its request, as {@code parser} reads that. */
@@ -83,7 +89,7 @@ public final class Messages {
   }
 
   /** Finds the header of any response by reflection, which is fast enough for rare calls. */
-  public static dev.rondo.etcd.wire.ResponseHeader headerOf(Message response) {
+  private static dev.rondo.etcd.wire.ResponseHeader headerOf(Message response) {
     return toWire(
         (ResponseHeader)
             response.getField(response.getDescriptorForType().findFieldByName("header")));

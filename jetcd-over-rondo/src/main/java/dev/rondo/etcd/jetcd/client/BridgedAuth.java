@@ -1,6 +1,6 @@
 package dev.rondo.etcd.jetcd.client;
 
-import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.jetcd.call.FailureStyle;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.jetcd.call.Messages;
@@ -51,7 +51,7 @@ final class BridgedAuth implements Auth {
   @Override
   public CompletableFuture<AuthEnableResponse> authEnable() {
     return calls.call(
-        Rpc.write("auth enable", AuthGrpc.getAuthEnableMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Auth.ENABLE, AuthGrpc.getAuthEnableMethod()),
         AuthEnableRequest.getDefaultInstance(),
         AuthEnableResponse::new);
   }
@@ -59,7 +59,7 @@ final class BridgedAuth implements Auth {
   @Override
   public CompletableFuture<AuthDisableResponse> authDisable() {
     return calls.call(
-        Rpc.write("auth disable", AuthGrpc.getAuthDisableMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Auth.DISABLE, AuthGrpc.getAuthDisableMethod()),
         AuthDisableRequest.getDefaultInstance(),
         AuthDisableResponse::new);
   }
@@ -67,7 +67,7 @@ final class BridgedAuth implements Auth {
   @Override
   public CompletableFuture<AuthUserAddResponse> userAdd(ByteSequence user, ByteSequence password) {
     return calls.call(
-        Rpc.write("user add", AuthGrpc.getUserAddMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Auth.USER_ADD, AuthGrpc.getUserAddMethod()),
         AuthUserAddRequest.newBuilder()
             .setNameBytes(user.toByteString())
             .setPasswordBytes(password.toByteString())
@@ -78,7 +78,7 @@ final class BridgedAuth implements Auth {
   @Override
   public CompletableFuture<AuthUserDeleteResponse> userDelete(ByteSequence user) {
     return calls.call(
-        Rpc.write("user delete", AuthGrpc.getUserDeleteMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Auth.USER_DELETE, AuthGrpc.getUserDeleteMethod()),
         AuthUserDeleteRequest.newBuilder().setNameBytes(user.toByteString()).build(),
         AuthUserDeleteResponse::new);
   }
@@ -87,8 +87,7 @@ final class BridgedAuth implements Auth {
   public CompletableFuture<AuthUserChangePasswordResponse> userChangePassword(
       ByteSequence user, ByteSequence password) {
     return calls.call(
-        Rpc.write(
-            "user change password", AuthGrpc.getUserChangePasswordMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Auth.USER_CHANGE_PASSWORD, AuthGrpc.getUserChangePasswordMethod()),
         AuthUserChangePasswordRequest.newBuilder()
             .setNameBytes(user.toByteString())
             .setPasswordBytes(password.toByteString())
@@ -99,7 +98,7 @@ final class BridgedAuth implements Auth {
   @Override
   public CompletableFuture<AuthUserGetResponse> userGet(ByteSequence user) {
     return calls.call(
-        Rpc.read("user get", AuthGrpc.getUserGetMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Auth.USER_GET, AuthGrpc.getUserGetMethod()),
         AuthUserGetRequest.newBuilder().setNameBytes(user.toByteString()).build(),
         AuthUserGetResponse::new);
   }
@@ -107,7 +106,7 @@ final class BridgedAuth implements Auth {
   @Override
   public CompletableFuture<AuthUserListResponse> userList() {
     return calls.call(
-        Rpc.read("user list", AuthGrpc.getUserListMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Auth.USER_LIST, AuthGrpc.getUserListMethod()),
         AuthUserListRequest.getDefaultInstance(),
         AuthUserListResponse::new);
   }
@@ -116,7 +115,7 @@ final class BridgedAuth implements Auth {
   public CompletableFuture<AuthUserGrantRoleResponse> userGrantRole(
       ByteSequence user, ByteSequence role) {
     return calls.call(
-        Rpc.write("user grant role", AuthGrpc.getUserGrantRoleMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Auth.USER_GRANT_ROLE, AuthGrpc.getUserGrantRoleMethod()),
         AuthUserGrantRoleRequest.newBuilder()
             .setUserBytes(user.toByteString())
             .setRoleBytes(role.toByteString())
@@ -128,7 +127,7 @@ final class BridgedAuth implements Auth {
   public CompletableFuture<AuthUserRevokeRoleResponse> userRevokeRole(
       ByteSequence user, ByteSequence role) {
     return calls.call(
-        Rpc.write("user revoke role", AuthGrpc.getUserRevokeRoleMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Auth.USER_REVOKE_ROLE, AuthGrpc.getUserRevokeRoleMethod()),
         AuthUserRevokeRoleRequest.newBuilder()
             .setNameBytes(user.toByteString())
             .setRoleBytes(role.toByteString())
@@ -139,7 +138,7 @@ final class BridgedAuth implements Auth {
   @Override
   public CompletableFuture<AuthRoleAddResponse> roleAdd(ByteSequence role) {
     return calls.call(
-        Rpc.write("role add", AuthGrpc.getRoleAddMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Auth.ROLE_ADD, AuthGrpc.getRoleAddMethod()),
         AuthRoleAddRequest.newBuilder().setNameBytes(role.toByteString()).build(),
         AuthRoleAddResponse::new);
   }
@@ -147,7 +146,7 @@ final class BridgedAuth implements Auth {
   @Override
   public CompletableFuture<AuthRoleDeleteResponse> roleDelete(ByteSequence role) {
     return calls.call(
-        Rpc.write("role delete", AuthGrpc.getRoleDeleteMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Auth.ROLE_DELETE, AuthGrpc.getRoleDeleteMethod()),
         AuthRoleDeleteRequest.newBuilder().setRoleBytes(role.toByteString()).build(),
         AuthRoleDeleteResponse::new);
   }
@@ -155,7 +154,7 @@ final class BridgedAuth implements Auth {
   @Override
   public CompletableFuture<AuthRoleGetResponse> roleGet(ByteSequence role) {
     return calls.call(
-        Rpc.read("role get", AuthGrpc.getRoleGetMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Auth.ROLE_GET, AuthGrpc.getRoleGetMethod()),
         AuthRoleGetRequest.newBuilder().setRoleBytes(role.toByteString()).build(),
         AuthRoleGetResponse::new);
   }
@@ -163,7 +162,7 @@ final class BridgedAuth implements Auth {
   @Override
   public CompletableFuture<AuthRoleListResponse> roleList() {
     return calls.call(
-        Rpc.read("role list", AuthGrpc.getRoleListMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Auth.ROLE_LIST, AuthGrpc.getRoleListMethod()),
         AuthRoleListRequest.getDefaultInstance(),
         AuthRoleListResponse::new);
   }
@@ -172,8 +171,7 @@ final class BridgedAuth implements Auth {
   public CompletableFuture<AuthRoleGrantPermissionResponse> roleGrantPermission(
       ByteSequence role, ByteSequence start, ByteSequence end, Permission.Type type) {
     return calls.call(
-        Rpc.write(
-            "role grant permission", AuthGrpc.getRoleGrantPermissionMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Auth.ROLE_GRANT_PERMISSION, AuthGrpc.getRoleGrantPermissionMethod()),
         AuthRoleGrantPermissionRequest.newBuilder()
             .setNameBytes(role.toByteString())
             .setPerm(
@@ -189,8 +187,7 @@ final class BridgedAuth implements Auth {
   public CompletableFuture<AuthRoleRevokePermissionResponse> roleRevokePermission(
       ByteSequence role, ByteSequence start, ByteSequence end) {
     return calls.call(
-        Rpc.write(
-            "role revoke permission", AuthGrpc.getRoleRevokePermissionMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Auth.ROLE_REVOKE_PERMISSION, AuthGrpc.getRoleRevokePermissionMethod()),
         AuthRoleRevokePermissionRequest.newBuilder()
             .setRoleBytes(role.toByteString())
             .setKey(start.toByteString())

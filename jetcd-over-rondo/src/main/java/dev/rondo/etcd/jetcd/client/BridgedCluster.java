@@ -2,6 +2,7 @@ package dev.rondo.etcd.jetcd.client;
 
 import dev.rondo.etcd.balancer.internal.MemberChanges;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.jetcd.call.FailureStyle;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.jetcd.call.Messages;
@@ -33,7 +34,7 @@ final class BridgedCluster implements Cluster {
   @Override
   public CompletableFuture<MemberListResponse> listMember() {
     return calls.call(
-        Rpc.voterRead("member list", ClusterGrpc.getMemberListMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Cluster.LOCAL_LIST, ClusterGrpc.getMemberListMethod()),
         MemberListRequest.getDefaultInstance(),
         MemberListResponse::new);
   }
@@ -46,7 +47,7 @@ final class BridgedCluster implements Cluster {
   @Override
   public CompletableFuture<MemberAddResponse> addMember(List<URI> peerUrls, boolean isLearner) {
     return change(
-        Rpc.write("member add", ClusterGrpc.getMemberAddMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Cluster.ADD, ClusterGrpc.getMemberAddMethod()),
         MemberAddRequest.newBuilder()
             .addAllPeerURLs(texts(peerUrls))
             .setIsLearner(isLearner)
@@ -57,7 +58,7 @@ final class BridgedCluster implements Cluster {
   @Override
   public CompletableFuture<MemberPromoteResponse> promoteMember(long memberId) {
     return change(
-        Rpc.write("member promote", ClusterGrpc.getMemberPromoteMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Cluster.PROMOTE, ClusterGrpc.getMemberPromoteMethod()),
         MemberPromoteRequest.newBuilder().setID(memberId).build(),
         MemberPromoteResponse::new);
   }
@@ -65,7 +66,7 @@ final class BridgedCluster implements Cluster {
   @Override
   public CompletableFuture<MemberUpdateResponse> updateMember(long memberId, List<URI> peerUrls) {
     return change(
-        Rpc.write("member update", ClusterGrpc.getMemberUpdateMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Cluster.UPDATE, ClusterGrpc.getMemberUpdateMethod()),
         MemberUpdateRequest.newBuilder().setID(memberId).addAllPeerURLs(texts(peerUrls)).build(),
         MemberUpdateResponse::new);
   }
@@ -73,7 +74,7 @@ final class BridgedCluster implements Cluster {
   @Override
   public CompletableFuture<MemberRemoveResponse> removeMember(long memberId) {
     return change(
-        Rpc.write("member remove", ClusterGrpc.getMemberRemoveMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Cluster.REMOVE, ClusterGrpc.getMemberRemoveMethod()),
         MemberRemoveRequest.newBuilder().setID(memberId).build(),
         MemberRemoveResponse::new);
   }

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.jetcd.client;
 
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.jetcd.call.Messages;
 import dev.rondo.etcd.jetcd.call.WatchBarrier;
@@ -37,35 +38,33 @@ final class BridgedKv implements KV {
   private static final Rpc<RangeRequest, io.etcd.jetcd.api.RangeResponse> GET =
       Messages.examined(
           dev.rondo.etcd.wire.RangeRequest.parser(),
-          Rpc.read(
-              "get", KVGrpc.getRangeMethod(), response -> Messages.toWire(response.getHeader())));
+          Rpcs.Kv.GET.withMessages(
+              KVGrpc.getRangeMethod(), response -> Messages.toWire(response.getHeader())));
   private static final Rpc<RangeRequest, io.etcd.jetcd.api.RangeResponse> LOCAL_GET =
       Messages.examined(
           dev.rondo.etcd.wire.RangeRequest.parser(),
-          Rpc.localRead(
-              "get", KVGrpc.getRangeMethod(), response -> Messages.toWire(response.getHeader())));
+          Rpcs.Kv.LOCAL_GET.withMessages(
+              KVGrpc.getRangeMethod(), response -> Messages.toWire(response.getHeader())));
   private static final Rpc<PutRequest, io.etcd.jetcd.api.PutResponse> PUT =
       Messages.examined(
           dev.rondo.etcd.wire.PutRequest.parser(),
-          Rpc.write(
-              "put", KVGrpc.getPutMethod(), response -> Messages.toWire(response.getHeader())));
+          Rpcs.Kv.PUT.withMessages(
+              KVGrpc.getPutMethod(), response -> Messages.toWire(response.getHeader())));
   private static final Rpc<DeleteRangeRequest, io.etcd.jetcd.api.DeleteRangeResponse> DELETE =
       Messages.examined(
           dev.rondo.etcd.wire.DeleteRangeRequest.parser(),
-          Rpc.write(
-              "delete",
-              KVGrpc.getDeleteRangeMethod(),
-              response -> Messages.toWire(response.getHeader())));
+          Rpcs.Kv.DELETE.withMessages(
+              KVGrpc.getDeleteRangeMethod(), response -> Messages.toWire(response.getHeader())));
   private static final Rpc<TxnRequest, io.etcd.jetcd.api.TxnResponse> TXN =
       Messages.examined(
           dev.rondo.etcd.wire.TxnRequest.parser(),
-          Rpc.write(
-              "txn", KVGrpc.getTxnMethod(), response -> Messages.toWire(response.getHeader())));
+          Rpcs.Kv.TXN.withMessages(
+              KVGrpc.getTxnMethod(), response -> Messages.toWire(response.getHeader())));
   private static final Rpc<TxnRequest, io.etcd.jetcd.api.TxnResponse> READ_TXN =
       Messages.examined(
           dev.rondo.etcd.wire.TxnRequest.parser(),
-          Rpc.read(
-              "txn", KVGrpc.getTxnMethod(), response -> Messages.toWire(response.getHeader())));
+          Rpcs.Kv.READ_TXN.withMessages(
+              KVGrpc.getTxnMethod(), response -> Messages.toWire(response.getHeader())));
 
   private final JetcdCalls calls;
 
@@ -141,7 +140,7 @@ final class BridgedKv implements KV {
   public CompletableFuture<CompactResponse> compact(long revision, CompactOption option) {
     JetcdCalls patient = option.isPhysical() ? idempotent.withoutTimeout() : idempotent;
     return patient.call(
-        Rpc.write("compact", KVGrpc.getCompactMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Kv.COMPACT, KVGrpc.getCompactMethod()),
         CompactionRequest.newBuilder()
             .setRevision(revision)
             .setPhysical(option.isPhysical())

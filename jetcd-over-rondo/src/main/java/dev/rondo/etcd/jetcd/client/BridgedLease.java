@@ -7,6 +7,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.ChainedCall;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.jetcd.call.Messages;
 import dev.rondo.etcd.jetcd.call.WatchBarrier;
@@ -37,19 +38,19 @@ final class BridgedLease implements Lease {
   private static final Rpc<LeaseRevokeRequest, io.etcd.jetcd.api.LeaseRevokeResponse> REVOKE =
       Messages.examined(
           dev.rondo.etcd.wire.LeaseRevokeRequest.parser(),
-          Rpc.repeatable("lease revoke", LeaseGrpc.getLeaseRevokeMethod(), Messages::headerOf));
+          Messages.rpc(Rpcs.Lease.REVOKE, LeaseGrpc.getLeaseRevokeMethod()));
   private static final Rpc<LeaseTimeToLiveRequest, io.etcd.jetcd.api.LeaseTimeToLiveResponse>
       TIME_TO_LIVE =
           Messages.examined(
               dev.rondo.etcd.wire.LeaseTimeToLiveRequest.parser(),
-              Rpc.read(
-                  "lease time to live", LeaseGrpc.getLeaseTimeToLiveMethod(), Messages::headerOf));
+              Messages.rpc(Rpcs.Lease.TIME_TO_LIVE, LeaseGrpc.getLeaseTimeToLiveMethod()));
   private static final Rpc<LeaseKeepAliveRequest, io.etcd.jetcd.api.LeaseKeepAliveResponse>
       KEEP_ALIVE =
           Messages.examined(
               dev.rondo.etcd.wire.LeaseKeepAliveRequest.parser(),
-              Rpc.repeatable(
-                  "lease keep alive", LeaseGrpc.getLeaseKeepAliveMethod(), Messages::headerOf));
+              Messages.rpc(
+                  Rpcs.Lease.KEEP_ALIVE.named("lease keep alive"),
+                  LeaseGrpc.getLeaseKeepAliveMethod()));
 
   private final JetcdCalls calls;
   private final JetcdCalls revocations; // they delete keys, which a watch may be meant to see

@@ -10,7 +10,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.ChainedCall;
-import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.jetcd.call.FailureStyle;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.jetcd.call.Messages;
@@ -53,7 +53,7 @@ final class BridgedMaintenance implements Maintenance {
   @Override
   public CompletableFuture<AlarmResponse> listAlarms() {
     return anyMember.call(
-        Rpc.read("alarm list", MaintenanceGrpc.getAlarmMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Maintenance.ALARM_LIST, MaintenanceGrpc.getAlarmMethod()),
         AlarmRequest.getDefaultInstance(),
         AlarmResponse::new);
   }
@@ -65,7 +65,7 @@ final class BridgedMaintenance implements Maintenance {
           "alarm must have a member and a type, like those that listAlarms returns");
     }
     return anyMember.call(
-        Rpc.repeatable("alarm disarm", MaintenanceGrpc.getAlarmMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Maintenance.ALARM_DISARM, MaintenanceGrpc.getAlarmMethod()),
         AlarmRequest.newBuilder()
             .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
             .setMemberID(alarm.getMemberId())
@@ -77,14 +77,14 @@ final class BridgedMaintenance implements Maintenance {
   @Override
   public CompletableFuture<MoveLeaderResponse> moveLeader(long memberId) {
     return anyMember.call(
-        Rpc.write("move leader", MaintenanceGrpc.getMoveLeaderMethod(), Messages::headerOf),
+        Messages.rpc(Rpcs.Maintenance.MOVE_LEADER, MaintenanceGrpc.getMoveLeaderMethod()),
         MoveLeaderRequest.newBuilder().setTargetID(memberId).build(),
         MoveLeaderResponse::new);
   }
 
   @Override
   public CompletableFuture<StatusResponse> statusMember(String target) {
-    var rpc = Rpc.localRead("status", MaintenanceGrpc.getStatusMethod(), Messages::headerOf);
+    var rpc = Messages.rpc(Rpcs.Maintenance.STATUS, MaintenanceGrpc.getStatusMethod());
     return at(
         target,
         oneMember,
@@ -93,13 +93,7 @@ final class BridgedMaintenance implements Maintenance {
 
   @Override
   public CompletableFuture<DefragmentResponse> defragmentMember(String target) {
-    var rpc =
-        new Rpc<>(
-            "defragment",
-            MaintenanceGrpc.getDefragmentMethod(),
-            Messages::headerOf,
-            Rpc.Idempotency.BLOCKING,
-            false);
+    var rpc = Messages.rpc(Rpcs.Maintenance.DEFRAGMENT, MaintenanceGrpc.getDefragmentMethod());
     return at(
         target,
         oneMember.withoutTimeout(),
@@ -109,7 +103,7 @@ final class BridgedMaintenance implements Maintenance {
 
   @Override
   public CompletableFuture<HashKVResponse> hashKV(String target, long revision) {
-    var rpc = Rpc.localRead("hash kv", MaintenanceGrpc.getHashKVMethod(), Messages::headerOf);
+    var rpc = Messages.rpc(Rpcs.Maintenance.HASH_KV, MaintenanceGrpc.getHashKVMethod());
     var request = HashKVRequest.newBuilder().setRevision(revision).build();
     return at(
         target,

@@ -3,8 +3,8 @@ package dev.rondo.etcd.jetcd.client;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.TokenRenewals;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
@@ -48,7 +48,7 @@ final class SnapshotStream implements StreamListener<io.etcd.jetcd.api.SnapshotR
   }
 
   private void open() {
-    var rpc = Rpc.localRead("snapshot", MaintenanceGrpc.getSnapshotMethod(), Messages::headerOf);
+    var rpc = Messages.rpc(Rpcs.Maintenance.SNAPSHOT, MaintenanceGrpc.getSnapshotMethod());
     RpcStream<SnapshotRequest> opened = calls.direct().open(rpc, tasks, this);
     stream = opened;
     opened.send(SnapshotRequest.getDefaultInstance());

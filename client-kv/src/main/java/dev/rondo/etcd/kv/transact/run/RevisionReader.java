@@ -8,10 +8,10 @@ import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.MalformedResponse;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.kv.cache.CacheSnapshot;
 import dev.rondo.etcd.kv.range.RangeReader;
-import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import dev.rondo.etcd.wire.RequestOp;
@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class RevisionReader {
   private static final Rpc<RangeRequest, RangeResponse> GET =
-      Rpc.read(TransactSteps.OPERATION, KVGrpc.getRangeMethod(), RangeResponse::getHeader);
+      Rpcs.Kv.GET.named(TransactSteps.OPERATION);
   private static final Rpc<TxnRequest, TxnResponse> GET_MANY =
-      Rpc.read(TransactSteps.OPERATION, KVGrpc.getTxnMethod(), TxnResponse::getHeader);
+      Rpcs.Kv.READ_TXN.named(TransactSteps.OPERATION);
 
   private record CachedRange(KeyRange range, CacheSnapshot snapshot) {}
 

@@ -8,6 +8,7 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.ChainedCall;
 import dev.rondo.etcd.balancer.internal.Namespace;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.kv.range.RangeReader;
 import java.util.concurrent.CompletableFuture;
 
@@ -18,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * watch with later changes if the queue of its stream is full.
  */
 final class HistoryCheck {
-  private static final String OPERATION = WatchStream.WATCH.operation();
+  private static final String OPERATION = Rpcs.Watch.STREAM.operation();
 
   private final RangeReader reader;
   private final KeyRange key;

@@ -5,8 +5,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Rpc;
-import dev.rondo.etcd.wire.MaintenanceGrpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.wire.StatusRequest;
 import dev.rondo.etcd.wire.StatusResponse;
 import java.util.ArrayList;
@@ -19,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * of the {@link WatchManager}.
  */
 final class MemberFixes {
-  private static final Rpc<StatusRequest, StatusResponse> STATUS =
-      Rpc.localRead("status", MaintenanceGrpc.getStatusMethod(), StatusResponse::getHeader);
-
   private final WatchManager manager;
   private final List<Consumer<WatchFixes>> waiting = new ArrayList<>(); // for the response
   private @Nullable WatchFixes known;
@@ -56,7 +52,10 @@ final class MemberFixes {
     if (waiting.size() == 1) {
       var unused =
           pinned
-              .call(STATUS, StatusRequest.getDefaultInstance(), status -> fixes(status, memberId))
+              .call(
+                  Rpcs.Maintenance.STATUS,
+                  StatusRequest.getDefaultInstance(),
+                  status -> fixes(status, memberId))
               .whenComplete(
                   (fixes, failure) -> manager.tasks().execute(() -> received(fixes, failure)));
     }

@@ -8,6 +8,7 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.kv.range.RangeReader;
 import dev.rondo.etcd.kv.range.SlotFilter;
@@ -73,7 +74,7 @@ final class ResumableWatch {
       @Nullable WatchListener listener,
       WatchAttempts attempts) {
     this.manager = manager;
-    String operation = WatchStream.WATCH.operation();
+    String operation = Rpcs.Watch.STREAM.operation();
     this.reader = new RangeReader(calls.background(), namespace, operation);
     this.slotFilter = new SlotFilter(calls.background(), namespace, range, operation);
     this.messages = new WatchMessages(namespace);

@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.TaskFuture;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.internal.TokenRenewals;
@@ -48,7 +49,7 @@ final class WatchAttempts {
   }
 
   private EtcdException notCreatedWithin(Duration limit) {
-    String operation = WatchStream.WATCH.operation();
+    String operation = Rpcs.Watch.STREAM.operation();
     String detail = "the watch was not created within " + limit;
     EtcdException late = calls.timedOut(operation, WriteOutcome.NOT_APPLIED, detail, lastFailure);
     if (lastFailure != null && tokenRenewals.wasNewTokenRefused()) {

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.kv.watch.stream;
 
 import dev.rondo.etcd.balancer.internal.MalformedResponse;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.wire.WatchRequest;
 import dev.rondo.etcd.wire.WatchResponse;
 import java.time.Duration;
@@ -94,7 +95,7 @@ final class WatchCreations {
       results.add(new Result(expected, response));
     } else if (requested.isEmpty() || (usesRequestedIds && id >= 0)) {
       throw MalformedResponse.exception(
-          WatchStream.WATCH.operation(), "it created watch " + id + ", which was not requested");
+          Rpcs.Watch.STREAM.operation(), "it created watch " + id + ", which was not requested");
     } else if (id >= 0) {
       results.add(new Result(takeRequested().get(0), response)); // there is only one
     } else {

@@ -7,6 +7,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.TaskFuture;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
@@ -42,7 +43,7 @@ public final class WatchHandle implements Watch {
     this.manager = calls.shared(WatchManager.class, () -> WatchManager.over(calls));
     this.created =
         new TaskFuture<>(
-            WatchStream.WATCH.operation(), WriteOutcome.NOT_APPLIED, calls.completion());
+            Rpcs.Watch.STREAM.operation(), WriteOutcome.NOT_APPLIED, calls.completion());
     WatchAttempts attempts = new WatchAttempts(calls, created, this);
     this.watch = new ResumableWatch(manager, calls, namespace, range, options, listener, attempts);
   }

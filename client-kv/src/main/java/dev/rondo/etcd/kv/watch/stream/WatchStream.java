@@ -8,15 +8,14 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.wire.Event;
-import dev.rondo.etcd.wire.WatchGrpc;
 import dev.rondo.etcd.wire.WatchRequest;
 import dev.rondo.etcd.wire.WatchResponse;
 import java.time.Duration;
@@ -35,9 +34,6 @@ import org.jspecify.annotations.Nullable;
  * the stream. Accessed only by tasks of the {@link WatchManager}.
  */
 final class WatchStream implements StreamListener<WatchResponse> {
-  static final Rpc<WatchRequest, WatchResponse> WATCH =
-      Rpc.read("watch", WatchGrpc.getWatchMethod(), WatchResponse::getHeader);
-
   /**
    * Low enough that no stream becomes a bottleneck, and high enough that few streams are needed.
    */
@@ -81,7 +77,7 @@ final class WatchStream implements StreamListener<WatchResponse> {
     this.half = half;
     this.fixes = new MemberFixes(manager);
     this.catchingUp = new CatchingUp(manager, this);
-    this.rpc = calls.open(WATCH, manager.tasks()::executeInline, this);
+    this.rpc = calls.open(Rpcs.Watch.STREAM, manager.tasks()::executeInline, this);
     rpc.request(MAX_PENDING_MESSAGES);
   }
 
@@ -106,7 +102,7 @@ final class WatchStream implements StreamListener<WatchResponse> {
     return EtcdException.of(
         code,
         WriteOutcome.NOT_APPLIED,
-        new EtcdException.Call(WATCH.operation(), where, 1),
+        new EtcdException.Call(Rpcs.Watch.STREAM.operation(), where, 1),
         detail,
         null);
   }
