@@ -30,7 +30,7 @@ final class CatchingUp {
 
   private final WatchManager manager;
   private final WatchStream stream;
-  private final Set<WatchStream.Slot> unchecked = new LinkedHashSet<>();
+  private final Set<WatchPlacement> unchecked = new LinkedHashSet<>();
   private final List<WatchResponse> held = new ArrayList<>(); // few: no others are requested
   private @Nullable EtcdException heldEnd;
   private boolean isChecking;
@@ -42,21 +42,21 @@ final class CatchingUp {
     this.stream = stream;
   }
 
-  void add(WatchStream.Slot slot) {
-    unchecked.add(slot);
+  void add(WatchPlacement placement) {
+    unchecked.add(placement);
     checkSoon();
   }
 
   /**
    * Returns whether a message must wait. If so, the stream gets it again later.
    *
-   * @param slot the watch with the id of the message, if any
+   * @param placement the watch with the id of the message, if any
    */
-  boolean holdsBack(WatchResponse response, WatchStream.@Nullable Slot slot) {
+  boolean holdsBack(WatchResponse response, @Nullable WatchPlacement placement) {
     if (unchecked.isEmpty() || response.getCreated() || response.getCompactRevision() != 0) {
       return false;
     }
-    boolean mustWait = response.getWatchId() < 0 || unchecked.contains(slot);
+    boolean mustWait = response.getWatchId() < 0 || unchecked.contains(placement);
     if (mustWait) {
       held.add(response);
       checkSoon();
@@ -82,10 +82,10 @@ final class CatchingUp {
   }
 
   private void check(WatchFixes fixes) {
-    List<WatchStream.Slot> slots = List.copyOf(unchecked);
-    List<ResumableWatch> watches = watches(slots);
+    List<WatchPlacement> placements = List.copyOf(unchecked);
+    List<ResumableWatch> watches = watches(placements);
     if (fixes.isHistoryComplete() || watches.isEmpty()) {
-      release(slots);
+      release(placements);
       return;
     }
     Timer.stop(pause);
@@ -96,7 +96,7 @@ final class CatchingUp {
     var unused =
         reads.whenComplete(
             (compaction, failure) ->
-                manager.tasks().execute(() -> checked(slots, compaction, failure)));
+                manager.tasks().execute(() -> checked(placements, compaction, failure)));
   }
 
   private void pauseEnded() {
@@ -105,28 +105,28 @@ final class CatchingUp {
   }
 
   private void checked(
-      List<WatchStream.Slot> slots, @Nullable Long compaction, @Nullable Throwable failure) {
-    for (WatchStream.Slot slot : slots) {
-      ResumableWatch watch = slot.watch();
+      List<WatchPlacement> placements, @Nullable Long compaction, @Nullable Throwable failure) {
+    for (WatchPlacement placement : placements) {
+      ResumableWatch watch = placement.watch();
       if (watch != null && compaction != null) {
         watch.compactedAt(compaction);
       } else if (watch != null) {
-        slot.cancel();
+        stream.cancel(placement);
         watch.failed(
             failure instanceof EtcdException known
                 ? known
                 : stream.failure(Code.CANCELLED, "the history could not be checked"));
       }
     }
-    release(slots);
+    release(placements);
   }
 
-  private static List<ResumableWatch> watches(List<WatchStream.Slot> slots) {
-    return slots.stream().map(WatchStream.Slot::watch).filter(Objects::nonNull).toList();
+  private static List<ResumableWatch> watches(List<WatchPlacement> placements) {
+    return placements.stream().map(WatchPlacement::watch).filter(Objects::nonNull).toList();
   }
 
-  private void release(List<WatchStream.Slot> slots) {
-    slots.forEach(unchecked::remove);
+  private void release(List<WatchPlacement> placements) {
+    placements.forEach(unchecked::remove);
     isChecking = false;
     List<WatchResponse> again = List.copyOf(held);
     held.clear();

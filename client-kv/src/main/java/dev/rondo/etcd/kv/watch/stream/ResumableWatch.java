@@ -170,8 +170,8 @@ final class ResumableWatch {
   }
 
   /** Called when the watch was added to a stream. */
-  void attached(WatchStream.Slot slot) {
-    phase = new Creating(slot);
+  void attached(WatchStream stream, WatchPlacement placement) {
+    phase = new Creating(stream, placement);
   }
 
   /** Called when the watch has left its stream. */
@@ -180,8 +180,8 @@ final class ResumableWatch {
   }
 
   /** Called when a server has created the watch, with the header of the response. */
-  void created(WatchStream.Slot slot, ResponseHeader header) {
-    phase = new Live(slot);
+  void created(WatchStream stream, WatchPlacement placement, ResponseHeader header) {
+    phase = new Live(stream, placement);
     if (firstHeader.equals(ResponseHeader.NONE)) {
       firstHeader = header;
     }
@@ -227,7 +227,7 @@ final class ResumableWatch {
 
   void requestProgress() {
     if (phase instanceof Live live) {
-      live.slot().requestProgress();
+      live.stream().requestProgressIfOrdered();
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -26,21 +27,21 @@ final class WatchCreations {
   static final long FIRST_ID = 1L << 40;
 
   /** A watch, and the response to its creation. */
-  record Result(WatchStream.Slot slot, WatchResponse response) {}
+  record Result(WatchPlacement placement, WatchResponse response) {}
 
-  private final Set<WatchStream.Slot> waiting = new LinkedHashSet<>(); // not requested yet
-  private final Map<Long, WatchStream.Slot> requested = new LinkedHashMap<>(); // by requested id
+  private final Set<WatchPlacement> waiting = new LinkedHashSet<>(); // not requested yet
+  private final Map<Long, WatchPlacement> requested = new LinkedHashMap<>(); // by requested id
   private final List<WatchResponse> refusals = new ArrayList<>(); // without an id
   private long nextId = FIRST_ID;
   private boolean usesRequestedIds;
 
-  void add(WatchStream.Slot slot) {
-    waiting.add(slot);
+  void add(WatchPlacement placement) {
+    waiting.add(placement);
   }
 
   /** Removes a watch that left. If it was requested, its response is still to come. */
-  void remove(WatchStream.Slot slot) {
-    waiting.remove(slot);
+  void remove(WatchPlacement placement) {
+    waiting.remove(placement);
   }
 
   /** Returns whether the server is known to use the requested ids, as etcd does. */
@@ -59,9 +60,10 @@ final class WatchCreations {
    */
   Optional<Duration> timeout() {
     return requested.values().stream()
-        .filter(slot -> !slot.hasLeft())
+        .map(WatchPlacement::watch)
+        .filter(Objects::nonNull)
         .findFirst()
-        .map(WatchStream.Slot::creationTimeout);
+        .map(watch -> watch.attempts().timeout());
   }
 
   boolean isAnyWaiting() {
@@ -76,10 +78,10 @@ final class WatchCreations {
 
   /** Returns the request for the watch that has waited longest. */
   WatchRequest next() {
-    WatchStream.Slot first = waiting.iterator().next();
+    WatchPlacement first = waiting.iterator().next();
     waiting.remove(first);
     requested.put(nextId, first);
-    return first.request(nextId++);
+    return Objects.requireNonNull(first.watch()).request(nextId++);
   }
 
   /**
@@ -89,7 +91,7 @@ final class WatchCreations {
   List<Result> received(WatchResponse response) {
     long id = response.getWatchId();
     List<Result> results = new ArrayList<>();
-    WatchStream.Slot expected = requested.remove(id);
+    WatchPlacement expected = requested.remove(id);
     if (expected != null) {
       usesRequestedIds |= !response.getCanceled(); // a refusal may repeat the id all the same
       results.add(new Result(expected, response));
@@ -111,11 +113,11 @@ final class WatchCreations {
   private List<Result> takeRefused() {
     List<WatchResponse> responses = List.copyOf(refusals);
     refusals.clear();
-    List<WatchStream.Slot> refused = takeRequested();
+    List<WatchPlacement> refused = takeRequested();
     if (responses.stream().map(WatchResponse::getCancelReason).distinct().count() > 1) {
       // Only the response to a single request shows which reason is whose.
       usesRequestedIds = false;
-      refused.removeIf(WatchStream.Slot::hasLeft);
+      refused.removeIf(WatchPlacement::hasLeft);
       refused.addAll(waiting);
       waiting.clear();
       waiting.addAll(refused);
@@ -125,21 +127,21 @@ final class WatchCreations {
   }
 
   /** Removes and returns the watches that have no response yet. */
-  private List<WatchStream.Slot> takeRequested() {
-    List<WatchStream.Slot> taken = new ArrayList<>(requested.values());
+  private List<WatchPlacement> takeRequested() {
+    List<WatchPlacement> taken = new ArrayList<>(requested.values());
     requested.clear();
     return taken;
   }
 
   /** Removes and returns the watches that were not requested yet. */
-  List<WatchStream.Slot> takeWaiting() {
-    List<WatchStream.Slot> taken = List.copyOf(waiting);
+  List<WatchPlacement> takeWaiting() {
+    List<WatchPlacement> taken = List.copyOf(waiting);
     waiting.clear();
     return taken;
   }
 
   /** Returns the watches that have no response yet, which may still come. */
-  List<WatchStream.Slot> requested() {
+  List<WatchPlacement> requested() {
     return List.copyOf(requested.values());
   }
 

@@ -11,18 +11,18 @@ sealed interface WatchPhase {
   record Unassigned() implements WatchPhase {}
 
   /** The watch is on a stream, whose server has not created it yet. */
-  record Creating(WatchStream.Slot slot) implements WatchPhase {
+  record Creating(WatchStream stream, WatchPlacement placement) implements WatchPhase {
     @Override
     public void cancel() {
-      slot.cancel();
+      stream.cancel(placement);
     }
   }
 
   /** The watch receives changes. */
-  record Live(WatchStream.Slot slot) implements WatchPhase {
+  record Live(WatchStream stream, WatchPlacement placement) implements WatchPhase {
     @Override
     public void cancel() {
-      slot.cancel();
+      stream.cancel(placement);
     }
   }
 

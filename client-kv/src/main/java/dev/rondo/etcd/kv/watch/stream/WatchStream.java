@@ -14,8 +14,7 @@ import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.kv.watch.WatchEnd;
-import dev.rondo.etcd.kv.watch.WatchEvent;
-import dev.rondo.etcd.wire.Event;
+import dev.rondo.etcd.kv.watch.stream.WatchPlacement.Created;
 import dev.rondo.etcd.wire.WatchRequest;
 import dev.rondo.etcd.wire.WatchResponse;
 import java.time.Duration;
@@ -23,7 +22,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * moves to another stream, and the others stay. Only a message that could be for any of them ends
  * the stream. Accessed only by tasks of the {@link WatchManager}.
  */
-final class WatchStream implements StreamListener<WatchResponse> {
+final class WatchStream implements StreamListener<WatchResponse>, CreationTimers.Owner {
   /**
    * Low enough that no stream becomes a bottleneck, and high enough that few streams are needed.
    */
@@ -44,25 +42,29 @@ final class WatchStream implements StreamListener<WatchResponse> {
 
   private static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(1);
 
-  /** How long a watch waits until the server has created the one before it. */
-  private static final Duration TURN_TIMEOUT = Duration.ofSeconds(1);
+  private enum State {
+    /** Accepts watches. */
+    OPEN,
+    /** Accepts no watches until the server responds to a creation. */
+    HELD_UP,
+    /** Keeps its watches, but accepts no more: its token is outdated, or its end is held back. */
+    STALE,
+    /** Has ended or was stopped, and ignores what still arrives. */
+    OVER
+  }
 
   private final WatchManager manager;
   private final RpcStream<WatchRequest> rpc;
   private final WatchCreations creations = new WatchCreations();
-  private final Map<Long, Slot> created = new HashMap<>(); // by assigned id
+  private final Map<Long, WatchPlacement> created = new HashMap<>(); // by assigned id
+  private final CreationTimers creationTimers;
   private final MemberFixes fixes;
   private final CatchingUp catchingUp;
-  private int live; // slots that still have a watch
+  private State state = State.OPEN;
+  private int live; // placements that still have a watch
   private long lowestId = Long.MAX_VALUE; // of all that were assigned
   private long highestId = Long.MIN_VALUE;
-  private boolean isOver;
   private OversizedMessageSearch.@Nullable Half half; // null if others may join
-  private boolean isStale; // its token is outdated, or its end is held back
-  private boolean isHeldUp; // by a creation without a response
-  private boolean isReceiving; // since the creation timer was started
-  private @Nullable Timer creationTimer; // null if no watch is being created
-  private @Nullable Timer turnTimer; // null if no watch waits until it can be requested
   private @Nullable Timer refreshProgress; // null until a watch was created
   private long memberId; // valid once a watch was created
 
@@ -75,6 +77,7 @@ final class WatchStream implements StreamListener<WatchResponse> {
   WatchStream(WatchManager manager, Calls calls, OversizedMessageSearch.@Nullable Half half) {
     this.manager = manager;
     this.half = half;
+    this.creationTimers = new CreationTimers(manager.tasks(), creations, this);
     this.fixes = new MemberFixes(manager);
     this.catchingUp = new CatchingUp(manager, this);
     this.rpc = calls.open(Rpcs.Watch.STREAM, manager.tasks()::executeInline, this);
@@ -86,10 +89,11 @@ final class WatchStream implements StreamListener<WatchResponse> {
    * separated from others.
    */
   boolean hasRoom(OversizedMessageSearch.@Nullable Half of) {
-    return of == half && !isStale && !isHeldUp && live < MAX_WATCHES;
+    return state == State.OPEN && of == half && live < MAX_WATCHES;
   }
 
-  Optional<Endpoint> endpoint() {
+  @Override
+  public Optional<Endpoint> endpoint() {
     return rpc.endpoint();
   }
 
@@ -108,10 +112,10 @@ final class WatchStream implements StreamListener<WatchResponse> {
   }
 
   void add(ResumableWatch watch) {
-    Slot slot = new Slot(watch);
-    creations.add(slot);
+    WatchPlacement placement = new WatchPlacement(watch);
+    creations.add(placement);
     live++;
-    watch.attached(slot);
+    watch.attached(this, placement);
     requestCreations();
   }
 
@@ -119,56 +123,29 @@ final class WatchStream implements StreamListener<WatchResponse> {
     while (creations.isNextReady()) {
       rpc.send(creations.next());
     }
-    if (creationTimer == null) {
-      awaitCreation();
-    }
-    if (turnTimer == null && creations.isAnyWaiting()) {
-      awaitTurn();
-    }
+    creationTimers.start();
   }
 
-  private void awaitCreation() {
-    isReceiving = false;
-    creationTimer =
-        creations
-            .timeout()
-            .map(timeout -> manager.tasks().after(timeout, this::creationTimedOut))
-            .orElse(null);
-  }
-
-  private void awaitTurn() {
-    turnTimer = manager.tasks().after(TURN_TIMEOUT, this::turnTimedOut);
-  }
-
-  private void stopCreationTimers() {
-    Timer.stop(creationTimer);
-    creationTimer = null;
-    Timer.stop(turnTimer);
-    turnTimer = null;
-  }
-
-  private void creationTimedOut() {
-    creationTimer = null;
-    if (rpc.endpoint().isEmpty()) {
-      awaitCreation(); // no endpoint is connected, so another stream would not help
-      return;
-    }
+  @Override
+  public void responseTimedOut(boolean isReceiving) {
     List<ResumableWatch> late = detachAll(creations.requested());
     if (!late.isEmpty()) {
-      isHeldUp = true;
+      change(State.OPEN, State.HELD_UP);
       manager.creationsTimedOut(this, late, isReceiving && live > 0);
     }
   }
 
-  private void turnTimedOut() {
-    turnTimer = null;
-    if (rpc.endpoint().isEmpty()) {
-      awaitTurn();
-      return;
-    }
-    isHeldUp = true;
+  @Override
+  public void turnTimedOut() {
+    change(State.OPEN, State.HELD_UP);
     manager.avoid(this);
     releaseWaiting();
+  }
+
+  private void change(State from, State to) {
+    if (state == from) {
+      state = to;
+    }
   }
 
   /** Moves the watches that were not requested yet to other streams. */
@@ -182,8 +159,10 @@ final class WatchStream implements StreamListener<WatchResponse> {
 
   /** Stops accepting watches, because the server refuses watches with the stream's token. */
   void becomeStale() {
-    isStale = true;
-    releaseWaiting();
+    if (state != State.OVER) {
+      state = State.STALE;
+      releaseWaiting();
+    }
   }
 
   /** Called when the server refuses the token of this stream. */
@@ -194,22 +173,54 @@ final class WatchStream implements StreamListener<WatchResponse> {
 
   /** Detaches all watches from a stream that is over, and returns them. */
   List<ResumableWatch> abandon() {
-    List<Slot> all = new ArrayList<>(created.values());
+    List<WatchPlacement> all = new ArrayList<>(created.values());
     all.addAll(creations.requested());
     all.addAll(creations.takeWaiting());
     return detachAll(all);
   }
 
+  /** Detaches a watch from the stream, and cancels it on the server. */
+  void cancel(WatchPlacement placement) {
+    WatchPlacement.Stage before = placement.stage();
+    if (detach(placement) == null || state == State.OVER) {
+      return;
+    }
+    if (before instanceof Created known) {
+      cancelOnServer(known.id());
+    } else {
+      creations.remove(placement);
+    }
+    if (live == 0) {
+      manager.close(this);
+    }
+  }
+
+  private void cancelOnServer(long id) {
+    created.remove(id);
+    rpc.send(WatchMessages.cancel(id));
+  }
+
   /** Detaches the watches that have not left before, and returns them. */
-  private static List<ResumableWatch> detachAll(List<Slot> slots) {
+  private List<ResumableWatch> detachAll(List<WatchPlacement> placements) {
     List<ResumableWatch> left = new ArrayList<>();
-    for (Slot slot : slots) {
-      ResumableWatch watch = slot.detach();
+    for (WatchPlacement placement : placements) {
+      ResumableWatch watch = detach(placement);
       if (watch != null) {
         left.add(watch);
       }
     }
     return left;
+  }
+
+  /** Detaches a watch and returns it; null if it left before. */
+  private @Nullable ResumableWatch detach(WatchPlacement placement) {
+    ResumableWatch watch = placement.watch();
+    if (watch != null) {
+      placement.moveTo(new WatchPlacement.Left());
+      live--;
+      watch.detached();
+    }
+    return watch;
   }
 
   void stop(String reason) {
@@ -218,21 +229,21 @@ final class WatchStream implements StreamListener<WatchResponse> {
   }
 
   private void over() {
-    isOver = true;
+    state = State.OVER;
     created.clear();
     creations.clear();
     catchingUp.stop();
-    stopCreationTimers();
+    creationTimers.stop();
     Timer.stop(refreshProgress);
   }
 
   @Override
   public void onEnd(@Nullable EtcdException failure) {
-    if (isOver) {
+    if (state == State.OVER) {
       return;
     }
     if (failure != null && catchingUp.holdsBackEnd(failure)) {
-      isStale = true;
+      state = State.STALE;
     } else {
       manager.ended(this, failure);
       over();
@@ -241,10 +252,10 @@ final class WatchStream implements StreamListener<WatchResponse> {
 
   @Override
   public void onMessage(WatchResponse response) {
-    if (isOver) {
+    if (state == State.OVER) {
       return;
     }
-    isReceiving = true;
+    creationTimers.messageReceived();
     if (catchingUp.holdsBack(response, created.get(response.getWatchId()))) {
       return;
     }
@@ -254,7 +265,7 @@ final class WatchStream implements StreamListener<WatchResponse> {
       manager.malformed(this, malformed);
       return;
     }
-    if (isOver) {
+    if (state == State.OVER) {
       return;
     }
     if (live == 0) {
@@ -274,18 +285,33 @@ final class WatchStream implements StreamListener<WatchResponse> {
       progressOfAll(Wire.header(response.getHeader()));
       return;
     }
-    Slot slot = created.get(id);
-    if (slot == null) {
+    WatchPlacement placement = created.get(id);
+    if (placement == null) {
       requireKnown(id);
       return; // sent before the server received the cancellation
     }
-    if (response.getEventsCount() > 0 && !slot.accept(response)) {
-      return;
+    if (response.getEventsCount() > 0 && placement.stage() instanceof Created known) {
+      receiveEvents(placement, known, response);
+    }
+    if (!(placement.stage() instanceof Created staying)) {
+      return; // the events were invalid, or too many for its buffer
     }
     if (response.getCanceled()) {
-      cancelled(id, slot, response);
+      created.remove(id);
+      ended(placement, response);
     } else if (response.getEventsCount() == 0 && !response.getFragment()) {
-      slot.progress(Wire.header(response.getHeader()));
+      staying.revisions().progress(Wire.header(response.getHeader()));
+    }
+  }
+
+  /** Passes events to their watch. If they are invalid, the watch moves to another stream. */
+  private void receiveEvents(WatchPlacement placement, Created known, WatchResponse response) {
+    try {
+      known.revisions().accept(response);
+    } catch (EtcdException malformed) {
+      detach(placement);
+      cancelOnServer(known.id());
+      manager.malformed(this, known.watch(), malformed);
     }
   }
 
@@ -308,46 +334,45 @@ final class WatchStream implements StreamListener<WatchResponse> {
       throw malformed("it created watch " + id + " twice");
     }
     List<WatchCreations.Result> results = creations.received(response);
-    isHeldUp = false;
-    stopCreationTimers();
+    change(State.HELD_UP, State.OPEN);
+    creationTimers.stop();
     for (WatchCreations.Result result : results) {
       if (result.response().getCanceled()) {
-        ended(result.slot(), result.response());
+        ended(result.placement(), result.response());
       } else {
-        created(id, result.slot(), Wire.header(response.getHeader()));
+        created(id, result.placement(), Wire.header(response.getHeader()));
       }
     }
-    if (!isOver) {
+    if (state != State.OVER) {
       requestCreations();
     }
   }
 
-  private void created(long id, Slot slot, ResponseHeader header) {
+  private void created(long id, WatchPlacement placement, ResponseHeader header) {
     lowestId = Math.min(lowestId, id);
     highestId = Math.max(highestId, id);
     memberId = header.memberId().value();
     manager.watchCreated();
-    if (slot.watch == null) {
-      rpc.send(WatchMessages.cancel(id)); // the watch left before it was created
+    ResumableWatch watch = placement.watch();
+    if (watch == null) {
+      cancelOnServer(id); // the watch left before it was created
       return;
     }
-    created.put(id, slot);
+    created.put(id, placement);
     if (refreshProgress == null) {
       scheduleRefreshProgress();
     }
-    slot.created(id, header);
-  }
-
-  private void cancelled(long id, Slot slot, WatchResponse response) {
-    if (slot.watch != null) {
-      created.remove(id);
-      ended(slot, response);
+    Revision at = header.revision();
+    placement.moveTo(new Created(watch, id, at, new RevisionAssembler(watch, at, this::malformed)));
+    watch.created(this, placement, header);
+    if (!placement.hasLeft() && watch.next() <= at.value()) {
+      catchingUp.add(placement);
     }
   }
 
   /** Handles the end of a watch on the server, or the refusal to create it. */
-  private void ended(Slot slot, WatchResponse response) {
-    ResumableWatch watch = slot.detach();
+  private void ended(WatchPlacement placement, WatchResponse response) {
+    ResumableWatch watch = detach(placement);
     if (watch == null) {
       return;
     }
@@ -378,7 +403,7 @@ final class WatchStream implements StreamListener<WatchResponse> {
   }
 
   /** Requests progress if the server responds in order. */
-  private void requestProgressIfOrdered() {
+  void requestProgressIfOrdered() {
     withFixes(
         known -> {
           if (known.isProgressOrdered() && !created.isEmpty()) {
@@ -407,172 +432,10 @@ final class WatchStream implements StreamListener<WatchResponse> {
       return;
     }
     Revision revision = header.revision();
-    for (Slot slot : List.copyOf(created.values())) {
-      // For a watch created at this revision, the response may be meant for earlier watches only.
-      if (slot.createdAt.compareTo(revision) < 0 || slot.isAt(revision)) {
-        slot.progress(header);
+    for (WatchPlacement placement : List.copyOf(created.values())) {
+      if (placement.stage() instanceof Created known && known.isIncludedInProgress(revision)) {
+        known.revisions().progress(header);
       }
-    }
-  }
-
-  /** The place of a watch on this stream. */
-  final class Slot {
-    private @Nullable ResumableWatch watch; // null after it left the stream
-    private boolean isFromNow; // the response to its creation says where it starts
-    private boolean isCreated;
-    private long id; // valid once isCreated
-    private Revision createdAt = Revision.NONE; // the store's revision at the creation
-    private List<WatchEvent.Change> pending = new ArrayList<>(); // of an incomplete revision
-
-    Slot(ResumableWatch watch) {
-      this.watch = watch;
-    }
-
-    private void created(long given, ResponseHeader header) {
-      isCreated = true;
-      id = given;
-      createdAt = header.revision();
-      if (watch != null) {
-        isFromNow = watch.next() == 0;
-        watch.created(this, header);
-      }
-      if (watch != null && watch.next() <= createdAt.value()) {
-        catchingUp.add(this);
-      }
-    }
-
-    /** Returns the watch; null if it has left. */
-    @Nullable ResumableWatch watch() {
-      return watch;
-    }
-
-    /** Detaches the watch from the stream and returns it; null if it left before. */
-    private @Nullable ResumableWatch detach() {
-      ResumableWatch left = watch;
-      if (left != null) {
-        watch = null;
-        live--;
-        pending = new ArrayList<>();
-        left.detached();
-      }
-      return left;
-    }
-
-    /** Detaches the watch from the stream, and cancels it on the server. */
-    void cancel() {
-      if (detach() == null || isOver) {
-        return;
-      }
-      if (isCreated) {
-        cancelOnServer();
-      } else {
-        creations.remove(this);
-      }
-      if (live == 0) {
-        manager.close(WatchStream.this);
-      }
-    }
-
-    private void cancelOnServer() {
-      created.remove(id);
-      rpc.send(WatchMessages.cancel(id));
-    }
-
-    boolean hasLeft() {
-      return watch == null;
-    }
-
-    Duration creationTimeout() {
-      return Objects.requireNonNull(watch).attempts().timeout();
-    }
-
-    /** Returns the request that creates the watch. */
-    WatchRequest request(long requestedId) {
-      return Objects.requireNonNull(watch).request(requestedId);
-    }
-
-    /** Requests a progress notification from the server. */
-    void requestProgress() {
-      if (!isOver) {
-        WatchStream.this.requestProgressIfOrdered();
-      }
-    }
-
-    /** Returns whether the watch already has exactly the changes up to this revision. */
-    private boolean isAt(Revision revision) {
-      return watch != null && watch.next() == revision.value() + 1;
-    }
-
-    private void progress(ResponseHeader header) {
-      if (watch != null && pending.isEmpty()) {
-        watch.progress(header);
-      }
-    }
-
-    /**
-     * Accepts the events of a response and returns true. If they are invalid, the watch moves to
-     * another stream.
-     */
-    private boolean accept(WatchResponse response) {
-      try {
-        events(response);
-        return true;
-      } catch (EtcdException malformed) {
-        ResumableWatch left = Objects.requireNonNull(detach());
-        cancelOnServer();
-        manager.malformed(WatchStream.this, left, malformed);
-        return false;
-      }
-    }
-
-    private void events(WatchResponse response) {
-      if (watch == null) {
-        return;
-      }
-      long last = pending.isEmpty() ? watch.next() : lastPending().value();
-      for (Event event : response.getEventsList()) {
-        WatchEvent.Change change = watch.change(event);
-        if (isBeforeStart(change.revision())) {
-          continue;
-        }
-        if (change.revision().value() < last) {
-          throw malformed("it sent revision " + change.revision() + " where " + last + " was next");
-        }
-        last = change.revision().value();
-        pending.add(change);
-      }
-      if (!pending.isEmpty()) {
-        watch.accept(takeComplete(response.getFragment()), Wire.header(response.getHeader()));
-      }
-    }
-
-    /**
-     * Returns whether a watch from "now" starts after this revision. etcd may register the watch
-     * before it reads the revision for the response, and then also sends the changes in between.
-     */
-    private boolean isBeforeStart(Revision revision) {
-      return isFromNow && revision.compareTo(createdAt) <= 0;
-    }
-
-    /**
-     * Removes and returns the complete revisions. The last revision of a fragment may continue in
-     * the next one.
-     */
-    private List<WatchEvent.Change> takeComplete(boolean goesOn) {
-      List<WatchEvent.Change> all = pending;
-      int end = all.size();
-      if (goesOn) {
-        Revision last = lastPending();
-        while (end > 0 && all.get(end - 1).revision().equals(last)) {
-          end--;
-        }
-      }
-      pending = new ArrayList<>(all.subList(end, all.size()));
-      return all.subList(0, end);
-    }
-
-    private Revision lastPending() {
-      return pending.get(pending.size() - 1).revision();
     }
   }
 }
