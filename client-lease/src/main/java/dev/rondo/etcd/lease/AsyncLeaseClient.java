@@ -251,7 +251,7 @@ public class AsyncLeaseClient {
       return keep(calls.scheduler().nanoTime(), keepAliveOnce(id), AsyncLeaseClient::revokeNothing);
     }
     LeaseRenewer renewer = renewer();
-    RenewedLease lease = RenewedLease.existing(renewer, id, calls.executor());
+    KeptLeaseHandle lease = KeptLeaseHandle.existing(renewer, id, calls.executor());
     TaskFuture<KeptLease> kept = new TaskFuture<>(KEEP, WriteOutcome.UNKNOWN, calls.completion());
     CompletableFuture<?> unused =
         lease.confirmation().whenComplete((none, failure) -> kept.end(lease, failure));
@@ -304,7 +304,7 @@ public class AsyncLeaseClient {
         KEEP,
         granted,
         grant -> {
-          RenewedLease lease = renewed(start, grant, revoke);
+          KeptLeaseHandle lease = renewed(start, grant, revoke);
           lease.start();
           return lease;
         },
@@ -318,7 +318,7 @@ public class AsyncLeaseClient {
         KEEP,
         grant(ttl),
         grant -> {
-          RenewedLease first = renewed(start, grant, AsyncLeaseClient::revokeNothing);
+          KeptLeaseHandle first = renewed(start, grant, AsyncLeaseClient::revokeNothing);
           RegrantingLease lease = new RegrantingLease(calls, namespace, background(), ttl, first);
           lease.start();
           return lease;
@@ -330,9 +330,10 @@ public class AsyncLeaseClient {
     var unused = lease.closeAsync();
   }
 
-  private RenewedLease renewed(
+  private KeptLeaseHandle renewed(
       long start, LeaseGrant grant, Function<LeaseGrant, CompletableFuture<?>> revoke) {
-    return new RenewedLease(renewer(), grant, start, () -> revoke.apply(grant), calls.executor());
+    return new KeptLeaseHandle(
+        renewer(), grant, start, () -> revoke.apply(grant), calls.executor());
   }
 
   LeaseRenewer renewer() {

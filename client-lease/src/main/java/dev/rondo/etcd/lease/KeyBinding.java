@@ -8,7 +8,14 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.TaskFuture;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.lease.BindingPhase.Bind;
+import dev.rondo.etcd.lease.BindingPhase.Binding;
+import dev.rondo.etcd.lease.BindingPhase.Bound;
+import dev.rondo.etcd.lease.BindingPhase.Unbinding;
+import dev.rondo.etcd.lease.BindingPhase.Unbound;
+import dev.rondo.etcd.lease.BindingPhase.Wanted;
 import dev.rondo.etcd.lease.BindingRpcs.StoredKey;
 import dev.rondo.etcd.lease.watch.BoundKeyWatcher;
 import java.util.Optional;
@@ -16,10 +23,25 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key that is bound to a {@link RegrantingLease}. Sends one request at a time, so that none
- * overtakes another. Used by the lease's tasks only, except as a listener.
+ * A key that is bound to a {@link RegrantingLease}. Its {@link BindingPhase} says what the
+ * application wants, and requests make the store follow. It sends one request at a time, so that
+ * none overtakes another. Used by the lease's tasks only, except as a listener.
  */
 final class KeyBinding implements BoundKeyWatcher.KeyListener {
+  /** Has all keys of the lease. */
+  interface Owner {
+    RegrantPhase leasePhase();
+
+    /** Publishes the new state of a key. */
+    void changed(BoundKey key);
+
+    /** Publishes which keys are bound. */
+    void updateKeys();
+
+    /** Removes a key that is no longer bound and has no request in flight. */
+    void forget(KeyBinding binding);
+  }
+
   private enum Request {
     /** Puts the key for the user, whatever its value is. */
     PUT,
@@ -30,111 +52,173 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
     DELETE
   }
 
-  private final RegrantingLease lease;
+  private final Owner owner;
   private final Calls calls;
+  private final TaskLoop tasks;
   private final BoundKeyWatcher watcher;
   private final Bytes fullKey; // with the prefix of the namespace
   private final Backoff backoff;
+
+  private BindingPhase phase = new Unbound();
+
+  // What is known of the key in the store.
   private BoundKey status;
-  private Bytes value = Bytes.EMPTY;
-  private @Nullable Bytes confirmedValue; // of the last successful bind; then the key is watched
   private long revision; // the last known mod revision
-  private boolean isBound;
   private boolean isInDoubt; // the key may have changed since the last request was sent
-  private @Nullable Request next; // sent when the lease is not lost and nothing is in flight
+
+  // The requests.
   private @Nullable Request inFlight;
-  private @Nullable TaskFuture<Void> bindingFuture; // for the last bind or unbind
-  private @Nullable TaskFuture<Void> lastBind; // even after its wait has ended
-  private @Nullable Bytes valueBefore; // that was confirmed before the last bind
+  private @Nullable Request next; // sent when the lease is kept and nothing is in flight
   private @Nullable Timer retry;
 
-  KeyBinding(RegrantingLease lease, Calls calls, Bytes key, Bytes fullKey) {
-    this.lease = lease;
+  KeyBinding(Owner owner, Calls calls, TaskLoop tasks, Bytes key, Bytes fullKey) {
+    this.owner = owner;
     this.calls = calls;
+    this.tasks = tasks;
     this.watcher = BoundKeyWatcher.of(calls);
-    this.backoff = new Backoff(calls.scheduler());
     this.fullKey = fullKey;
+    this.backoff = new Backoff(calls.scheduler());
     this.status = new BoundKey(key, BoundKey.State.PENDING, Optional.empty());
   }
 
   boolean isBound() {
-    return isBound;
+    return phase instanceof Wanted;
   }
 
   BoundKey toBoundKey() {
     return status;
   }
 
-  void bind(Bytes newValue, TaskFuture<Void> newWaiter) {
-    replaceWaiter(newWaiter, "another value was bound to the key");
-    lastBind = newWaiter;
-    valueBefore = confirmedValue;
-    newWaiter.startDeadline(lease.tasks(), calls.settings().timeout(), this::timedOut);
+  private boolean isLeaseKept() {
+    return owner.leasePhase() instanceof RegrantPhase.Kept;
+  }
+
+  /** Enters a phase. Returns the previous one, whose wait is still to be ended. */
+  private BindingPhase moveTo(BindingPhase other) {
+    BindingPhase left = phase;
+    phase = other;
+    if (other.isWatched() && !left.isWatched()) {
+      watcher.add(fullKey, this);
+    } else if (left.isWatched() && !other.isWatched()) {
+      watcher.remove(fullKey, this);
+    }
+    if (!isBound()) {
+      next = null;
+      Timer.stop(retry);
+    }
+    return left;
+  }
+
+  void bind(Bytes value, TaskFuture<Void> caller) {
+    Bytes before = phase instanceof Wanted wanted ? wanted.confirmedValue() : null;
+    Binding binding = new Binding(value, new Bind(caller, before));
+    moveTo(binding).endWait(cancelled("another value was bound to the key"));
     backoff.reset();
-    value = newValue;
-    isBound = true;
     setState(BoundKey.State.PENDING, null);
     request(Request.PUT);
+    caller.startDeadline(tasks, calls.settings().timeout(), () -> timedOut(binding));
   }
 
-  void unbind(@Nullable TaskFuture<Void> newWaiter) {
-    stop();
-    lease.updateKeys(); // first, because the caller may read them as soon as the wait ends
-    replaceWaiter(newWaiter, "the key was unbound");
-    if (lease.isLost()) {
-      cancelPut(null); // the server has deleted the key
-    } else {
+  void unbind(@Nullable TaskFuture<Void> caller) {
+    BindingPhase left = moveTo(caller == null ? new Unbound() : new Unbinding(caller));
+    owner.updateKeys(); // first, because the caller may read them as soon as the wait ends
+    left.endWait(cancelled("the key was unbound"));
+    if (isLeaseKept()) {
       request(Request.DELETE);
+    } else {
+      unbindWithoutRequest(null); // the server has deleted the key
     }
   }
 
-  private void replaceWaiter(@Nullable TaskFuture<Void> newWaiter, String reason) {
-    endWait(BindingRpcs.failure(Code.CANCELLED, reason, null));
-    bindingFuture = newWaiter;
+  private static EtcdException cancelled(String reason) {
+    return BindingRpcs.failure(Code.CANCELLED, reason, null);
   }
 
-  private void endWait(@Nullable EtcdException failure) {
-    if (bindingFuture != null) {
-      TaskFuture<Void> ended = bindingFuture;
-      bindingFuture = null;
-      ended.end(null, failure);
+  private void unbindWithoutRequest(@Nullable EtcdException failure) {
+    BindingPhase left = moveTo(new Unbound());
+    owner.updateKeys();
+    left.endWait(failure);
+    if (inFlight == null) {
+      owner.forget(this);
     }
+  }
+
+  /** The caller has ended the future of a bind, whose put may have been applied. */
+  void abandoned(TaskFuture<Void> caller) {
+    if (!(phase instanceof Wanted wanted) || wanted.bind().caller() != caller) {
+      return;
+    }
+    Bytes before = wanted.bind().valueBefore();
+    if (caller.isCancelled() || before == null) {
+      unbind(null);
+    } else {
+      goBack(before, wanted.bind(), null);
+    }
+  }
+
+  private void timedOut(Binding binding) {
+    String reason = isLeaseKept() ? "" : ": the lease is lost";
+    Throwable cause = status.failure().orElse(null);
+    String detail = "not put within " + calls.settings().timeout() + reason;
+    bindFailed(
+        binding.bind(), calls.timedOut(BindingRpcs.OPERATION, WriteOutcome.UNKNOWN, detail, cause));
+  }
+
+  private void bindFailed(Bind bind, EtcdException failure) {
+    Bytes before = bind.valueBefore();
+    if (before == null) {
+      unbindWithoutRequest(failure);
+    } else {
+      goBack(before, bind, failure);
+    }
+  }
+
+  /**
+   * Goes back to the value that was bound before, so that a registration does not end by a bind.
+   */
+  private void goBack(Bytes before, Bind bind, @Nullable EtcdException failure) {
+    moveTo(new Bound(before, bind)).endWait(failure);
+    request(Request.RESTORE);
   }
 
   /** The lease was lost, so the server has deleted the key. */
   void lost() {
-    if (isBound) {
+    if (isBound()) {
       changeState(BoundKey.State.PENDING);
     } else {
-      next = null;
-      endWait(null);
+      moveTo(new Unbound()).endWait(null);
     }
   }
 
   /** The lease was granted again. */
   void restore() {
     backoff.reset();
-    if (isBound) {
+    if (isBound()) {
       putAgain();
     }
   }
 
-  @Override
-  public void onPut(LeaseId owner) {
-    lease.tasks().execute(() -> putBy(owner));
+  /** The lease was closed. */
+  void close() {
+    moveTo(new Unbound()).endWait(BindingRpcs.closed());
   }
 
-  private void putBy(LeaseId owner) {
+  @Override
+  public void onPut(LeaseId lease) {
+    tasks.execute(() -> putWith(lease));
+  }
+
+  private void putWith(LeaseId lease) {
     boolean isOwnExpected =
         inFlight == null ? status.state() == BoundKey.State.BOUND : inFlight != Request.CHECK;
-    if (!isOwnExpected || !owner.equals(lease.id())) {
+    if (!isOwnExpected || !lease.equals(owner.leasePhase().lease().id())) {
       doubt();
     }
   }
 
   @Override
   public void onDoubt() {
-    lease.tasks().execute(this::doubt);
+    tasks.execute(this::doubt);
   }
 
   private void doubt() {
@@ -144,13 +228,13 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
 
   /** A pending key needs no check, because the request that puts it shows its state. */
   private void checkIfInDoubt() {
-    if (isInDoubt && isBound && inFlight == null && status.state() != BoundKey.State.PENDING) {
+    if (isInDoubt && isBound() && inFlight == null && status.state() != BoundKey.State.PENDING) {
       request(Request.CHECK);
     }
   }
 
   private void putAgain() {
-    request(bindingFuture == null ? Request.RESTORE : Request.PUT);
+    request(phase instanceof Binding ? Request.PUT : Request.RESTORE);
   }
 
   private void request(Request request) {
@@ -161,127 +245,73 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
 
   private void sendNext() {
     Request now = next;
-    if (now == null || inFlight != null || lease.isLost()) {
+    if (now == null
+        || inFlight != null
+        || !(owner.leasePhase() instanceof RegrantPhase.Kept kept)) {
       return;
     }
     next = null;
     inFlight = now;
     isInDoubt = false;
-    long generation = lease.restorations();
     var unused =
-        send(now)
+        send(now, kept.lease().id())
             .whenComplete(
-                (stored, failure) ->
-                    lease.tasks().execute(() -> answered(now, generation, stored, failure)));
+                (stored, failure) -> tasks.execute(() -> answered(now, kept, stored, failure)));
   }
 
-  private CompletableFuture<StoredKey> send(Request request) {
+  private CompletableFuture<StoredKey> send(Request request, LeaseId id) {
     return switch (request) {
-      case PUT -> BindingRpcs.put(calls, lease.id(), fullKey, value);
-      case RESTORE -> BindingRpcs.restore(calls, lease.id(), fullKey, value);
-      case CHECK -> BindingRpcs.check(calls, lease.id(), fullKey, revision);
-      case DELETE -> BindingRpcs.delete(calls, lease.id(), fullKey);
+      case PUT -> BindingRpcs.put(calls, id, fullKey, ((Wanted) phase).value());
+      case RESTORE -> BindingRpcs.restore(calls, id, fullKey, ((Wanted) phase).value());
+      case CHECK -> BindingRpcs.check(calls, id, fullKey, revision);
+      case DELETE -> BindingRpcs.delete(calls, id, fullKey);
     };
   }
 
   private void answered(
-      Request request, long generation, @Nullable StoredKey stored, @Nullable Throwable failure) {
+      Request request,
+      RegrantPhase sentIn,
+      @Nullable StoredKey stored,
+      @Nullable Throwable failure) {
     inFlight = null;
     if (next != null) {
       sendNext();
-    } else if (!isBound) {
-      endWait(failure instanceof EtcdException known ? known : null);
-      lease.forget(this);
-    } else if (generation == lease.restorations() && !lease.isLost()) { // else restore() follows
+    } else if (!(phase instanceof Wanted wanted)) {
+      moveTo(new Unbound()).endWait(failure instanceof EtcdException known ? known : null);
+      owner.forget(this);
+    } else if (sentIn.equals(owner.leasePhase())) { // else restore() follows
       if (stored != null) {
-        succeeded(stored);
+        succeeded(wanted, stored);
       } else if (request == Request.CHECK) {
-        retry = lease.tasks().after(backoff.next(), this::doubt);
+        retry = tasks.after(backoff.next(), this::doubt);
       } else if (failure instanceof EtcdException known) {
         refused(known);
       }
     }
   }
 
-  private void succeeded(StoredKey stored) {
-    if (confirmedValue == null) {
-      watcher.add(fullKey, this);
-    }
-    confirmedValue = value;
+  private void succeeded(Wanted wanted, StoredKey stored) {
     changeState(stored.state());
-    endWait(null);
+    moveTo(new Bound(wanted.value(), wanted.bind())).endWait(null);
     switch (stored.state()) {
       case BOUND -> revision = stored.revision();
       // after a backoff, because somebody may delete the key each time that it appears
-      case PENDING -> retry = lease.tasks().after(backoff.next(), this::putAgain);
+      case PENDING -> retry = tasks.after(backoff.next(), this::putAgain);
       case TAKEN -> {}
     }
     checkIfInDoubt();
   }
 
   private void refused(EtcdException failure) {
-    boolean isLost = failure.code() == Code.LEASE_NOT_FOUND;
-    if (bindingFuture != null && !isLost) {
-      bindFailed(failure);
+    boolean mayBeLost = failure.code() == Code.LEASE_NOT_FOUND;
+    if (phase instanceof Binding binding && !mayBeLost) {
+      bindFailed(binding.bind(), failure);
       return;
     }
     setState(BoundKey.State.PENDING, failure);
-    retry = lease.tasks().after(backoff.next(), this::putAgain);
-    if (isLost) {
-      lease.notFound();
-    }
-  }
-
-  /** Goes back to the value that was bound before, so that a registration does not end by this. */
-  private void bindFailed(EtcdException failure) {
-    if (confirmedValue == null) {
-      cancelPut(failure);
-    } else {
-      value = confirmedValue;
-      endWait(failure);
-      request(Request.RESTORE);
-    }
-  }
-
-  private void timedOut() {
-    String reason = lease.isLost() ? ": the lease is lost" : "";
-    Throwable cause = status.failure().orElse(null);
-    String detail = "not put within " + calls.settings().timeout() + reason;
-    bindFailed(calls.timedOut(BindingRpcs.OPERATION, WriteOutcome.UNKNOWN, detail, cause));
-  }
-
-  /** The caller has ended the future of a bind, whose put may have been applied. */
-  void abandoned(TaskFuture<Void> bind) {
-    if (bind != lastBind || !isBound) {
-      return;
-    }
-    if (bind.isCancelled() || valueBefore == null) {
-      unbind(null);
-    } else { // as after a failure
-      value = valueBefore;
-      confirmedValue = value;
-      endWait(null);
-      request(Request.RESTORE);
-    }
-  }
-
-  /** Unbinds the key without a request, and ends the wait. */
-  private void cancelPut(@Nullable EtcdException failure) {
-    stop();
-    lease.updateKeys();
-    endWait(failure);
-    if (inFlight == null) {
-      lease.forget(this);
-    }
-  }
-
-  private void stop() {
-    isBound = false;
-    next = null;
-    Timer.stop(retry);
-    if (confirmedValue != null) {
-      confirmedValue = null;
-      watcher.remove(fullKey, this);
+    retry = tasks.after(backoff.next(), this::putAgain);
+    if (mayBeLost) {
+      owner.leasePhase().lease().renewNow(); // which confirms whether it is lost
     }
   }
 
@@ -293,12 +323,6 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
 
   private void setState(BoundKey.State state, @Nullable EtcdException failure) {
     status = new BoundKey(status.key(), state, Optional.ofNullable(failure));
-    lease.changed(this);
-  }
-
-  /** Stops because the lease was closed. */
-  void close(EtcdException reason) {
-    stop();
-    endWait(reason);
+    owner.changed(status);
   }
 }

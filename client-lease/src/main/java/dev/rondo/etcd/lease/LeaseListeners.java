@@ -3,16 +3,16 @@ package dev.rondo.etcd.lease;
 import dev.rondo.etcd.api.Subscription;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The listeners for one kind of event of a lease. */
 final class LeaseListeners<T> {
   private final Executor tasks;
   private final Executor callbacks;
   private final List<Registration> registrations = new ArrayList<>(); // used by tasks only
+  private @Nullable T latest; // likewise
 
   /**
    * Creates an empty list.
@@ -27,22 +27,27 @@ final class LeaseListeners<T> {
 
   /** Adds a listener for the events from now on. */
   Subscription add(Consumer<T> listener) {
-    return add(listener, Optional::empty);
+    Registration registration = new Registration(listener);
+    tasks.execute(() -> registrations.add(registration));
+    return registration;
   }
 
-  /** Adds a listener that first gets the latest event, which a task takes from {@code latest}. */
-  Subscription add(Consumer<T> listener, Supplier<Optional<T>> latest) {
+  /** Adds a listener that first gets the latest event, if there was one. */
+  Subscription addFromLatest(Consumer<T> listener) {
     Registration registration = new Registration(listener);
     tasks.execute(
         () -> {
           registrations.add(registration);
-          latest.get().ifPresent(registration::deliver);
+          if (latest != null) {
+            registration.deliver(latest);
+          }
         });
     return registration;
   }
 
   /** Delivers an event to all listeners. To be called by a task. */
   void deliver(T event) {
+    latest = event;
     registrations.forEach(registration -> registration.deliver(event));
   }
 

@@ -46,6 +46,11 @@ record RenewalState(
     return expiry - ttl().toNanos();
   }
 
+  /** Returns whether a server has confirmed that the lease exists. */
+  boolean isConfirmed() {
+    return grant != null;
+  }
+
   boolean isOver() {
     return state == LeaseState.LOST || state == LeaseState.CLOSED;
   }

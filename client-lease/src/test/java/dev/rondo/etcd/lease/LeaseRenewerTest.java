@@ -352,14 +352,16 @@ class LeaseRenewerTest {
     var taken =
         LongStream.rangeClosed(100, 200)
             .mapToObj(
-                id -> RenewedLease.existing(given.renewer, LeaseId.of(id), given.server.executor()))
+                id ->
+                    KeptLeaseHandle.existing(
+                        given.renewer, LeaseId.of(id), given.server.executor()))
             .toList();
-    taken.forEach(RenewedLease::start);
+    taken.forEach(KeptLeaseHandle::start);
     given.run();
 
     assertThat(taken).allMatch(lease -> lease.confirmation().isDone());
     assertThat(taken)
-        .extracting(RenewedLease::status)
+        .extracting(KeptLeaseHandle::status)
         .containsOnly(new LeaseStatus(LeaseState.ACTIVE, TTL, Optional.empty()));
     assertThat(server.fakeLeaseStreams).hasSize(2);
     assertThat(server.open())
@@ -383,7 +385,7 @@ class LeaseRenewerTest {
   void takesUpAShortLeaseThoughTheFirstMembersDoNotAnswer() {
     server.silent.addAll(List.of(FakeLeaseServer.A, FakeLeaseServer.B));
 
-    var lease = RenewedLease.existing(given.renewer, LEASE, server.executor());
+    var lease = KeptLeaseHandle.existing(given.renewer, LEASE, server.executor());
     lease.start();
     given.advance(ofSeconds(2));
 
@@ -397,7 +399,7 @@ class LeaseRenewerTest {
     given.keep(LeaseId.of(9));
 
     for (LeaseId id : List.of(LEASE, OTHER)) {
-      var lease = RenewedLease.existing(given.renewer, id, server.executor());
+      var lease = KeptLeaseHandle.existing(given.renewer, id, server.executor());
       lease.start();
       given.run();
 

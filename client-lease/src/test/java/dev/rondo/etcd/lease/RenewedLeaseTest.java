@@ -89,7 +89,7 @@ class RenewedLeaseTest {
 
   @Test
   void knowsItsStateAfterAPauseBeforeAnyTimerHasRun() {
-    RenewedLease lease = given.keep(LEASE);
+    KeptLeaseHandle lease = given.keep(LEASE);
 
     given.time.skip(ofSeconds(8));
     assertThat(lease.status().state()).isEqualTo(LeaseState.AT_RISK);
@@ -207,7 +207,7 @@ class RenewedLeaseTest {
   @Test
   void closingThrowsNothingWhenTheLeaseCannotBeRevoked() {
     var lease =
-        new RenewedLease(
+        new KeptLeaseHandle(
             given.renewer,
             RenewerFixture.grant(LEASE, TTL),
             given.time.nanoTime(),
@@ -249,7 +249,7 @@ class RenewedLeaseTest {
   @Test
   void startsNothingOnceItWasReleased() {
     var lease =
-        new RenewedLease(
+        new KeptLeaseHandle(
             given.renewer,
             RenewerFixture.grant(LEASE, TTL),
             given.time.nanoTime(),
@@ -385,8 +385,8 @@ class RenewedLeaseTest {
     assertThat(closed).isCompleted();
   }
 
-  private RenewedLease lease(CompletableFuture<Void> revocation) {
-    return new RenewedLease(
+  private KeptLeaseHandle lease(CompletableFuture<Void> revocation) {
+    return new KeptLeaseHandle(
         given.renewer,
         RenewerFixture.grant(LEASE, TTL),
         given.time.nanoTime(),

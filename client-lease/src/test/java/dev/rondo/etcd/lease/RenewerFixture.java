@@ -38,13 +38,13 @@ final class RenewerFixture {
     this.renewer = new LeaseRenewer(server);
   }
 
-  RenewedLease keep(LeaseId id) {
+  KeptLeaseHandle keep(LeaseId id) {
     return keep(id, TTL);
   }
 
-  RenewedLease keep(LeaseId id, Duration ttl) {
+  KeptLeaseHandle keep(LeaseId id, Duration ttl) {
     var lease =
-        new RenewedLease(
+        new KeptLeaseHandle(
             renewer, grant(id, ttl), time.nanoTime(), () -> revoke(id), server.executor());
     lease.onStateChange(status -> heard.add(status.state()));
     lease.onLoss(heard::add);

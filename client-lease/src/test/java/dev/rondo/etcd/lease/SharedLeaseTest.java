@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class SharedLeaseTest {
   private final RenewerFixture given = new RenewerFixture();
-  private final RenewedLease lease = given.keep(LEASE);
+  private final KeptLeaseHandle lease = given.keep(LEASE);
 
   @Test
   void isRevokedWithItsLastHandle() {

@@ -1,0 +1,218 @@
+package dev.rondo.etcd.lease;
+
+import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.Subscription;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * What the application holds of a {@link RenewedLease}. Handles that share a lease each have their
+ * own, and the last one that is closed revokes it.
+ */
+final class KeptLeaseHandle implements KeptLease {
+  private final LeaseRenewer renewer;
+  private final RenewedLease lease;
+  private final Supplier<CompletableFuture<?>> revoke;
+  private final Executor executor; // calls the listeners
+  private final Set<RenewedLease> open; // of all handles; shared by them, guarded by itself
+
+  /**
+   * Creates a handle that does nothing until {@link #start}.
+   *
+   * @param start when the lease was granted or renewed, or a little earlier
+   * @param revoke what closing the last handle does
+   * @param executor calls the listeners
+   */
+  KeptLeaseHandle(
+      LeaseRenewer renewer,
+      LeaseGrant grant,
+      long start,
+      Supplier<CompletableFuture<?>> revoke,
+      Executor executor) {
+    this(
+        renewer,
+        grant.id(),
+        RenewalState.unconfirmed(start).renewed(start, grant),
+        revoke,
+        executor,
+        new LinkedHashSet<>());
+    open.add(lease);
+  }
+
+  /**
+   * Creates a handle for a lease that somebody else has granted, and that may not exist. To be used
+   * by others only after its {@link #confirmation}.
+   */
+  static KeptLeaseHandle existing(LeaseRenewer renewer, LeaseId id, Executor executor) {
+    KeptLeaseHandle handle =
+        new KeptLeaseHandle(
+            renewer,
+            id,
+            RenewalState.unconfirmed(renewer.now()),
+            () -> CompletableFuture.completedFuture(null), // its owner revokes it
+            executor,
+            new LinkedHashSet<>());
+    handle.open.add(handle.lease);
+    return handle;
+  }
+
+  private KeptLeaseHandle(
+      LeaseRenewer renewer,
+      LeaseId id,
+      RenewalState known,
+      Supplier<CompletableFuture<?>> revoke,
+      Executor executor,
+      Set<RenewedLease> open) {
+    this.renewer = renewer;
+    this.lease = new RenewedLease(renewer, id, known, executor);
+    this.revoke = revoke;
+    this.executor = executor;
+    this.open = open;
+  }
+
+  void start() {
+    renewer.tasks().execute(lease::join);
+  }
+
+  /** Returns a future that completes when a server has confirmed that the lease exists. */
+  CompletableFuture<Void> confirmation() {
+    return lease.confirmation();
+  }
+
+  /** Renews the lease now if no renewal is due yet. */
+  void renewNow() {
+    renewer.tasks().execute(lease::renewUnlessDue);
+  }
+
+  @Override
+  public LeaseId id() {
+    return lease.id();
+  }
+
+  @Override
+  public Duration ttl() {
+    return lease.ttl();
+  }
+
+  @Override
+  public LeaseStatus status() {
+    return lease.statusAt(renewer.now());
+  }
+
+  @Override
+  public Subscription onStateChange(Consumer<LeaseStatus> listener) {
+    return lease.notifier().onStateChange(listener);
+  }
+
+  @SuppressWarnings("deprecation")
+  @Override
+  public void onChange(Consumer<LeaseStatus> listener) {
+    onStateChange(listener);
+  }
+
+  @Override
+  public Subscription onRenewal(Consumer<LeaseGrant> listener) {
+    return lease.notifier().onRenewal(listener);
+  }
+
+  @Override
+  public Subscription onNearExpiry(Duration before, Runnable listener) {
+    Duration most = ttl().dividedBy(3);
+    if (before.isNegative() || before.compareTo(most) > 0) {
+      throw new IllegalArgumentException(
+          "before must be between PT0S and a third of the time to live, "
+              + most
+              + ", for the lease is renewed until then; was "
+              + before);
+    }
+    Subscription subscription = lease.notifier().onNearExpiry(before, listener);
+    renewer.tasks().execute(lease::checkTime);
+    return subscription;
+  }
+
+  @SuppressWarnings("deprecation")
+  @Override
+  public void onExpiring(Duration before, Runnable listener) {
+    onNearExpiry(before, listener);
+  }
+
+  @Override
+  public Subscription onLoss(Consumer<LeaseLoss> listener) {
+    return lease.notifier().onLoss(listener);
+  }
+
+  @SuppressWarnings("deprecation")
+  @Override
+  public void onLost(Consumer<LeaseLoss> listener) {
+    onLoss(listener);
+  }
+
+  @Override
+  public CompletableFuture<LeaseLoss> whenLost() {
+    return lease.notifier().whenLost();
+  }
+
+  @Override
+  public KeptLease share() {
+    KeptLeaseHandle other =
+        new KeptLeaseHandle(renewer, id(), lease.known(), revoke, executor, open);
+    synchronized (open) {
+      LeaseState state = status().state();
+      if (state == LeaseState.CLOSED || state == LeaseState.LOST) {
+        throw new IllegalStateException("lease " + id() + " cannot be shared: it is " + state);
+      }
+      open.add(other.lease);
+    }
+    other.start();
+    return other;
+  }
+
+  @Override
+  public void release() {
+    closeByUser(true);
+  }
+
+  @Override
+  public void close() {
+    end().limitedBy(renewer.revocationWait()).await(ttl());
+  }
+
+  @Override
+  public void close(Duration timeout) {
+    end().await(timeout);
+  }
+
+  @Override
+  public CompletableFuture<Void> closeAsync() {
+    return end().whenOver(executor);
+  }
+
+  private PendingRevocation end() {
+    return closeByUser(false) && lease.known().state() != LeaseState.LOST
+        ? new PendingRevocation(renewer.tasks().scheduler(), id(), revoke.get())
+        : PendingRevocation.none(renewer.tasks().scheduler(), id());
+  }
+
+  /** Closes this handle, or all on the lease. Returns whether none is open any more. */
+  private boolean closeByUser(boolean all) {
+    List<RenewedLease> leaving;
+    boolean isLast;
+    synchronized (open) {
+      if (!open.contains(lease)) {
+        return false;
+      }
+      leaving = all ? List.copyOf(open) : List.of(lease);
+      leaving.forEach(RenewedLease::release);
+      leaving.forEach(open::remove);
+      isLast = open.isEmpty();
+    }
+    renewer.tasks().execute(() -> leaving.forEach(RenewedLease::leave));
+    return isLast;
+  }
+}

@@ -1,0 +1,137 @@
+package dev.rondo.etcd.lease;
+
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Namespace;
+import dev.rondo.etcd.balancer.internal.TaskFuture;
+import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The keys that are bound to one {@link RegrantingLease}, a {@link KeyBinding} each. Any thread may
+ * bind, unbind and list them; all else happens in the lease's tasks.
+ */
+final class KeyBindings implements KeyBinding.Owner {
+  private final Calls calls;
+  private final Namespace namespace;
+  private final TaskLoop tasks;
+  private final Supplier<RegrantPhase> leasePhase;
+  private final LeaseListeners<BoundKey> listeners;
+  private final Map<Bytes, KeyBinding> bindings = new LinkedHashMap<>(); // used by tasks only
+  private volatile List<BoundKey> keys = List.of(); // written by tasks
+
+  /**
+   * Creates an empty set of keys.
+   *
+   * @param callbacks calls the listeners, one at a time
+   */
+  KeyBindings(
+      Calls calls,
+      Namespace namespace,
+      TaskLoop tasks,
+      Executor callbacks,
+      Supplier<RegrantPhase> leasePhase) {
+    this.calls = calls;
+    this.namespace = namespace;
+    this.tasks = tasks;
+    this.leasePhase = leasePhase;
+    this.listeners = new LeaseListeners<>(tasks, callbacks);
+  }
+
+  List<BoundKey> keys() {
+    return keys;
+  }
+
+  Subscription onChange(Consumer<BoundKey> listener) {
+    return listeners.add(listener);
+  }
+
+  CompletableFuture<Void> bind(Bytes key, Bytes value, Executor completion) {
+    if (key.isEmpty()) {
+      throw new IllegalArgumentException("a key must have at least one byte, was empty");
+    }
+    TaskFuture<Void> caller =
+        new TaskFuture<>(BindingRpcs.OPERATION, WriteOutcome.UNKNOWN, completion);
+    caller.onAbandoned(() -> tasks.execute(() -> abandoned(key, caller)));
+    tasks.execute(
+        () -> {
+          if (leasePhase() instanceof RegrantPhase.Over) {
+            caller.end(null, BindingRpcs.closed());
+          } else {
+            bindings.computeIfAbsent(key, this::binding).bind(value, caller);
+          }
+        });
+    return caller;
+  }
+
+  private KeyBinding binding(Bytes key) {
+    return new KeyBinding(this, calls, tasks, key, namespace.addPrefix(key));
+  }
+
+  private void abandoned(Bytes key, TaskFuture<Void> bind) {
+    KeyBinding binding = bindings.get(key);
+    if (binding != null) {
+      binding.abandoned(bind);
+    }
+  }
+
+  CompletableFuture<Void> unbind(Bytes key, Executor completion) {
+    TaskFuture<Void> caller =
+        new TaskFuture<>(BindingRpcs.OPERATION, WriteOutcome.UNKNOWN, completion);
+    tasks.execute(
+        () -> {
+          KeyBinding binding = bindings.get(key);
+          if (binding == null || !binding.isBound()) {
+            caller.end(null, null);
+          } else {
+            binding.unbind(caller);
+          }
+        });
+    return caller;
+  }
+
+  /** The lease was lost. */
+  void lost() {
+    bindings.values().forEach(KeyBinding::lost);
+  }
+
+  /** The lease was granted again. */
+  void restore() {
+    bindings.values().forEach(KeyBinding::restore);
+  }
+
+  /** The lease was closed. */
+  void close() {
+    bindings.values().forEach(KeyBinding::close);
+  }
+
+  @Override
+  public RegrantPhase leasePhase() {
+    return leasePhase.get();
+  }
+
+  @Override
+  public void changed(BoundKey key) {
+    updateKeys();
+    listeners.deliver(key);
+  }
+
+  @Override
+  public void updateKeys() {
+    keys =
+        bindings.values().stream().filter(KeyBinding::isBound).map(KeyBinding::toBoundKey).toList();
+  }
+
+  @Override
+  public void forget(KeyBinding binding) {
+    bindings.remove(binding.toBoundKey().key(), binding);
+  }
+}

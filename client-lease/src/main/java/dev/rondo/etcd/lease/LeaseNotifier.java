@@ -1,0 +1,134 @@
+package dev.rondo.etcd.lease;
+
+import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Calls the listeners of one {@link KeptLeaseHandle}. Any thread may add a listener; the events
+ * come from the renewer's tasks.
+ */
+final class LeaseNotifier {
+  private static final String LISTENER = "the listener of a lease";
+
+  private final LeaseRenewer renewer;
+  private final BooleanSupplier isReleased;
+  private final SerialExecutor callbacks;
+  private final CompletableFuture<LeaseLoss> loss = new CompletableFuture<>();
+  private final LeaseListeners<LeaseStatus> stateListeners;
+  private final LeaseListeners<LeaseLoss> lossListeners;
+  private final LeaseListeners<LeaseGrant> renewalListeners;
+  private final List<ExpiryListener> expiryListeners = new ArrayList<>(); // not called yet
+
+  /**
+   * Creates a notifier.
+   *
+   * @param executor calls the listeners
+   * @param isReleased whether the handle was closed. From then on only changes of the state are
+   *     delivered, and no other events, not even earlier ones.
+   */
+  LeaseNotifier(LeaseRenewer renewer, Executor executor, BooleanSupplier isReleased) {
+    this.renewer = renewer;
+    this.isReleased = isReleased;
+    this.callbacks = new SerialExecutor(executor, LISTENER);
+    Executor whileOpen = call -> callbacks.execute(() -> runUnlessReleased(call));
+    this.stateListeners = new LeaseListeners<>(renewer.tasks(), callbacks);
+    this.lossListeners = new LeaseListeners<>(renewer.tasks(), whileOpen);
+    this.renewalListeners = new LeaseListeners<>(renewer.tasks(), whileOpen);
+  }
+
+  private void runUnlessReleased(Runnable call) {
+    if (!isReleased.getAsBoolean()) {
+      call.run();
+    }
+  }
+
+  Subscription onStateChange(Consumer<LeaseStatus> listener) {
+    return stateListeners.add(listener);
+  }
+
+  Subscription onRenewal(Consumer<LeaseGrant> listener) {
+    return renewalListeners.addFromLatest(listener);
+  }
+
+  Subscription onLoss(Consumer<LeaseLoss> listener) {
+    return lossListeners.addFromLatest(listener);
+  }
+
+  /** Adds a listener, which takes effect at the next {@link #timeLeft}. */
+  Subscription onNearExpiry(Duration before, Runnable listener) {
+    ExpiryListener expiring = new ExpiryListener(before.toNanos(), listener);
+    renewer.tasks().execute(() -> expiryListeners.add(expiring));
+    return expiring;
+  }
+
+  CompletableFuture<LeaseLoss> whenLost() {
+    return loss.copy();
+  }
+
+  void stateChanged(LeaseStatus status) {
+    stateListeners.deliver(status);
+  }
+
+  void renewed(LeaseGrant grant) {
+    renewalListeners.deliver(grant);
+  }
+
+  void lost(LeaseLoss found) {
+    callbacks.execute(() -> loss.complete(found));
+    lossListeners.deliver(found);
+  }
+
+  void closed() {
+    callbacks.execute(() -> loss.cancel(false));
+  }
+
+  /**
+   * Calls the expiry listeners that are due when this much time is left.
+   *
+   * @return the time left at which the next one is due; 0 if there is none
+   */
+  long timeLeft(long nanos) {
+    long next = 0;
+    for (ExpiryListener expiring : List.copyOf(expiryListeners)) {
+      if (expiring.beforeNanos < nanos) {
+        next = Math.max(next, expiring.beforeNanos);
+      } else {
+        expiryListeners.remove(expiring);
+        // Not the application's executor, which may be busy.
+        new SerialExecutor(renewer.background(), LISTENER).execute(expiring::call);
+      }
+    }
+    return next;
+  }
+
+  /** A listener to call when no more than {@code beforeNanos} are left. */
+  private final class ExpiryListener implements Subscription {
+    private final long beforeNanos;
+    private final Runnable listener;
+    private volatile boolean isRemoved;
+
+    ExpiryListener(long beforeNanos, Runnable listener) {
+      this.beforeNanos = beforeNanos;
+      this.listener = listener;
+    }
+
+    void call() {
+      if (!isRemoved) {
+        runUnlessReleased(listener);
+      }
+    }
+
+    @Override
+    public void close() {
+      isRemoved = true;
+      renewer.tasks().execute(() -> expiryListeners.remove(this));
+    }
+  }
+}
