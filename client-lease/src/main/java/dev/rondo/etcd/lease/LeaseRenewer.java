@@ -2,8 +2,8 @@ package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.OutageWait;
-import dev.rondo.etcd.balancer.internal.AvoidedEndpoints;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.StreamReopener;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
 import java.time.Duration;
@@ -44,9 +44,9 @@ final class LeaseRenewer implements AutoCloseable {
         OutageWait.onTimers(
             () -> calls.outage("lease revoke", Duration.ZERO).isPresent(),
             calls.scheduler()::after);
-    AvoidedEndpoints avoided = new AvoidedEndpoints();
-    this.sharedStreams = new RenewalStreams(this, calls, avoided);
-    this.separateStreams = new RenewalStreams(this, calls, avoided);
+    StreamReopener reopener = new StreamReopener(calls, tasks);
+    this.sharedStreams = new RenewalStreams(this, calls, reopener);
+    this.separateStreams = new RenewalStreams(this, calls, reopener.withOwnBackoff());
   }
 
   TaskLoop tasks() {

@@ -4,12 +4,10 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.internal.AvoidedEndpoints;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.balancer.internal.StreamReopener;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
-import dev.rondo.etcd.balancer.internal.time.Backoff;
-import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -40,10 +38,9 @@ final class RenewalStreams {
 
   private final LeaseRenewer renewer;
   private final Calls calls;
-  private final AvoidedEndpoints avoided; // since the last response
+  private final StreamReopener reopener; // a response counts as a success
   private final Set<RenewedLease> due = new LinkedHashSet<>(); // to be renewed, but not sent yet
   private final Deque<RenewalStream> left = new ArrayDeque<>(); // for late responses
-  private final Backoff backoff;
 
   /**
    * How many leases may have renewals in flight. After a refusal it is one, so that the next
@@ -52,31 +49,28 @@ final class RenewalStreams {
   private int window = Integer.MAX_VALUE;
 
   private @Nullable RenewalStream stream;
-  private @Nullable Timer opening; // of the next stream
 
   /** Creates an owner of streams that opens none before {@link #start}. */
-  RenewalStreams(LeaseRenewer renewer, Calls calls, AvoidedEndpoints avoided) {
+  RenewalStreams(LeaseRenewer renewer, Calls calls, StreamReopener reopener) {
     this.renewer = renewer;
     this.calls = calls;
-    this.avoided = avoided;
-    this.backoff = new Backoff(calls.scheduler());
+    this.reopener = reopener;
   }
 
   /** Opens a stream, unless there is one or it is about to be opened. */
   void start() {
-    if (stream == null && opening == null) {
+    if (stream == null && !reopener.isWaiting()) {
       open();
     }
   }
 
   private void open() {
-    opening = null;
-    stream = new RenewalStream(this, renewer, avoided.applyTo(calls));
+    stream = new RenewalStream(this, renewer, reopener.calls());
     flush();
   }
 
   private void openLater() {
-    opening = renewer.tasks().after(backoff.next(), this::open);
+    reopener.afterBackoff(this::open);
   }
 
   /** Sends a renewal as soon as a stream is ready. */
@@ -154,8 +148,8 @@ final class RenewalStreams {
       return;
     }
     if (isCurrent) {
-      backoff.reset();
-      avoided.clear();
+      reopener.resetBackoff();
+      reopener.avoidNone();
       window = (int) Math.min(2L * window, Integer.MAX_VALUE);
     }
     renewer.answered(id, answer, sentAt, from.where());
@@ -259,7 +253,7 @@ final class RenewalStreams {
   /** Makes the renewals in flight due again, after unsent ones, and restarts their timeouts. */
   private void leave(RenewalStream old, @Nullable EtcdException failure) {
     stream = null;
-    old.endpoint().ifPresent(avoided::add);
+    old.endpoint().ifPresent(reopener::avoid);
     for (LeaseId id : old.unanswered()) {
       if (renewer.streams(id) == this) {
         due.addAll(renewer.handles(id));
@@ -273,8 +267,7 @@ final class RenewalStreams {
 
   /** Closes all streams. {@link #start} opens another one. */
   void end(String reason) {
-    Timer.stop(opening);
-    opening = null;
+    reopener.cancel();
     List<RenewalStream> open = new ArrayList<>(left);
     if (stream != null) {
       open.add(stream);

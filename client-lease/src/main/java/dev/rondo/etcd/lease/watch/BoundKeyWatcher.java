@@ -5,13 +5,12 @@ import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
-import dev.rondo.etcd.balancer.internal.AvoidedEndpoints;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.balancer.internal.StreamReopener;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
-import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import java.time.Duration;
@@ -32,9 +31,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class BoundKeyWatcher implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(BoundKeyWatcher.class);
-
-  /** A stream that ends after this time is replaced with the shortest delay again. */
-  private static final Duration STABLE = Duration.ofSeconds(10);
 
   private static final Duration MAX_BACKOFF_AFTER_REFUSAL = Duration.ofMinutes(1);
 
@@ -59,15 +55,13 @@ public final class BoundKeyWatcher implements AutoCloseable {
 
   // Used by tasks only.
   private final Map<Bytes, WatchedKey> keys = new LinkedHashMap<>();
-  private final AvoidedEndpoints avoided = new AvoidedEndpoints();
-  private final Backoff backoff;
+  private final StreamReopener reopener; // a created watch counts as a success
   private @Nullable BoundKeyStream stream; // null without keys, and during a backoff
-  private @Nullable Timer timer; // ends the backoff, or resets it once the stream is stable
 
   private BoundKeyWatcher(Calls calls) {
     this.calls = calls;
-    this.backoff = new Backoff(calls.scheduler());
     this.tasks = new TaskLoop(calls.scheduler(), this::close);
+    this.reopener = new StreamReopener(calls, tasks);
   }
 
   /** Returns the watcher of the connection that {@code calls} use. */
@@ -127,19 +121,18 @@ public final class BoundKeyWatcher implements AutoCloseable {
 
   private void open() {
     closeStream();
-    BoundKeyStream opened = new BoundKeyStream(this, avoided.applyTo(calls));
+    BoundKeyStream opened = new BoundKeyStream(this, reopener.calls());
     stream = opened;
-    timer = tasks.after(STABLE, backoff::reset);
     keys.keySet().forEach(opened::add);
   }
 
   private void reopenLater() {
     closeStream();
-    timer = tasks.after(backoff.next(), this::open);
+    reopener.afterBackoff(this::open);
   }
 
   private void closeStream() {
-    Timer.stop(timer);
+    reopener.cancel();
     if (stream != null) {
       stream.close();
       stream = null;
@@ -147,7 +140,7 @@ public final class BoundKeyWatcher implements AutoCloseable {
   }
 
   void created(Bytes key) {
-    avoided.clear();
+    reopener.avoidNone();
     WatchedKey watched = keys.get(key);
     if (watched != null) {
       watched.isRefused = false;
@@ -159,7 +152,7 @@ public final class BoundKeyWatcher implements AutoCloseable {
   /** Replaces the current stream, which has ended or does not respond. */
   void failed(BoundKeyStream failed, @Nullable EtcdException reason) {
     log.debug("the stream that watches the bound keys has failed", reason);
-    failed.endpoint().ifPresent(avoided::add);
+    failed.endpoint().ifPresent(reopener::avoid);
     reopenLater();
   }
 

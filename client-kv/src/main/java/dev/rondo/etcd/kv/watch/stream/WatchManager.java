@@ -3,9 +3,9 @@ package dev.rondo.etcd.kv.watch.stream;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.balancer.internal.AvoidedEndpoints;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
+import dev.rondo.etcd.balancer.internal.StreamReopener;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.kv.watch.WatchEnd;
@@ -41,13 +41,14 @@ final class WatchManager implements AutoCloseable {
   private final OversizedMessageSearch oversizedMessages = new OversizedMessageSearch();
   private final RestoreCheck restoreCheck = new RestoreCheck(this);
 
-  private final AvoidedEndpoints avoided = new AvoidedEndpoints(); // since a watch was last created
+  private final StreamReopener reopener; // a created watch counts as a success
 
   WatchManager(Calls calls) {
     this.calls = calls;
     this.tasks = new TaskLoop(calls.scheduler(), this::close);
-    this.disconnected = new DelayedWatches(this);
-    this.failed = new DelayedWatches(this);
+    this.reopener = new StreamReopener(calls, tasks);
+    this.disconnected = new DelayedWatches(reopener, this::assign);
+    this.failed = new DelayedWatches(reopener.withOwnBackoff(), this::assign);
     calls.history().onReplaced(() -> tasks.execute(this::storeReplaced));
   }
 
@@ -99,7 +100,7 @@ final class WatchManager implements AutoCloseable {
         return;
       }
     }
-    WatchStream opened = new WatchStream(this, avoided.applyTo(calls), half);
+    WatchStream opened = new WatchStream(this, reopener.calls(), half);
     streams.add(opened);
     opened.add(watch);
   }
@@ -134,12 +135,12 @@ final class WatchManager implements AutoCloseable {
 
   /** Called when a server has created a watch. */
   void watchCreated() {
-    avoided.clear();
+    reopener.avoidNone();
   }
 
   /** Makes the next stream avoid the endpoint of this one, until a watch was created. */
   void avoid(WatchStream stream) {
-    stream.endpoint().ifPresent(avoided::add);
+    stream.endpoint().ifPresent(reopener::avoid);
   }
 
   /**

@@ -1,0 +1,107 @@
+package dev.rondo.etcd.balancer.internal;
+
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.balancer.internal.time.Timer;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides where and when the owner of a stream that has failed opens the next one.
+ *
+ * <ul>
+ *   <li>Where: not at an endpoint that has failed since the last success, until all have been
+ *       tried.
+ *   <li>When: after a backoff, which grows while failures follow each other.
+ * </ul>
+ *
+ * <p>Confined to the tasks of its owner.
+ */
+public final class StreamReopener {
+  /** The delay is the shortest again after this time without failures. */
+  private static final Duration BACKOFF_RESET_DELAY = Duration.ofSeconds(10);
+
+  private final Calls calls;
+  private final TaskLoop tasks;
+  private final Set<Endpoint> avoided;
+  private final Backoff backoff;
+  private long lastFailureNanos;
+  private @Nullable Timer timer; // null unless the owner waits
+
+  /** Creates a reopener that avoids no endpoint. */
+  public StreamReopener(Calls calls, TaskLoop tasks) {
+    this(calls, tasks, new LinkedHashSet<>());
+  }
+
+  private StreamReopener(Calls calls, TaskLoop tasks, Set<Endpoint> avoided) {
+    this.calls = calls;
+    this.tasks = tasks;
+    this.avoided = avoided;
+    this.backoff = new Backoff(calls.scheduler());
+    this.lastFailureNanos = calls.scheduler().nanoTime();
+  }
+
+  /** Returns a reopener that shares the avoided endpoints with this one, but not the backoff. */
+  public StreamReopener withOwnBackoff() {
+    return new StreamReopener(calls, tasks, avoided);
+  }
+
+  /** Returns the calls with which to open the next stream. */
+  public Calls calls() {
+    return calls.avoiding(avoided);
+  }
+
+  /**
+   * Avoids this endpoint. If it was already avoided, all endpoints have been tried, and only this
+   * one is avoided from now on.
+   */
+  public void avoid(Endpoint endpoint) {
+    if (!avoided.add(endpoint)) {
+      avoided.clear();
+      avoided.add(endpoint);
+    }
+  }
+
+  /** Avoids no endpoint any more, after a success. */
+  public void avoidNone() {
+    avoided.clear();
+  }
+
+  /** Runs {@code reopen} after the backoff. Does nothing if the owner is waiting already. */
+  public void afterBackoff(Runnable reopen) {
+    if (isWaiting()) {
+      return;
+    }
+    long now = calls.scheduler().nanoTime();
+    if (now - lastFailureNanos > BACKOFF_RESET_DELAY.toNanos()) {
+      backoff.reset();
+    }
+    lastFailureNanos = now;
+    timer =
+        tasks.after(
+            backoff.next(),
+            () -> {
+              timer = null;
+              reopen.run();
+            });
+  }
+
+  /** Makes the next delay the shortest one, because a stream has done its work. */
+  public void resetBackoff() {
+    backoff.reset();
+  }
+
+  /** Returns whether a backoff is running. */
+  public boolean isWaiting() {
+    return timer != null;
+  }
+
+  /** Ends a running backoff without reopening. */
+  public void cancel() {
+    Timer.stop(timer);
+    timer = null;
+  }
+}
