@@ -4,8 +4,8 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.ChainedCall;
 import dev.rondo.etcd.balancer.internal.Namespace;
+import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.kv.range.PageSize;
 import dev.rondo.etcd.kv.range.RangeReader;
 import java.util.List;
@@ -54,7 +54,7 @@ public final class ScanPage {
 
   private static CompletableFuture<ScanPage> read(
       RangeReader reader, KeyRange range, Revision revision, PageSize size, ScanOptions options) {
-    return ChainedCall.map(
+    return Operations.map(
         OPERATION,
         reader.read(range, revision, size, options.isKeysOnly),
         page -> new ScanPage(reader, options, page));

@@ -7,11 +7,12 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.ChainedCall;
 import dev.rondo.etcd.balancer.internal.MalformedResponse;
 import dev.rondo.etcd.balancer.internal.Namespace;
+import dev.rondo.etcd.balancer.internal.OperationFuture;
+import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Rpcs;
-import dev.rondo.etcd.balancer.internal.TaskFuture;
+import dev.rondo.etcd.balancer.internal.SharedDeadline;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
@@ -67,19 +68,19 @@ public class AsyncLeaseClient {
     // The client chooses the id, because if the server did and its response was lost, a lease with
     // an unknown id would remain.
     LeaseId id = LeaseId.of(calls.scheduler().uniqueId());
-    long start = calls.scheduler().nanoTime();
+    SharedDeadline deadline = new SharedDeadline(calls);
     CompletableFuture<LeaseGrant> granted = grant(ttl, id);
-    return ChainedCall.<LeaseGrant, LeaseGrant>of(
+    return Operations.<LeaseGrant, LeaseGrant>chain(
             GRANT,
             granted,
             (grant, failure) -> {
               if (mayHaveBeenDone(failure, Code.NO_SPACE)) {
-                return ChainedCall.of(
-                    GRANT, withTimeLeft(start).revoke(id), (none, ignored) -> granted);
+                return Operations.chain(
+                    GRANT, within(deadline).revoke(id), (none, ignored) -> granted);
               }
               // Nobody else has this id, so an earlier attempt has granted the lease. That may have
               // been a proxy's, of which the client knows nothing.
-              return hasCode(failure, Code.LEASE_EXIST) ? renewGranted(id, start) : granted;
+              return hasCode(failure, Code.LEASE_EXIST) ? renewGranted(id, deadline) : granted;
             })
         .onAbandoned(() -> revokeAbandoned(id, ttl));
   }
@@ -103,19 +104,17 @@ public class AsyncLeaseClient {
     var unused = revokeClosed(id, ttl); // if it fails, the lease expires
   }
 
-  /** Returns a client whose calls end with the timeout of the call that began at {@code start}. */
-  private AsyncLeaseClient withTimeLeft(long start) {
-    Duration left = calls.settings().timeout().minusNanos(calls.scheduler().nanoTime() - start);
-    return new AsyncLeaseClient(calls.within(left), namespace);
+  private AsyncLeaseClient within(SharedDeadline deadline) {
+    return new AsyncLeaseClient(deadline.calls(), namespace);
   }
 
   /**
    * Renews a lease that was granted by an attempt whose response was lost, to learn its time to
-   * live, within the timeout of the call that began at {@code start}.
+   * live.
    */
-  private CompletableFuture<LeaseGrant> renewGranted(LeaseId id, long start) {
-    CompletableFuture<LeaseGrant> renewed = withTimeLeft(start).keepAliveOnce(id);
-    return ChainedCall.of(
+  private CompletableFuture<LeaseGrant> renewGranted(LeaseId id, SharedDeadline deadline) {
+    CompletableFuture<LeaseGrant> renewed = within(deadline).keepAliveOnce(id);
+    return Operations.chain(
         GRANT,
         renewed,
         (grant, failure) -> {
@@ -157,7 +156,7 @@ public class AsyncLeaseClient {
             Rpcs.Lease.REVOKE,
             LeaseRevokeRequest.newBuilder().setID(checked(id)).build(),
             answer -> null);
-    return ChainedCall.of(
+    return Operations.chain(
         REVOKE,
         revoked,
         (nothing, failure) ->
@@ -252,7 +251,8 @@ public class AsyncLeaseClient {
     }
     LeaseRenewer renewer = renewer();
     KeptLeaseHandle lease = KeptLeaseHandle.existing(renewer, id, calls.executor());
-    TaskFuture<KeptLease> kept = new TaskFuture<>(KEEP, WriteOutcome.UNKNOWN, calls.completion());
+    OperationFuture<KeptLease> kept =
+        new OperationFuture<>(KEEP, WriteOutcome.UNKNOWN, calls.scheduler(), calls.completion());
     CompletableFuture<?> unused =
         lease.confirmation().whenComplete((none, failure) -> kept.end(lease, failure));
     unused =
@@ -286,7 +286,7 @@ public class AsyncLeaseClient {
         keep(calls.scheduler().nanoTime(), grant(ttl, id), AsyncLeaseClient::revokeNothing);
     // If the lease exists, an earlier attempt has granted it, or a copy of this process that has
     // shared it all along.
-    return ChainedCall.of(
+    return Operations.chain(
         KEEP, granted, (lease, failure) -> hasCode(failure, Code.LEASE_EXIST) ? keep(id) : granted);
   }
 
@@ -300,7 +300,7 @@ public class AsyncLeaseClient {
       long start,
       CompletableFuture<LeaseGrant> granted,
       Function<LeaseGrant, CompletableFuture<?>> revoke) {
-    return ChainedCall.open(
+    return Operations.open(
         KEEP,
         granted,
         grant -> {
@@ -314,7 +314,7 @@ public class AsyncLeaseClient {
   /** See {@link LeaseClient#selfHealing}. */
   public CompletableFuture<SelfHealingLease> selfHealing(Duration ttl) {
     long start = calls.scheduler().nanoTime();
-    return ChainedCall.open(
+    return Operations.open(
         KEEP,
         grant(ttl),
         grant -> {

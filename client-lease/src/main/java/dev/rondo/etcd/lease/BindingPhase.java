@@ -2,7 +2,7 @@ package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.balancer.internal.TaskFuture;
+import dev.rondo.etcd.balancer.internal.OperationFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Where a {@link KeyBinding} stands. It is in exactly one phase at a time. */
@@ -22,7 +22,7 @@ sealed interface BindingPhase {
    *
    * @param valueBefore the value that was confirmed until then; null if there was none
    */
-  record Bind(TaskFuture<Void> caller, @Nullable Bytes valueBefore) {}
+  record Bind(OperationFuture<Void> caller, @Nullable Bytes valueBefore) {}
 
   /** The key is to exist. */
   sealed interface Wanted extends BindingPhase {
@@ -63,7 +63,7 @@ sealed interface BindingPhase {
   }
 
   /** A caller waits until the key is deleted. */
-  record Unbinding(TaskFuture<Void> caller) implements BindingPhase {
+  record Unbinding(OperationFuture<Void> caller) implements BindingPhase {
     @Override
     public void endWait(@Nullable EtcdException failure) {
       caller.end(null, failure);

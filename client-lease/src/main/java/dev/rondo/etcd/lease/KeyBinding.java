@@ -6,7 +6,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.TaskFuture;
+import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.internal.time.Timer;
@@ -109,7 +109,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
     return left;
   }
 
-  void bind(Bytes value, TaskFuture<Void> caller) {
+  void bind(Bytes value, OperationFuture<Void> caller) {
     Bytes before = phase instanceof Wanted wanted ? wanted.confirmedValue() : null;
     Binding binding = new Binding(value, new Bind(caller, before));
     moveTo(binding).endWait(cancelled("another value was bound to the key"));
@@ -119,7 +119,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
     caller.startDeadline(tasks, calls.settings().timeout(), () -> timedOut(binding));
   }
 
-  void unbind(@Nullable TaskFuture<Void> caller) {
+  void unbind(@Nullable OperationFuture<Void> caller) {
     BindingPhase left = moveTo(caller == null ? new Unbound() : new Unbinding(caller));
     owner.updateKeys(); // first, because the caller may read them as soon as the wait ends
     left.endWait(cancelled("the key was unbound"));
@@ -144,7 +144,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   }
 
   /** The caller has ended the future of a bind, whose put may have been applied. */
-  void abandoned(TaskFuture<Void> caller) {
+  void abandoned(OperationFuture<Void> caller) {
     if (!(phase instanceof Wanted wanted) || wanted.bind().caller() != caller) {
       return;
     }

@@ -5,7 +5,7 @@ import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
-import dev.rondo.etcd.balancer.internal.TaskFuture;
+import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,8 +58,9 @@ final class KeyBindings implements KeyBinding.Owner {
     if (key.isEmpty()) {
       throw new IllegalArgumentException("a key must have at least one byte, was empty");
     }
-    TaskFuture<Void> caller =
-        new TaskFuture<>(BindingRpcs.OPERATION, WriteOutcome.UNKNOWN, completion);
+    OperationFuture<Void> caller =
+        new OperationFuture<>(
+            BindingRpcs.OPERATION, WriteOutcome.UNKNOWN, calls.scheduler(), completion);
     caller.onAbandoned(() -> tasks.execute(() -> abandoned(key, caller)));
     tasks.execute(
         () -> {
@@ -76,7 +77,7 @@ final class KeyBindings implements KeyBinding.Owner {
     return new KeyBinding(this, calls, tasks, key, namespace.addPrefix(key));
   }
 
-  private void abandoned(Bytes key, TaskFuture<Void> bind) {
+  private void abandoned(Bytes key, OperationFuture<Void> bind) {
     KeyBinding binding = bindings.get(key);
     if (binding != null) {
       binding.abandoned(bind);
@@ -84,8 +85,9 @@ final class KeyBindings implements KeyBinding.Owner {
   }
 
   CompletableFuture<Void> unbind(Bytes key, Executor completion) {
-    TaskFuture<Void> caller =
-        new TaskFuture<>(BindingRpcs.OPERATION, WriteOutcome.UNKNOWN, completion);
+    OperationFuture<Void> caller =
+        new OperationFuture<>(
+            BindingRpcs.OPERATION, WriteOutcome.UNKNOWN, calls.scheduler(), completion);
     tasks.execute(
         () -> {
           KeyBinding binding = bindings.get(key);

@@ -4,15 +4,12 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.internal.Blocking;
-import dev.rondo.etcd.balancer.internal.CallerFuture;
+import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.login.TokenSource;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -23,17 +20,16 @@ import org.jspecify.annotations.Nullable;
  * <p>The first attempt is made directly, so that most calls do not pay for retries. A {@link
  * RetrySequence} takes over only if that attempt fails.
  */
-final class UnaryCall<Q, R, T> extends CallerFuture<T>
-    implements Blocking.Awaited, AttemptCallback<R> {
+final class UnaryCall<Q, R, T> extends OperationFuture<T> implements AttemptCallback<R> {
   private final GrpcCalls calls;
   private final Rpc<Q, R> rpc;
   private final Function<? super R, ? extends T> result;
   private final RestoreDetector.StorePosition startPosition;
   private final AttemptSender<Q, R> sender;
   private final @Nullable AuthenticatedSender<R> authenticated; // null if no token is needed
-  private volatile @Nullable Future<?> pendingRetry;
 
   UnaryCall(GrpcCalls calls, Rpc<Q, R> rpc, Q request, Function<? super R, ? extends T> result) {
+    super(rpc.operation(), WriteOutcome.UNKNOWN, calls.scheduler(), calls.completion());
     this.calls = calls;
     this.rpc = rpc;
     this.result = result;
@@ -47,7 +43,7 @@ final class UnaryCall<Q, R, T> extends CallerFuture<T>
     if (calls.context().inFlight().enter(calls.isFollowUp())) {
       attempt(Set.of(), this);
     } else {
-      deliver(null, InFlightCalls.closed(rpc.operation()));
+      end(null, InFlightCalls.closed(rpc.operation()));
     }
   }
 
@@ -63,7 +59,7 @@ final class UnaryCall<Q, R, T> extends CallerFuture<T>
   @Override
   public void ended(@Nullable R response, @Nullable AttemptFailure failure) {
     if (failure == null) {
-      end(response, null);
+      lastAttemptEnded(response, null);
     } else {
       retryOrEnd(failure);
     }
@@ -72,42 +68,34 @@ final class UnaryCall<Q, R, T> extends CallerFuture<T>
   private void retryOrEnd(AttemptFailure first) {
     RetrySequence<R> retries = new RetrySequence<>(calls, rpc, sender, this::attempt);
     if (!retries.mayRetry(first) || !calls.context().inFlight().addRetrying(this)) {
-      end(null, first);
+      lastAttemptEnded(null, first);
       return;
     }
     CompletableFuture<R> rest = FailsafeRetry.retryAfter(first, calls.scheduler(), retries);
-    pendingRetry = rest;
     var unused =
-        rest.whenComplete(
-            (response, failure) -> {
-              calls.context().inFlight().removeRetrying(this);
-              end(response, failure);
-            });
-    if (isDone()) {
-      rest.cancel(false);
-    }
+        step(rest)
+            .whenComplete(
+                (response, failure) -> {
+                  calls.context().inFlight().removeRetrying(this);
+                  lastAttemptEnded(response, failure);
+                });
   }
 
-  private void end(@Nullable R response, @Nullable Throwable failure) {
+  private void lastAttemptEnded(@Nullable R response, @Nullable Throwable failure) {
     try {
       if (failure == null) {
         calls.context().succeeded(rpc, startPosition, rpc.header().apply(response));
-        deliver(result.apply(response), null);
+        end(result.apply(response), null);
       } else {
-        deliver(
-            null, failure instanceof AttemptFailure ended ? sender.report().of(ended) : failure);
+        end(null, failure instanceof AttemptFailure ended ? sender.report().of(ended) : failure);
       }
     } catch (EtcdException e) { // the response is a refusal
-      deliver(null, sender.report().refused(e));
+      end(null, sender.report().refused(e));
     } catch (Throwable e) {
-      deliver(null, e);
+      end(null, e);
     } finally {
       calls.context().inFlight().leave();
     }
-  }
-
-  private void deliver(@Nullable T value, @Nullable Throwable failure) {
-    calls.completion().execute(() -> finish(value, failure));
   }
 
   /**
@@ -116,25 +104,22 @@ final class UnaryCall<Q, R, T> extends CallerFuture<T>
    */
   void connectionClosed() {
     if (!sender.isInFlight()) {
-      deliver(null, sender.report().closed());
+      end(null, sender.report().closed());
     }
   }
 
   @Override
-  protected void endedByCaller() {
+  protected void stopWork() {
     if (authenticated != null) {
       authenticated.cancel();
     }
-    Future<?> rest = pendingRetry;
-    if (rest != null) {
-      rest.cancel(false);
-    }
+    super.stopWork();
     sender.cancel(
         isCancelled() ? "the caller cancelled the call" : "the caller completed the future");
   }
 
   @Override
-  public EtcdException abandoned(Code code, String detail, Throwable cause) {
+  protected EtcdException abandonment(Code code, String detail, Throwable cause) {
     if (code == Code.DEADLINE_EXCEEDED) {
       calls.context().channel().replaceStuck(calls.timeoutNanos());
     }
@@ -151,10 +136,5 @@ final class UnaryCall<Q, R, T> extends CallerFuture<T>
   @Override
   public long nanosLeft() {
     return sender.nanosLeft();
-  }
-
-  @Override
-  public Scheduler scheduler() {
-    return calls.scheduler();
   }
 }

@@ -21,15 +21,12 @@ public final class MemberChanges {
    */
   public static <Q, R, T> CompletableFuture<T> call(
       Calls calls, Rpc<Q, R> rpc, Q request, Function<R, T> result) {
-    long start = calls.scheduler().nanoTime();
+    SharedDeadline deadline = new SharedDeadline(calls);
     Duration timeout = calls.settings().timeout();
     var read = Rpcs.Kv.GET.named(rpc.operation());
-    return ChainedCall.of(
+    return Operations.chain(
         rpc.operation(),
         calls.within(timeout.dividedBy(4)).background().call(read, ANY_READ, Function.identity()),
-        (response, failure) -> {
-          long spent = calls.scheduler().since(start).toMillis();
-          return calls.within(timeout.minusMillis(spent)).call(rpc, request, result);
-        });
+        (response, failure) -> deadline.calls().call(rpc, request, result));
   }
 }

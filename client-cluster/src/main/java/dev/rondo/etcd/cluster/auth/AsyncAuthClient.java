@@ -10,7 +10,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.ChainedCall;
+import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Passwords;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
@@ -226,7 +226,7 @@ public class AsyncAuthClient {
    */
   private <Q, R> CompletableFuture<Void> removal(Rpc<Q, R> rpc, Q request, Code gone) {
     CompletableFuture<Void> removed = change(rpc, request);
-    return ChainedCall.of(
+    return Operations.chain(
         rpc.operation(),
         removed,
         (nothing, failure) ->

@@ -6,9 +6,8 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.internal.Blocking.Awaited;
-import dev.rondo.etcd.balancer.internal.CallerFuture;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
@@ -32,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Downloads a snapshot to a file. Requests each piece after the previous one has been written.
  * Pieces are written on the thread of the connection that calls the stream listener.
  */
-final class SnapshotDownload extends CallerFuture<Snapshot>
-    implements StreamListener<SnapshotResponse>, Awaited {
+final class SnapshotDownload extends OperationFuture<Snapshot>
+    implements StreamListener<SnapshotResponse> {
   private static final int PAGE_SIZE = 512; // page sizes of backend files are multiples of this
   private static final int DIGEST_SIZE = 32;
   private static final long NOTHING = -1;
@@ -57,6 +56,11 @@ final class SnapshotDownload extends CallerFuture<Snapshot>
 
   /** Creates a download; {@link #start} begins it. */
   SnapshotDownload(Calls calls, Endpoint endpoint, Path target, SnapshotProgress progress) {
+    super(
+        Rpcs.Maintenance.SNAPSHOT.operation(),
+        WriteOutcome.NOT_APPLIED,
+        calls.scheduler(),
+        calls.completion());
     this.calls = calls.at(endpoint);
     this.endpoint = endpoint;
     this.target = target;
@@ -157,7 +161,7 @@ final class SnapshotDownload extends CallerFuture<Snapshot>
       }
       part.moveToTarget();
       Snapshot snapshot = new Snapshot(target, size, checked, revision, version);
-      calls.completion().execute(() -> finish(snapshot, null));
+      end(snapshot, null);
     } catch (IOException e) {
       fail(unwritable(e));
     } catch (EtcdException e) {
@@ -193,7 +197,7 @@ final class SnapshotDownload extends CallerFuture<Snapshot>
   private void fail(Throwable failure) {
     if (hasFailed.compareAndSet(false, true)) {
       stop(failure);
-      calls.completion().execute(() -> finish(null, failure));
+      end(null, failure);
     }
   }
 
@@ -210,12 +214,12 @@ final class SnapshotDownload extends CallerFuture<Snapshot>
   }
 
   @Override
-  protected void endedByCaller() {
+  protected void stopWork() {
     stop(new CancellationException());
   }
 
   @Override
-  public EtcdException abandoned(Code code, String detail, Throwable cause) {
+  protected EtcdException abandonment(Code code, String detail, Throwable cause) {
     return failure(code, detail, cause);
   }
 
@@ -227,7 +231,7 @@ final class SnapshotDownload extends CallerFuture<Snapshot>
     return EtcdException.of(
         code,
         WriteOutcome.NOT_APPLIED,
-        new EtcdException.Call(Rpcs.Maintenance.SNAPSHOT.operation(), endpoint.toString(), 1),
+        new EtcdException.Call(operation(), endpoint.toString(), 1),
         detail,
         cause);
   }

@@ -8,9 +8,9 @@ import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.ChainedCall;
 import dev.rondo.etcd.balancer.internal.MalformedResponse;
 import dev.rondo.etcd.balancer.internal.Namespace;
+import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.Wire;
@@ -87,7 +87,7 @@ public final class RangeReader {
     long start = calls.scheduler().nanoTime();
     CompletableFuture<Page> page =
         calls.call(rpc, request, response -> page(range, revision, response, size, start));
-    return ChainedCall.of(
+    return Operations.chain(
         rpc.operation(),
         page,
         (read, failure) ->

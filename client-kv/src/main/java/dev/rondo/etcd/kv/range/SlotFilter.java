@@ -5,8 +5,8 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.ChainedCall;
 import dev.rondo.etcd.balancer.internal.Namespace;
+import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.kv.range.RangeReader.Page;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +61,7 @@ public final class SlotFilter {
     KeyRange hole = slots;
     return hole == null
         ? page
-        : ChainedCall.thenCall(operation, page, read -> withoutSlots(read, hole));
+        : Operations.thenCall(operation, page, read -> withoutSlots(read, hole));
   }
 
   private CompletableFuture<Page> withoutSlots(Page page, KeyRange hole) {
@@ -75,12 +75,12 @@ public final class SlotFilter {
       return CompletableFuture.completedFuture(filter(page, null, 0));
     }
     if (left.size() == 1) {
-      return ChainedCall.map(
+      return Operations.map(
           operation,
           reader.count(left.get(0), page.revision()),
           remaining -> filter(page, left.get(0), remaining));
     }
-    return ChainedCall.map(
+    return Operations.map(
         operation,
         reader.count(hole, page.revision()),
         hidden -> filter(page, rest, page.count() - page.kvs().size() - hidden));
@@ -109,16 +109,16 @@ public final class SlotFilter {
         reader.changesAfter(parts.get(0), then, Revision.NONE);
     if (parts.size() > 1) {
       changes =
-          ChainedCall.thenCall(
+          Operations.thenCall(
               operation,
               changes,
               first ->
-                  ChainedCall.map(
+                  Operations.map(
                       operation,
                       reader.changesAfter(parts.get(1), then, first.revision()),
                       first::plus));
     }
-    return ChainedCall.map(
+    return Operations.map(
         operation,
         changes,
         found -> !found.hasPuts() && found.count() == count ? found.revision() : Revision.NONE);

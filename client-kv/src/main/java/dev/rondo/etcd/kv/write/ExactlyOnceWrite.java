@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * back to the pool once.
  */
 final class ExactlyOnceWrite {
-  private final WriteFuture<?> caller;
+  private final WriteOperation<?> caller;
   private final Guards guards;
   private final String operation;
   private final TxnRequest original;
@@ -37,7 +37,7 @@ final class ExactlyOnceWrite {
   /** Names this write in its marks. The hash tells writes apart even if the generator does not. */
   private final long id;
 
-  ExactlyOnceWrite(WriteSender sender, TxnRequest original, WriteFuture<?> caller) {
+  ExactlyOnceWrite(WriteSender sender, TxnRequest original, WriteOperation<?> caller) {
     this.caller = caller;
     this.guards = sender.guards();
     this.operation = caller.operation();
@@ -88,7 +88,7 @@ final class ExactlyOnceWrite {
   /** The write itself must not create the slot: its retry would take a lost slot for a new one. */
   private void create(WriteSlot slot) {
     caller.then(
-        slot.lease().grant(caller.step()).thenCompose(granted -> sendCreation(slot)),
+        slot.lease().grant(caller.calls()).thenCompose(granted -> sendCreation(slot)),
         created -> prepare(created.orElseGet(() -> pool.replaceLost(slot))),
         failure -> createFailed(slot, failure));
   }
@@ -97,7 +97,7 @@ final class ExactlyOnceWrite {
   private CompletableFuture<Optional<WriteSlot>> sendCreation(WriteSlot slot) {
     return pool.isClosed()
         ? CompletableFuture.failedFuture(clientClosed())
-        : caller.step().call(WriteSlot.rpc(operation), slot.creation(), slot::created);
+        : caller.calls().call(WriteSlot.rpc(operation), slot.creation(), slot::created);
   }
 
   private EtcdException clientClosed() {
@@ -159,7 +159,7 @@ final class ExactlyOnceWrite {
       giveUp(slot, failure);
     } else if (last.code() == Code.SLOT_LOST) {
       slotLost(slot, last);
-    } else if (caller.step().mayHaveDiverged(guarded.request(), last)) {
+    } else if (caller.calls().mayHaveDiverged(guarded.request(), last)) {
       pool.discard(slot); // the members may differ, in the slot as well
       caller.fail(caller.unknown(last));
     } else if (caller.nanosLeft() <= 0) {
@@ -171,11 +171,11 @@ final class ExactlyOnceWrite {
 
   private CompletableFuture<SlotReading> close(WriteSlot slot) {
     CompletableFuture<SlotReading> marked =
-        caller.step().call(WriteSlot.rpc(operation), slot.closing(), slot::read);
+        caller.calls().call(WriteSlot.rpc(operation), slot.closing(), slot::read);
     return marked.exceptionallyCompose(
         failure ->
             has(failure, Code.NO_SPACE)
-                ? caller.step().call(Rpcs.Kv.REPEATABLE_DELETE, slot.deletion(), slot::readDeleted)
+                ? caller.calls().call(Rpcs.Kv.REPEATABLE_DELETE, slot.deletion(), slot::readDeleted)
                 : marked);
   }
 
@@ -193,7 +193,7 @@ final class ExactlyOnceWrite {
   /** No attempt takes effect from now on. The past of the slot says whether one has. */
   private void slotLost(WriteSlot slot, EtcdException last) {
     caller.then(
-        new SlotHistory(slot, caller::step).search(),
+        new SlotHistory(slot, caller::calls).search(),
         found -> searched(slot, found, last),
         failure -> {
           pool.release(pool.replaceLost(slot));
@@ -240,7 +240,8 @@ final class ExactlyOnceWrite {
         mark.state() == SlotState.THEN ? txn.getSuccessList() : txn.getFailureList();
     caller.then(
         NestedOperations.invalidate(caller, branch)
-            .thenCompose(done -> new ResponseRecovery(caller.step(), operation, txn, mark).start()),
+            .thenCompose(
+                done -> new ResponseRecovery(caller.calls(), operation, txn, mark).start()),
         response -> caller.succeed(() -> gap.join(original, response)),
         caller::fail);
   }

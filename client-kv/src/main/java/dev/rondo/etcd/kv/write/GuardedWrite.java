@@ -7,7 +7,7 @@ import java.util.function.Function;
 
 /** A write with guards but without a slot, whose {@link NestedOperations} need further calls. */
 record GuardedWrite(
-    WriteFuture<?> caller,
+    WriteOperation<?> caller,
     NestedOperations nested,
     Function<Calls, CompletableFuture<TxnResponse>> write) {
   void start() {

@@ -38,7 +38,7 @@ record NestedOperations(TxnRequest txn, GuardForm form) {
    * Fails where etcd would refuse the transaction without guards. It checks both branches of a
    * transaction, so the operations are sent in the else-branch of one that has no comparison.
    */
-  CompletableFuture<?> check(WriteFuture<?> caller) {
+  CompletableFuture<?> check(WriteOperation<?> caller) {
     CompletableFuture<Boolean> checks = NOTHING;
     for (List<RequestOp> ops : unchecked()) {
       TxnRequest check =
@@ -48,9 +48,9 @@ record NestedOperations(TxnRequest txn, GuardForm form) {
       checks =
           checks.thenCompose(
               allowed ->
-                  caller.cancellable(
+                  caller.step(
                       caller
-                          .step()
+                          .calls()
                           .call(WriteSlot.rpc(caller.operation()), check, response -> true)));
     }
     return checks;
@@ -118,7 +118,7 @@ record NestedOperations(TxnRequest txn, GuardForm form) {
   }
 
   /** Has a proxy drop what a nested branch has written from its cache. */
-  CompletableFuture<?> invalidate(WriteFuture<?> caller, boolean succeeded) {
+  CompletableFuture<?> invalidate(WriteOperation<?> caller, boolean succeeded) {
     return invalidate(caller, uncompared(succeeded));
   }
 
@@ -144,7 +144,7 @@ record NestedOperations(TxnRequest txn, GuardForm form) {
    * Has a proxy drop the keys that {@code ops} have written, as it does for all keys that a
    * transaction compares. The write is applied, so this never fails.
    */
-  static CompletableFuture<?> invalidate(WriteFuture<?> caller, List<RequestOp> ops) {
+  static CompletableFuture<?> invalidate(WriteOperation<?> caller, List<RequestOp> ops) {
     if (ops.isEmpty()) {
       return NOTHING;
     }
@@ -152,7 +152,7 @@ record NestedOperations(TxnRequest txn, GuardForm form) {
     return keys.isEmpty()
         ? NOTHING
         : caller
-            .step()
+            .calls()
             .call(
                 Rpcs.Kv.LOCAL_TXN,
                 TxnRequest.newBuilder().addAllCompare(keys).build(),

@@ -30,7 +30,7 @@ public record WriteSender(Calls calls, Guards guards) {
     if (!calls.settings().isExactlyOnce()) {
       return sender.sendWithoutSlot(operation, txn, result);
     }
-    WriteFuture<T> future = new WriteFuture<>(calls, operation, result);
+    WriteOperation<T> future = new WriteOperation<>(calls, operation, result);
     new ExactlyOnceWrite(sender, txn, future).start();
     return future;
   }
@@ -90,7 +90,7 @@ public record WriteSender(Calls calls, Guards guards) {
     if (nested.needNoCall()) {
       return calls.call(rpc, guarded.request(), withoutGuards.andThen(result));
     }
-    WriteFuture<T> future = new WriteFuture<>(calls, operation, result);
+    WriteOperation<T> future = new WriteOperation<>(calls, operation, result);
     new GuardedWrite(future, nested, step -> step.call(rpc, guarded.request(), withoutGuards))
         .start();
     return future;

@@ -4,7 +4,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.balancer.internal.ChainedCall;
+import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.jetcd.call.FailureStyle;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
@@ -73,7 +73,7 @@ final class BridgedElection implements Election {
     Revision created = Wire.revision(leadership.getRevision());
     return calls.start(
         () ->
-            ChainedCall.map(
+            Operations.map(
                 "proclaim",
                 queues.update(key, created, Messages.bytes(proposal)),
                 BridgedElection::proclaimed));
@@ -106,7 +106,7 @@ final class BridgedElection implements Election {
   public CompletableFuture<LeaderResponse> leader(ByteSequence election) {
     return calls.start(
         () ->
-            ChainedCall.map(
+            Operations.map(
                 "leader",
                 queues.head(queue(election)),
                 head -> response(head.orElseThrow(NoLeaderException::new))));

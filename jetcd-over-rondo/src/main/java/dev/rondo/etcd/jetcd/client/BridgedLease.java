@@ -5,7 +5,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
-import dev.rondo.etcd.balancer.internal.ChainedCall;
+import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
@@ -81,7 +81,7 @@ final class BridgedLease implements Lease {
   private static CompletableFuture<LeaseGrantResponse> grant(
       AsyncLeaseClient leases, long seconds) {
     try {
-      return ChainedCall.open(
+      return Operations.open(
           GRANT,
           leases.grant(Duration.ofSeconds(Math.max(1, seconds))),
           BridgedLease::granted,
@@ -114,7 +114,7 @@ final class BridgedLease implements Lease {
                       REVOKE,
                       LeaseRevokeRequest.newBuilder().setID(leaseId).build(),
                       LeaseRevokeResponse::new);
-          return ChainedCall.of(
+          return Operations.chain(
               REVOKE.operation(),
               sent,
               (response, failure) ->

@@ -9,7 +9,7 @@ import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.ChainedCall;
+import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.jetcd.call.FailureStyle;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
@@ -136,7 +136,7 @@ final class BridgedMaintenance implements Maintenance {
     }
     // Opening a connection may block, so it must not follow on an I/O thread.
     CompletableFuture<T> bound = call.apply(calls.direct().background().at(endpoint));
-    return ChainedCall.of(
+    return Operations.chain(
         "call",
         bound,
         (response, failure) -> {

@@ -3,7 +3,7 @@ package dev.rondo.etcd.jetcd.client;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.internal.ChainedCall;
+import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.jetcd.call.Messages;
 import dev.rondo.etcd.kv.write.Guards;
@@ -80,7 +80,7 @@ final class ExactlyOnceTxns {
     return calls.start(
         () -> {
           CompletableFuture<T> sent = send("txn", txn, result);
-          return ChainedCall.of(
+          return Operations.chain(
               "txn", sent, (response, failure) -> hasNoRoom(failure) ? plain.get() : sent);
         });
   }

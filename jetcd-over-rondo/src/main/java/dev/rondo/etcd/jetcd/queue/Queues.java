@@ -7,7 +7,7 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Connection;
-import dev.rondo.etcd.balancer.internal.ChainedCall;
+import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
@@ -155,7 +155,7 @@ public final class Queues {
 
   /** Reads the head of a queue; empty if the queue is. */
   public CompletableFuture<Optional<QueueHead>> head(Bytes name) {
-    return ChainedCall.map(
+    return Operations.map(
         "leader",
         context
             .programsKv()

@@ -4,7 +4,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.TaskFuture;
+import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.internal.time.Timer;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * by multiple threads: all state is accessed only by tasks that run one at a time.
  */
 final class CacheWaiters {
-  private record Waiter(Revision revision, TaskFuture<CacheSnapshot> future) {}
+  private record Waiter(Revision revision, OperationFuture<CacheSnapshot> future) {}
 
   private final Calls calls;
   private final SlotFilter range;
@@ -69,7 +69,9 @@ final class CacheWaiters {
     if (now != null && now.revision().compareTo(revision) >= 0) {
       return CompletableFuture.completedFuture(now);
     }
-    var future = new TaskFuture<CacheSnapshot>("cache", WriteOutcome.NOT_APPLIED, completion);
+    var future =
+        new OperationFuture<CacheSnapshot>(
+            "cache", WriteOutcome.NOT_APPLIED, calls.scheduler(), completion);
     Waiter waiter = new Waiter(revision, future);
     future.onAbandoned(() -> tasks.execute(() -> remove(waiter)));
     unfinished.incrementAndGet(); // before add() checks the contents again

@@ -11,7 +11,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
-import dev.rondo.etcd.balancer.internal.TaskFuture;
+import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.kv.cache.CacheEnd;
 import dev.rondo.etcd.kv.cache.CacheEndedException;
 import dev.rondo.etcd.kv.cache.CacheListener;
@@ -71,7 +71,9 @@ public final class WatchedKeyCache implements KeyCache {
 
   /** Starts the cache. The future completes when the range is loaded and watched. */
   public CompletableFuture<KeyCache> start() {
-    var started = new TaskFuture<KeyCache>("cache", WriteOutcome.NOT_APPLIED, calls.completion());
+    var started =
+        new OperationFuture<KeyCache>(
+            "cache", WriteOutcome.NOT_APPLIED, calls.scheduler(), calls.completion());
     started.onAbandoned(this::close);
     var unused =
         watch

@@ -7,6 +7,7 @@ import dev.rondo.etcd.api.ResultLostException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.kv.transact.TransactResult;
 import dev.rondo.etcd.kv.transact.Transaction;
@@ -87,9 +88,7 @@ public final class TransactCall<T extends @Nullable Object> {
     } catch (EtcdException closed) {
       return CompletableFuture.failedFuture(closed);
     }
-    CompletableFuture<R> future = new CompletableFuture<>();
-    steps.endWith(future);
-    failAtDeadline(future);
+    OperationFuture<R> future = steps.startFuture(calls.executor(), this::failAtDeadline);
     RunQueue.RunExecutors executors =
         isNested
             ? new RunQueue.RunExecutors(calls.executor(), calls.executor())
@@ -101,13 +100,13 @@ public final class TransactCall<T extends @Nullable Object> {
 
   /** Goes on until the end of the call, or until it has to wait for its turn. */
   private final class AsyncRuns<R extends @Nullable Object> implements Runnable {
-    private final CompletableFuture<R> future;
+    private final OperationFuture<R> future;
     private final Function<TransactResult<T>, R> result;
     private final Executor inTurn;
     private final Runnable onEnd;
 
     AsyncRuns(
-        CompletableFuture<R> future,
+        OperationFuture<R> future,
         Function<TransactResult<T>, R> result,
         Executor inTurn,
         Runnable onEnd) {
@@ -125,20 +124,20 @@ public final class TransactCall<T extends @Nullable Object> {
         Optional<TransactResult<T>> committed = runUntilCommitted();
         if (committed.isPresent()) {
           R value = result.apply(committed.get());
-          end(() -> future.complete(value));
+          end(value, null);
         } else { // a caller that gives up ends the wait, too
           var unused =
               CompletableFuture.anyOf(turnBegun(), future)
                   .whenComplete((first, failure) -> inTurn.execute(this));
         }
       } catch (Throwable e) {
-        end(() -> future.completeExceptionally(e));
+        end(null, e);
       }
     }
 
-    private void end(Runnable completion) {
+    private void end(@Nullable R value, @Nullable Throwable failure) {
       endTurn();
-      calls.executor().execute(completion); // its callbacks must not count as a run
+      future.end(value, failure); // in a task of its own: its callbacks must not count as a run
       onEnd.run();
     }
   }
@@ -148,14 +147,9 @@ public final class TransactCall<T extends @Nullable Object> {
    * finds the deadline expired.
    */
   private void failAtDeadline(CompletableFuture<?> future) {
-    Runnable timeOut =
-        () -> {
-          if (!mayBeApplied) {
-            calls.executor().execute(() -> future.completeExceptionally(steps.timedOut()));
-          }
-        };
-    // A close drops the timer, but fails the first read or the commit.
-    calls.scheduler().unlessDone(future, steps.nanosLeft(), timeOut);
+    if (!mayBeApplied) { // as a caller would, which cancels the read in flight
+      calls.executor().execute(() -> future.completeExceptionally(steps.timedOut()));
+    }
   }
 
   /** Returns the result of the call; empty if it has to wait for its turn. */

@@ -5,13 +5,16 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.OperationFuture;
+import dev.rondo.etcd.balancer.internal.SharedDeadline;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +31,7 @@ final class TransactSteps {
   private static final Duration MAX_COMMIT_TIME = Duration.ofMillis(500);
 
   private final Calls calls;
-  private final long deadline;
+  private final SharedDeadline deadline;
 
   /** In nanoseconds. A commit that is sent with less time left is likely to end unknown. */
   private final long commitTime;
@@ -36,8 +39,9 @@ final class TransactSteps {
   private final Backoff backoff;
   private final AtomicInteger conflicts = new AtomicInteger();
   private volatile boolean isQueued; // for a thread
-  private volatile @Nullable Future<?> current;
-  private Future<?> caller = new CompletableFuture<>(); // replaced before the first step, if at all
+
+  /** Nobody ends the first one. That of an asynchronous call replaces it before the first step. */
+  private OperationFuture<?> caller;
 
   TransactSteps(Calls calls) {
     // The blind retry of an applied commit would look like a conflict, and the code would run
@@ -45,24 +49,15 @@ final class TransactSteps {
     this.calls = calls.followUp().with(calls.settings().with(call -> call.idempotent(false)));
     long timeout = Timer.nanos(calls.settings().timeout());
     this.backoff = new Backoff(calls.scheduler(), MAX_BACKOFF);
-    this.deadline = calls.scheduler().nanoTime() + timeout;
+    this.deadline = new SharedDeadline(this.calls);
+    this.caller = newFuture(Runnable::run);
     this.commitTime = Math.min(timeout / 20, MAX_COMMIT_TIME.toNanos());
-  }
-
-  long nanosLeft() {
-    return deadline - calls.scheduler().nanoTime();
   }
 
   /** Makes a call with the time that is left, and waits for it. */
   <R> R await(Function<Calls, CompletableFuture<R>> step) {
     requireActive();
-    Duration left = Duration.ofMillis(TimeUnit.NANOSECONDS.toMillis(nanosLeft()) + 1);
-    CompletableFuture<R> call = step.apply(calls.within(left));
-    current = call;
-    if (caller.isDone()) { // concurrently, before cancelCurrent could see this call
-      call.cancel(true);
-    }
-    return Blocking.await(call);
+    return Blocking.await(caller.step(step.apply(deadline.calls())));
   }
 
   /** Throws unless a commit has time enough to be answered. */
@@ -80,7 +75,7 @@ final class TransactSteps {
 
   private void requireTime(long nanos) {
     requireActive();
-    if (nanosLeft() < nanos) {
+    if (deadline.nanosLeft() < nanos) {
       throw timedOut();
     }
   }
@@ -98,7 +93,7 @@ final class TransactSteps {
   /** Blocks until the turn has begun, or it is too late for it. */
   void awaitTurn(Future<?> begun) {
     try {
-      calls.scheduler().await(begun, Duration.ofNanos(nanosLeft()));
+      calls.scheduler().await(begun, Duration.ofNanos(deadline.nanosLeft()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // for requireActive
       return;
@@ -124,22 +119,26 @@ final class TransactSteps {
     if (caller.isDone() || Thread.currentThread().isInterrupted()) {
       throw notApplied(Code.CANCELLED, caller.isDone() ? "the call was cancelled" : "interrupted");
     }
-    if (nanosLeft() <= 0) {
+    if (deadline.nanosLeft() <= 0) {
       throw timedOut();
     }
   }
 
-  /** Lets the steps end when the caller's future does. */
-  void endWith(CompletableFuture<?> future) {
+  /**
+   * Returns the future of an asynchronous call, with which the steps end.
+   *
+   * @param timedOut runs at the deadline, unless the future has ended
+   */
+  <R extends @Nullable Object> OperationFuture<R> startFuture(
+      Executor completion, Consumer<OperationFuture<R>> timedOut) {
+    OperationFuture<R> future = newFuture(completion);
     caller = future;
-    var unused = future.whenComplete((value, failure) -> cancelCurrent());
+    deadline.unlessDone(future, () -> timedOut.accept(future));
+    return future;
   }
 
-  private void cancelCurrent() {
-    Future<?> call = current;
-    if (call != null) {
-      call.cancel(true);
-    }
+  private <R extends @Nullable Object> OperationFuture<R> newFuture(Executor completion) {
+    return new OperationFuture<>(OPERATION, WriteOutcome.UNKNOWN, calls.scheduler(), completion);
   }
 
   EtcdException timedOut() {

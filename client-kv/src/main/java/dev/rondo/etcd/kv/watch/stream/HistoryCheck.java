@@ -6,8 +6,8 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.ChainedCall;
 import dev.rondo.etcd.balancer.internal.Namespace;
+import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.kv.range.RangeReader;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +38,7 @@ final class HistoryCheck {
   /** Returns the revision of the last compaction if it is {@code next} or later, and else 0. */
   CompletableFuture<Long> compactionFrom(long next) {
     long before = Math.max(1, next - 1);
-    return ChainedCall.thenCall(
+    return Operations.thenCall(
         OPERATION,
         isCompacted(before),
         isCompacted ->
@@ -48,7 +48,7 @@ final class HistoryCheck {
   /** etcd does not name the revision when it refuses a read. So this takes ever longer steps. */
   private CompletableFuture<Long> searchAfter(long compacted, long step) {
     long further = compacted + step;
-    return ChainedCall.thenCall(
+    return Operations.thenCall(
         OPERATION,
         isCompacted(further),
         isCompacted -> isCompacted ? searchAfter(further, 2 * step) : bisect(compacted, further));
@@ -59,14 +59,14 @@ final class HistoryCheck {
       return CompletableFuture.completedFuture(kept);
     }
     long middle = compacted + (kept - compacted) / 2;
-    return ChainedCall.thenCall(
+    return Operations.thenCall(
         OPERATION,
         isCompacted(middle),
         isCompacted -> isCompacted ? bisect(middle, kept) : bisect(compacted, middle));
   }
 
   private CompletableFuture<Boolean> isCompacted(long revision) {
-    return ChainedCall.of(
+    return Operations.chain(
         OPERATION,
         reader.count(key, Revision.of(revision)),
         (count, failure) -> {

@@ -4,8 +4,8 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.Rpcs;
-import dev.rondo.etcd.balancer.internal.TaskFuture;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.internal.TokenRenewals;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
@@ -26,7 +26,7 @@ final class WatchAttempts {
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
 
   private final Calls calls;
-  private final TaskFuture<Watch> caller;
+  private final OperationFuture<Watch> caller;
   private final Watch handle; // what the caller gets
   private boolean isHandedOut;
   private @Nullable EtcdException lastFailure;
@@ -36,7 +36,7 @@ final class WatchAttempts {
   private Duration timeout = TIMEOUT;
   private boolean isDenialChecked; // permission was denied, but the range can be read
 
-  WatchAttempts(Calls calls, TaskFuture<Watch> caller, Watch handle) {
+  WatchAttempts(Calls calls, OperationFuture<Watch> caller, Watch handle) {
     this.calls = calls;
     this.caller = caller;
     this.handle = handle;

@@ -7,8 +7,8 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
+import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.Rpcs;
-import dev.rondo.etcd.balancer.internal.TaskFuture;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchIterator;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WatchHandle implements Watch {
   private final WatchManager manager;
-  private final TaskFuture<Watch> created;
+  private final OperationFuture<Watch> created;
   private final ResumableWatch watch;
 
   /**
@@ -42,8 +42,11 @@ public final class WatchHandle implements Watch {
       @Nullable WatchListener listener) {
     this.manager = calls.shared(WatchManager.class, () -> WatchManager.over(calls));
     this.created =
-        new TaskFuture<>(
-            Rpcs.Watch.STREAM.operation(), WriteOutcome.NOT_APPLIED, calls.completion());
+        new OperationFuture<>(
+            Rpcs.Watch.STREAM.operation(),
+            WriteOutcome.NOT_APPLIED,
+            calls.scheduler(),
+            calls.completion());
     WatchAttempts attempts = new WatchAttempts(calls, created, this);
     this.watch = new ResumableWatch(manager, calls, namespace, range, options, listener, attempts);
   }

@@ -161,7 +161,7 @@ class CacheOverConnectionTest {
               }
             });
     thread.start();
-    await().atMost(ofSeconds(20)).until(() -> thread.getState() == Thread.State.WAITING);
+    await().atMost(ofSeconds(20)).until(() -> thread.getState() == Thread.State.TIMED_WAITING);
 
     thread.interrupt();
     thread.join();

@@ -5,19 +5,14 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.Blocking;
-import dev.rondo.etcd.balancer.internal.CallerFuture;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.internal.OperationFuture;
+import dev.rondo.etcd.balancer.internal.SharedDeadline;
 import dev.rondo.etcd.wire.TxnResponse;
-import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -25,29 +20,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The future that the caller of a write of several steps holds, with the deadline for all of them.
- * If the caller cancels or completes it, the step in flight is cancelled.
+ * A write of several steps, within one deadline. It knows which step may apply the write, and words
+ * the failures of the steps as outcomes of the whole.
  */
-final class WriteFuture<T> extends CallerFuture<T> implements Blocking.Awaited {
+final class WriteOperation<T> extends OperationFuture<T> {
   private final Calls calls;
-  private final String operation;
   private final Function<TxnResponse, T> result;
-  private final long deadline;
+  private final SharedDeadline deadline;
   private Runnable onEnd = () -> {}; // used by one step at a time
-  private volatile @Nullable Future<?> current;
   private volatile @Nullable Future<?> write; // the step that may apply it; this while it starts
 
-  WriteFuture(Calls calls, String operation, Function<TxnResponse, T> result) {
+  WriteOperation(Calls calls, String operation, Function<TxnResponse, T> result) {
+    super(operation, WriteOutcome.UNKNOWN, calls.scheduler(), calls.completion());
     this.calls = calls;
-    this.operation = operation;
     this.result = result;
-    this.deadline = calls.scheduler().nanoTime() + Timer.nanos(calls.settings().timeout());
+    this.deadline = new SharedDeadline(calls.followUp());
   }
 
   /** Returns false, and fails, if the connection accepts no more calls. */
   boolean begin() {
     try {
-      onEnd = calls.begin(operation);
+      onEnd = calls.begin(operation());
       return true;
     } catch (EtcdException closed) {
       fail(closed);
@@ -55,14 +48,9 @@ final class WriteFuture<T> extends CallerFuture<T> implements Blocking.Awaited {
     }
   }
 
-  String operation() {
-    return operation;
-  }
-
-  /** Returns calls with the time that is left, rounded up to what reads well in a message. */
-  Calls step() {
-    Duration left = Duration.ofMillis(TimeUnit.NANOSECONDS.toMillis(nanosLeft()) + 1);
-    return calls.followUp().within(Collections.min(List.of(left, calls.settings().timeout())));
+  /** Returns the calls for the next step. */
+  Calls calls() {
+    return deadline.calls();
   }
 
   /** Starts the step that may apply the write. No earlier one can be applied any more. */
@@ -72,9 +60,9 @@ final class WriteFuture<T> extends CallerFuture<T> implements Blocking.Awaited {
       write = null;
       return CompletableFuture.failedFuture(notApplied(Code.CANCELLED, "the call was cancelled"));
     }
-    CompletableFuture<S> step = call.apply(step());
+    CompletableFuture<S> step = call.apply(calls());
     write = step;
-    return cancellable(step);
+    return step(step);
   }
 
   /** Cancels the step that may apply the write, and returns whether it has left this process. */
@@ -111,16 +99,7 @@ final class WriteFuture<T> extends CallerFuture<T> implements Blocking.Awaited {
         : failure;
   }
 
-  /** Lets the caller cancel {@code step}, and returns it. */
-  <S> CompletableFuture<S> cancellable(CompletableFuture<S> step) {
-    current = step;
-    if (isDone()) {
-      endedByCaller();
-    }
-    return step;
-  }
-
-  /** Makes a step that is no call {@link #cancellable}, and fails it at the deadline. */
+  /** Starts a {@link #step} that is no call, and fails it at the deadline. */
   <S> CompletableFuture<S> untilDeadline(CompletableFuture<S> step, String reason) {
     if (step.isDone()) {
       return step;
@@ -131,13 +110,12 @@ final class WriteFuture<T> extends CallerFuture<T> implements Blocking.Awaited {
                 notApplied(
                     Code.DEADLINE_EXCEEDED,
                     calls.withReason(reason + " for " + calls.settings().timeout(), null)));
-    // A close drops the timer, but ends what the step waits for.
-    calls.scheduler().unlessDone(step, nanosLeft(), timeOut);
-    return cancellable(step);
+    deadline.unlessDone(step, timeOut);
+    return step(step);
   }
 
   EtcdException notApplied(Code code, String detail) {
-    return EtcdException.of(code, WriteOutcome.NOT_APPLIED, operation, detail, null);
+    return EtcdException.of(code, WriteOutcome.NOT_APPLIED, operation(), detail, null);
   }
 
   /** Returns the failure of a step for a write that was not applied. No cause says otherwise. */
@@ -147,11 +125,15 @@ final class WriteFuture<T> extends CallerFuture<T> implements Blocking.Awaited {
     }
     if (failure.outcome() == WriteOutcome.NOT_APPLIED) {
       return EtcdException.of(
-          failure.code(), WriteOutcome.NOT_APPLIED, operation, preface + failure.reason(), failure);
+          failure.code(),
+          WriteOutcome.NOT_APPLIED,
+          operation(),
+          preface + failure.reason(),
+          failure);
     }
     EtcdException last = failure.getCause() instanceof EtcdException refusal ? refusal : failure;
     var call =
-        new EtcdException.Call(operation, failure.endpoint().orElse(null), failure.attempts());
+        new EtcdException.Call(operation(), failure.endpoint().orElse(null), failure.attempts());
     return EtcdException.of(
         failure.code(), WriteOutcome.NOT_APPLIED, call, preface + last.reason(), last.getCause());
   }
@@ -159,7 +141,7 @@ final class WriteFuture<T> extends CallerFuture<T> implements Blocking.Awaited {
   /** Returns the failure of a step for an exactly-once write that may have been applied. */
   EtcdException unknown(EtcdException failure) {
     var call =
-        new EtcdException.Call(operation, failure.endpoint().orElse(null), failure.attempts());
+        new EtcdException.Call(operation(), failure.endpoint().orElse(null), failure.attempts());
     EtcdException unknown = unknown(failure.code(), call, failure.reason(), failure.getCause());
     Stream.of(failure.getSuppressed()).forEach(unknown::addSuppressed);
     return unknown;
@@ -183,36 +165,25 @@ final class WriteFuture<T> extends CallerFuture<T> implements Blocking.Awaited {
       fail(e);
       return;
     }
-    end(value, null);
+    finish(value, null);
   }
 
   void fail(Throwable failure) {
-    end(null, failure);
+    finish(null, failure);
   }
 
-  private void end(@Nullable T value, @Nullable Throwable failure) {
-    calls.completion().execute(() -> finish(value, failure));
+  private void finish(@Nullable T value, @Nullable Throwable failure) {
+    end(value, failure);
     Runnable once = onEnd;
     onEnd = () -> {};
     once.run();
   }
 
   @Override
-  protected void endedByCaller() {
-    Future<?> step = current;
-    if (step != null) {
-      step.cancel(true);
-    }
-  }
-
-  @Override
-  public EtcdException abandoned(Code code, String detail, Throwable cause) {
+  protected EtcdException abandonment(Code code, String detail, Throwable cause) {
     // The call in flight replaces connections that are stuck, and knows its attempts.
-    int attempts =
-        current instanceof Blocking.Awaited step
-            ? step.abandoned(code, detail, cause).attempts()
-            : 0;
-    var call = new EtcdException.Call(operation, null, attempts);
+    int attempts = super.abandonment(code, detail, cause).attempts();
+    var call = new EtcdException.Call(operation(), null, attempts);
     return wasSent()
         ? unknown(code, call, detail, cause)
         : EtcdException.of(code, WriteOutcome.NOT_APPLIED, call, detail, cause);
@@ -220,11 +191,6 @@ final class WriteFuture<T> extends CallerFuture<T> implements Blocking.Awaited {
 
   @Override
   public long nanosLeft() {
-    return deadline - calls.scheduler().nanoTime();
-  }
-
-  @Override
-  public Scheduler scheduler() {
-    return calls.scheduler();
+    return deadline.nanosLeft();
   }
 }

@@ -1,0 +1,100 @@
+package dev.rondo.etcd.balancer.internal;
+
+import dev.rondo.etcd.api.WriteOutcome;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Continues after a call. Unlike the stages of {@link CompletableFuture}, the results are {@link
+ * OperationFuture}s, which cancel the call in flight if the caller cancels or completes them. Each
+ * method takes the name of the operation, for the exception if the caller is interrupted.
+ */
+public final class Operations {
+  /**
+   * Starts the second call after the end of the first one. Exactly one of the arguments is null.
+   */
+  @FunctionalInterface
+  public interface NextCall<S, T> {
+    /** Returns the second call, or a completed future if none is necessary. */
+    CompletableFuture<T> call(@Nullable S result, @Nullable Throwable failure);
+  }
+
+  private Operations() {}
+
+  /** Starts the second call when the first one has succeeded or failed. */
+  public static <S, T> OperationFuture<T> chain(
+      String operation, CompletableFuture<S> first, NextCall<S, T> second) {
+    OperationFuture<T> both = startingWith(operation, first);
+    var unused = first.whenComplete((result, failure) -> startNext(both, second, result, failure));
+    return both;
+  }
+
+  private static <T> OperationFuture<T> startingWith(String operation, CompletableFuture<?> first) {
+    OperationFuture<T> future =
+        new OperationFuture<>(operation, WriteOutcome.UNKNOWN, null, Runnable::run);
+    var unused = future.step(first);
+    return future;
+  }
+
+  private static <S, T> void startNext(
+      OperationFuture<T> both,
+      NextCall<S, T> second,
+      @Nullable S result,
+      @Nullable Throwable failure) {
+    if (both.isDone()) {
+      return;
+    }
+    try {
+      var unused = both.step(second.call(result, failure)).whenComplete(both::end);
+    } catch (Throwable e) { // codecs in Kotlin may throw checked exceptions
+      both.end(null, e);
+    }
+  }
+
+  /**
+   * Starts the second call when the first one has succeeded. If the first one fails, so does the
+   * result.
+   */
+  public static <S, T> CompletableFuture<T> thenCall(
+      String operation, CompletableFuture<S> first, Function<S, CompletableFuture<T>> second) {
+    return chain(
+        operation,
+        first,
+        (result, failure) ->
+            result == null
+                ? CompletableFuture.failedFuture(Objects.requireNonNull(failure))
+                : second.apply(result));
+  }
+
+  /**
+   * Converts the result of a successful call.
+   *
+   * @param change converts the result; if it throws, the returned future fails with that exception
+   */
+  public static <S, T> CompletableFuture<T> map(
+      String operation, CompletableFuture<S> call, Function<? super S, ? extends T> change) {
+    return thenCall(
+        operation, call, result -> CompletableFuture.completedFuture(change.apply(result)));
+  }
+
+  /**
+   * Converts the result of a successful call to something that must be closed.
+   *
+   * @param close is called if the call has succeeded, but the caller has given up
+   */
+  public static <S, T> CompletableFuture<T> open(
+      String operation, CompletableFuture<S> call, Function<S, T> open, Consumer<T> close) {
+    OperationFuture<T> opened = startingWith(operation, call);
+    CompletableFuture<T> handle = call.thenApply(open);
+    var unused =
+        handle.whenComplete(
+            (result, wrapped) -> opened.end(result, wrapped == null ? null : wrapped.getCause()));
+    return opened.onAbandoned(
+        () -> {
+          var unusedClosing = handle.thenAccept(close);
+        });
+  }
+}

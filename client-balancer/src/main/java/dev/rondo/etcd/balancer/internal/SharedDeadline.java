@@ -1,0 +1,39 @@
+package dev.rondo.etcd.balancer.internal;
+
+import dev.rondo.etcd.balancer.internal.time.Timer;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** The deadline of an operation, which all its calls share. Immutable. */
+public final class SharedDeadline {
+  private final Calls calls;
+  private final long end;
+
+  /** Starts the timeout of {@code calls}. */
+  public SharedDeadline(Calls calls) {
+    this.calls = calls;
+    this.end = calls.scheduler().nanoTime() + Timer.nanos(calls.settings().timeout());
+  }
+
+  /** Returns the time that is left, which is negative after the deadline. */
+  public long nanosLeft() {
+    return end - calls.scheduler().nanoTime();
+  }
+
+  /** Returns calls with the time that is left, rounded up to what reads well in a message. */
+  public Calls calls() {
+    Duration left = Duration.ofMillis(TimeUnit.NANOSECONDS.toMillis(nanosLeft()) + 1);
+    return calls.within(Collections.min(List.of(left, calls.settings().timeout())));
+  }
+
+  /**
+   * Runs {@code timedOut} at the deadline, unless {@code awaited} ends before. The close of the
+   * connection drops the timer, so it must end the wait in another way.
+   */
+  public void unlessDone(CompletableFuture<?> awaited, Runnable timedOut) {
+    calls.scheduler().unlessDone(awaited, nanosLeft(), timedOut);
+  }
+}
