@@ -46,7 +46,8 @@ final class ExactlyOnceWrite {
     this.txn = gap.cut(original);
     this.pool = SlotPool.of(sender.calls());
     this.maxSize = sender.calls().writeSettings().maxTxnOps();
-    this.id = sender.calls().scheduler().uniqueId() ^ original.hashCode();
+    // Of the bytes, because the hash code of a message differs from one process to the next.
+    this.id = sender.calls().scheduler().uniqueId() ^ original.toByteString().hashCode();
   }
 
   void start() {
