@@ -42,7 +42,7 @@ final class AsyncMethods {
       Path location = Path.of(member.getProtectionDomain().getCodeSource().getLocation().toURI());
       for (String name : exportedClasses(ModuleFinder.of(location).findAll().iterator().next())) {
         Class<?> type = Class.forName(name, false, member.getClassLoader());
-        if (Modifier.isPublic(type.getModifiers())) {
+        if (isVisible(type)) {
           found.addAll(List.of(type.getDeclaredMethods()));
         }
       }
@@ -52,6 +52,12 @@ final class AsyncMethods {
         .filter(method -> CompletionStage.class.isAssignableFrom(method.getReturnType()))
         .sorted(Comparator.comparing(Method::toString))
         .toList();
+  }
+
+  /** A record in an interface is public even if users cannot see the interface. */
+  private static boolean isVisible(Class<?> type) {
+    Class<?> outer = type.getEnclosingClass();
+    return Modifier.isPublic(type.getModifiers()) && (outer == null || isVisible(outer));
   }
 
   private static List<String> exportedClasses(ModuleReference module) throws IOException {
