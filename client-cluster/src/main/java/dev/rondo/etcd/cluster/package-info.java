@@ -4,6 +4,9 @@
  * <p>Start with {@link dev.rondo.etcd.cluster.ClusterClient}. For the maintenance of individual
  * members see {@link dev.rondo.etcd.cluster.maintenance}, for users and roles {@link
  * dev.rondo.etcd.cluster.auth}.
+ *
+ * <p>Internally, {@code MembershipChange} replaces a member step by step, and decides when a step
+ * is refused.
  */
 @NullMarked
 package dev.rondo.etcd.cluster;

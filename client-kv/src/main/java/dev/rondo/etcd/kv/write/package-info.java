@@ -1,4 +1,15 @@
-/** Sends writes: with guards, exactly once, or both. Start at {@code WriteSender}. */
+/**
+ * Sends writes: with guards, exactly once, or both. Not for users.
+ *
+ * <p>Start with {@code WriteSender}. A write that needs several calls is a {@code WriteOperation}.
+ *
+ * <ul>
+ *   <li>How is a write guarded? {@code GuardedTxn} and {@code NestedOperations}; see {@code
+ *       docs/decisions/guards.md}.
+ *   <li>How is it applied exactly once? {@code ExactlyOnceWrite}, {@code WriteSlot} and {@code
+ *       SlotHistory}; see {@code docs/decisions/exactly-once.md}.
+ * </ul>
+ */
 @NullMarked
 package dev.rondo.etcd.kv.write;
 

@@ -4,6 +4,19 @@
  *
  * <p>Start with {@link dev.rondo.etcd.kv.watch.stream.WatchHandle}, and the state machine behind
  * it, {@code ResumableWatch}.
+ *
+ * <ul>
+ *   <li>Which stream is a watch on? {@code WatchManager} assigns it to a {@code WatchStream}, where
+ *       it has a {@code WatchPlacement}.
+ *   <li>Why was it not created? {@code WatchAttempts}, and {@code CreationTimers} if the member did
+ *       not respond.
+ *   <li>Why did it end? {@code ResumableWatch.end} and its callers.
+ *   <li>How do fragments become revisions? {@code RevisionAssembler}.
+ *   <li>Which versions of etcd have which bugs? {@code WatchFixes}; see {@code
+ *       docs/guide/etcd-bugs.md}.
+ * </ul>
+ *
+ * <p>See {@code docs/decisions/watch.md}.
  */
 @NullMarked
 package dev.rondo.etcd.kv.watch.stream;
