@@ -287,8 +287,10 @@ final class EndpointBalancer extends LoadBalancer {
   /** Handles the disconnect of a member, with its last report; null if it had not reported. */
   void memberDisconnected(@Nullable MemberReport member) {
     leaderTracker.memberDisconnected(member);
-    if (connectors.values().stream().noneMatch(EndpointConnector::isConnected)) {
-      leaderTracker.allDisconnected();
+    if (connectors.values().stream()
+        .map(EndpointConnector::report)
+        .noneMatch(said -> said != null && said.term() >= leaderTracker.term())) {
+      leaderTracker.termUnconfirmed();
     }
     probeAll(); // the other members notice first if this one is down
   }

@@ -20,7 +20,7 @@ final class LeaderTracker {
     LeaderTracker next = new LeaderTracker();
     next.term = term;
     next.leaderId = leaderId;
-    next.allDisconnected();
+    next.termUnconfirmed();
     return next;
   }
 
@@ -51,7 +51,7 @@ final class LeaderTracker {
    * changed.
    */
   boolean reportReceived(MemberReport report) {
-    if (mayBeRestored && report.term() <= term) { // another member may lead in the same term
+    if ((mayBeRestored && report.term() <= term) || namesSecondLeader(report)) {
       reset();
     }
     mayBeRestored = false;
@@ -64,6 +64,14 @@ final class LeaderTracker {
     isLost = isLost && !isNews;
     isQuorumConfirmed = isQuorumConfirmed && !isNews;
     return isNews;
+  }
+
+  /** A term has one leader, unless the cluster has gone back to a backup. */
+  private boolean namesSecondLeader(MemberReport report) {
+    return report.term() == term
+        && leaderId != 0
+        && report.leaderId() != 0
+        && report.leaderId() != leaderId;
   }
 
   /** Handles the disconnect of a member. */
@@ -79,8 +87,11 @@ final class LeaderTracker {
     return leaderId != 0 && member.memberId() == leaderId;
   }
 
-  /** Handles the disconnect of the last member. */
-  void allDisconnected() {
+  /**
+   * Handles that no connected member has reported the latest term. All may have been restarted from
+   * a backup, even if this client has never been without a connection.
+   */
+  void termUnconfirmed() {
     mayBeRestored = true;
     probedTerm = 0;
   }
