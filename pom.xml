@@ -26,6 +26,7 @@
     <module>client-api</module>
     <module>client-testing</module>
     <module>client-balancer</module>
+    <module>simulation</module>
     <module>client-kv</module>
     <module>client-lease</module>
     <module>client-cluster</module>
@@ -121,6 +122,11 @@
       <dependency>
         <groupId>dev.rondo</groupId>
         <artifactId>rondo-client-testing</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-simulation</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -37,7 +37,7 @@
     </dependency>
     <dependency>
       <groupId>dev.rondo</groupId>
-      <artifactId>rondo-client-testing</artifactId>
+      <artifactId>rondo-simulation</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

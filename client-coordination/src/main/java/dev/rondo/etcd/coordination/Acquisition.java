@@ -3,6 +3,7 @@ package dev.rondo.etcd.coordination;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,11 +21,14 @@ import java.util.function.Function;
  * @param timeout the timeout of the attempt
  */
 record Acquisition<H extends HeldLock>(
-    CompletableFuture<Optional<H>> outcome, String operation, Duration timeout) {
+    CompletableFuture<Optional<H>> outcome,
+    Scheduler scheduler,
+    String operation,
+    Duration timeout) {
   /** Waits for the outcome. An interrupt ends the attempt. */
   Optional<H> await() {
     try {
-      return outcome.get();
+      return scheduler.get(outcome);
     } catch (InterruptedException e) {
       outcome.cancel(true);
       var unused = outcome.thenAccept(Acquisition::release); // if it has just been acquired

@@ -95,7 +95,7 @@ final class Contender<H extends HeldLock> {
     }
     Contender<H> contender = new Contender<>(recipes, role, timeout, isWaiting, hold);
     recipes.tasks().execute(contender::run);
-    return new Acquisition<>(contender.outcome, role.operation(), timeout);
+    return new Acquisition<>(contender.outcome, recipes.scheduler(), role.operation(), timeout);
   }
 
   private void run() {

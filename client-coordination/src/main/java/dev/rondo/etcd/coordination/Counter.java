@@ -61,7 +61,7 @@ public final class Counter {
    * @throws ArithmeticException if the sum would overflow; nothing changes then
    */
   public long add(long change) {
-    return Recipes.await(sum(change), "counter");
+    return recipes.await(sum(change), "counter");
   }
 
   /**

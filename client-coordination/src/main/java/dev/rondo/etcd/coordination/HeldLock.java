@@ -144,7 +144,7 @@ public class HeldLock implements AutoCloseable {
   @Override
   public void close() {
     try {
-      release().get();
+      recipes.scheduler().get(release());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException e) {

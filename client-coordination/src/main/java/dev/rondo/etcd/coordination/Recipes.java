@@ -70,9 +70,9 @@ record Recipes(
   }
 
   /** Waits for a call of a recipe, which continues if the thread is interrupted. */
-  static <T> T await(CompletableFuture<T> result, String operation) {
+  <T> T await(CompletableFuture<T> result, String operation) {
     try {
-      return result.get();
+      return scheduler().get(result);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw EtcdException.of(Code.CANCELLED, WriteOutcome.UNKNOWN, operation, "interrupted", e);

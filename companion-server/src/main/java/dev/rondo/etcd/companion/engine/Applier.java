@@ -2,27 +2,16 @@ package dev.rondo.etcd.companion.engine;
 
 import com.google.protobuf.MessageLite;
 import dev.rondo.etcd.companion.engine.apply.ResponseHeaders;
+import dev.rondo.etcd.companion.engine.apply.StoreCommands;
 import dev.rondo.etcd.companion.engine.apply.Txns;
-import dev.rondo.etcd.companion.engine.apply.Writes;
 import dev.rondo.etcd.companion.error.EtcdError;
 import dev.rondo.etcd.companion.error.EtcdErrorException;
 import dev.rondo.etcd.companion.lease.Lessor;
 import dev.rondo.etcd.companion.membership.Members;
-import dev.rondo.etcd.companion.storage.Interval;
 import dev.rondo.etcd.companion.storage.Store;
 import dev.rondo.etcd.wire.AlarmType;
-import dev.rondo.etcd.wire.CompactionRequest;
-import dev.rondo.etcd.wire.CompactionResponse;
-import dev.rondo.etcd.wire.DeleteRangeRequest;
-import dev.rondo.etcd.wire.DeleteRangeResponse;
 import dev.rondo.etcd.wire.LeaseCheckpointRequest;
 import dev.rondo.etcd.wire.LeaseCheckpointResponse;
-import dev.rondo.etcd.wire.LeaseGrantRequest;
-import dev.rondo.etcd.wire.LeaseGrantResponse;
-import dev.rondo.etcd.wire.LeaseRevokeRequest;
-import dev.rondo.etcd.wire.LeaseRevokeResponse;
-import dev.rondo.etcd.wire.PutRequest;
-import dev.rondo.etcd.wire.PutResponse;
 import io.grpc.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class Applier {
   private static final Logger log = LoggerFactory.getLogger(Applier.class);
 
-  private final Store store;
+  private final StoreCommands commands;
   private final Lessor leases;
   private final ResponseHeaders responseHeaders;
   private final Txns txns;
@@ -47,7 +36,7 @@ final class Applier {
       Members table,
       ResponseHeaders responseHeaders,
       MembershipApplier members) {
-    this.store = store;
+    this.commands = new StoreCommands(store, leases, responseHeaders);
     this.leases = leases;
     this.table = table;
     this.responseHeaders = responseHeaders;
@@ -84,12 +73,12 @@ final class Applier {
 
   private MessageLite run(Command command) {
     return switch (command.getChangeCase()) {
-      case PUT -> put(command.getPut());
-      case DELETE_RANGE -> delete(command.getDeleteRange());
+      case PUT -> commands.put(command.getPut());
+      case DELETE_RANGE -> commands.delete(command.getDeleteRange());
       case TXN -> txns.write(command.getTxn());
-      case COMPACT -> compact(command.getCompact());
-      case LEASE_GRANT -> grant(command.getLeaseGrant());
-      case LEASE_REVOKE -> revoke(command.getLeaseRevoke());
+      case COMPACT -> commands.compact(command.getCompact());
+      case LEASE_GRANT -> commands.grant(command.getLeaseGrant());
+      case LEASE_REVOKE -> commands.revoke(command.getLeaseRevoke());
       case LEASE_CHECKPOINT -> checkpoint(command.getLeaseCheckpoint());
       case ALARM -> members.alarm(command.getAlarm());
       case MEMBER_ADD -> members.add(command.getMemberAdd());
@@ -99,49 +88,6 @@ final class Applier {
       case MEMBER_PUBLISH -> members.publish(command.getMemberPublish());
       case CHANGE_NOT_SET -> throw new IllegalStateException("a command without a change");
     };
-  }
-
-  private PutResponse put(PutRequest request) {
-    if (request.getLease() != Writes.NO_LEASE && !leases.exists(request.getLease())) {
-      throw EtcdError.LEASE_NOT_FOUND.exception();
-    }
-    try (var change = store.begin()) {
-      var response = new Writes(change, leases).put(request);
-      return response.setHeader(responseHeaders.at(change.commit())).build();
-    }
-  }
-
-  private DeleteRangeResponse delete(DeleteRangeRequest request) {
-    try (var change = store.begin()) {
-      var response = new Writes(change, leases).delete(request);
-      return response.setHeader(responseHeaders.at(change.commit())).build();
-    }
-  }
-
-  private CompactionResponse compact(CompactionRequest request) {
-    store.compact(request.getRevision());
-    return CompactionResponse.newBuilder().setHeader(responseHeaders.now()).build();
-  }
-
-  private LeaseGrantResponse grant(LeaseGrantRequest request) {
-    long ttl = leases.grant(request.getID(), request.getTTL());
-    return LeaseGrantResponse.newBuilder()
-        .setHeader(responseHeaders.now())
-        .setID(request.getID())
-        .setTTL(ttl)
-        .build();
-  }
-
-  private LeaseRevokeResponse revoke(LeaseRevokeRequest request) {
-    var keys = leases.revoke(request.getID());
-    try (var change = store.begin()) {
-      for (var key : keys) {
-        change.delete(Interval.of(key));
-      }
-      return LeaseRevokeResponse.newBuilder()
-          .setHeader(responseHeaders.at(change.commit()))
-          .build();
-    }
   }
 
   private LeaseCheckpointResponse checkpoint(LeaseCheckpointRequest request) {

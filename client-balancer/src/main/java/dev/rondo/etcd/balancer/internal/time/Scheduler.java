@@ -3,10 +3,12 @@ package dev.rondo.etcd.balancer.internal.time;
 import io.grpc.Deadline;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -85,6 +87,12 @@ public abstract class Scheduler implements Executor {
 
   /** Blocks until {@code future} is done in any way, but for no longer than {@code timeout}. */
   public abstract void await(Future<?> future, Duration timeout) throws InterruptedException;
+
+  /** Blocks as {@link Future#get()} does. */
+  public final <T> T get(Future<T> future) throws InterruptedException, ExecutionException {
+    await(future, ChronoUnit.FOREVER.getDuration());
+    return future.get();
+  }
 
   /** Blocks for this time. */
   public final void sleep(Duration time) throws InterruptedException {

@@ -1,0 +1,56 @@
+package dev.rondo.etcd.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests on simulated time what callers see of a leader that stops responding. */
+class FrozenLeaderTest {
+  /** The longest election timeout, a heartbeat, and the time to notice and to retry. */
+  private static final Duration ELECTION = Duration.ofMillis(2_500);
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5})
+  void anExactlyOncePutIsAppliedOnceWithinTheTimeOfAnElection(long seed) {
+    try (SimulatedCluster cluster = new SimulatedCluster(seed)) {
+      KvClient kv = KvClient.over(cluster.connect()).with(settings -> settings.exactlyOnce(true));
+      kv.put("key", "first");
+      SimulatedMember leader = cluster.leader();
+
+      leader.freeze();
+      Duration took = cluster.time(() -> kv.put("key", "second"));
+      kv.put("key", "third");
+      leader.heal(); // it still has the first attempt
+      cluster.advance(Duration.ofSeconds(10));
+
+      assertThat(took).isBetween(Duration.ofMillis(900), ELECTION);
+      assertThat(kv.get("key").orElseThrow().version()).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void theSameSeedGivesTheSameTrace() {
+    List<String> first = trace(1);
+
+    assertThat(first).anyMatch(line -> line.contains("leads in term 102"));
+    assertThat(trace(1)).isEqualTo(first);
+    assertThat(trace(2)).isNotEqualTo(first);
+  }
+
+  private static List<String> trace(long seed) {
+    SimulatedCluster cluster = new SimulatedCluster(seed);
+    try (cluster) {
+      KvClient kv = KvClient.over(cluster.connect()).with(settings -> settings.exactlyOnce(true));
+      cluster.leader().freeze();
+      kv.put("key", "value");
+      kv.get("key");
+    }
+    return cluster.loop().trace().lines();
+  }
+}

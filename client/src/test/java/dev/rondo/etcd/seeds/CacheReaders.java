@@ -1,0 +1,108 @@
+package dev.rondo.etcd.seeds;
+
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.kv.cache.CacheSnapshot;
+import dev.rondo.etcd.kv.cache.KeyCache;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Caches of all data. A snapshot is the store at its revision, and in the end at the last one. */
+final class CacheReaders implements SeededWorkload {
+  private record OpenCache(Application application, KeyCache cache, long since) {}
+
+  private final SeededRun run;
+  private final List<OpenCache> open = new ArrayList<>();
+
+  CacheReaders(SeededRun run) {
+    this.run = run;
+  }
+
+  @Override
+  public void start(Application application) {
+    application.repeat(next -> load(application, next));
+  }
+
+  private void load(Application application, Runnable next) {
+    Duration timeout = application.drawTimeout();
+    application.call(
+        "cache",
+        timeout,
+        () -> application.kv(timeout).cache(KeyRange.prefix(DATA)),
+        ending -> {
+          if (ending.isSuccess()) {
+            OpenCache loaded = new OpenCache(application, ending.value(), ending.start());
+            open.add(loaded);
+            read(loaded, next);
+          } else {
+            next.run();
+          }
+        });
+  }
+
+  private void read(OpenCache read, Runnable next) {
+    Application application = read.application();
+    if (application.isClosed() || !run.isWorking()) {
+      next.run();
+    } else if (run.loop.chance(0.05)) {
+      open.remove(read);
+      read.cache().close();
+      next.run();
+    } else if (run.loop.chance(0.2)) {
+      awaitLastRevision(read, next);
+    } else {
+      check(read, read.cache().snapshot());
+      application.process.after(run.loop.millis(1, 1_000), () -> read(read, next));
+    }
+  }
+
+  private void awaitLastRevision(OpenCache read, Runnable next) {
+    Revision last = Revision.of(run.history.current().revision());
+    read.application()
+        .call(
+            "cache at " + last,
+            null,
+            () -> read.cache().whenAtLeast(last),
+            ending -> {
+              if (ending.isSuccess()) {
+                run.check(
+                    ending.value().revision().compareTo(last) >= 0, "a cache is behind %s", last);
+                check(read, ending.value());
+              }
+              read(read, next);
+            });
+  }
+
+  private void check(OpenCache read, CacheSnapshot snapshot) {
+    long revision = snapshot.revision().value();
+    List<KeyValue> contents = List.copyOf(snapshot.map().values());
+    boolean isTrue =
+        run.history.since(read.since()).stream()
+            .anyMatch(
+                epoch ->
+                    revision <= epoch.revision() && epoch.range(DATA, revision).equals(contents));
+    run.check(
+        isTrue,
+        "a cache of %s has what revision %s never had: %s",
+        read.application().process,
+        revision,
+        contents);
+  }
+
+  @Override
+  public boolean isUpToDate() {
+    List<KeyValue> stored = run.history.current().range(DATA);
+    return open.stream()
+        .allMatch(
+            each ->
+                each.application().isClosed()
+                    || stored.equals(List.copyOf(each.cache().snapshot().map().values())));
+  }
+
+  @Override
+  public void close() {
+    open.forEach(each -> each.cache().close());
+  }
+}

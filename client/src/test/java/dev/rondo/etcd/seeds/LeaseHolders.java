@@ -1,0 +1,122 @@
+package dev.rondo.etcd.seeds;
+
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.lease.KeptLease;
+import dev.rondo.etcd.lease.SelfHealingLease;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Leases that are kept alive. One that is said to be alive exists, a bound key comes back, and a
+ * lease that was closed or given up goes away with its key.
+ */
+final class LeaseHolders implements SeededWorkload {
+  private static final String KEYS = "registration/";
+
+  private record Registration(Application application, SelfHealingLease lease, String key) {}
+
+  private final SeededRun run;
+  private final List<Registration> registrations = new ArrayList<>();
+  private final List<SelfHealingLease> open = new ArrayList<>();
+
+  LeaseHolders(SeededRun run) {
+    this.run = run;
+  }
+
+  @Override
+  public void start(Application application) {
+    application.repeat(next -> keep(application, next));
+    application.process.after(run.loop.millis(1, 2_000), () -> register(application));
+  }
+
+  private Duration drawTtl() {
+    return Duration.ofSeconds(run.loop.random().nextInt(2, 10));
+  }
+
+  private void keep(Application application, Runnable next) {
+    Duration timeout = application.drawTimeout();
+    Duration ttl = drawTtl();
+    application.call(
+        "keep a lease",
+        timeout,
+        () ->
+            application.etcd.leases().async().with(settings -> settings.timeout(timeout)).keep(ttl),
+        ending -> {
+          if (ending.isSuccess()) {
+            look(application, ending, run.loop.random().nextInt(100), next);
+          } else {
+            next.run();
+          }
+        });
+  }
+
+  private void look(Application application, Ending<KeptLease> kept, int looks, Runnable next) {
+    KeptLease lease = kept.value();
+    boolean isAlive = lease.isAlive();
+    boolean exists = run.cluster.consensus().leaseIds().contains(lease.id().value());
+    run.check(
+        !isAlive || exists || run.history.wasRestoredSince(kept.start()),
+        "lease %s is gone, but said to be alive",
+        lease.id());
+    if (isAlive && looks > 0 && run.isWorking()) {
+      application.process.after(
+          run.loop.millis(10, 300), () -> look(application, kept, looks - 1, next));
+    } else {
+      run.reach(isAlive ? "closed lease" : "lost lease");
+      application.call("close a lease", null, lease::closeAsync, ending -> next.run());
+    }
+  }
+
+  private void register(Application application) {
+    Duration ttl = drawTtl();
+    application.call(
+        "keep a self-healing lease",
+        null,
+        () -> application.etcd.leases().async().selfHealing(ttl),
+        ending -> {
+          if (ending.isSuccess()) {
+            bind(new Registration(application, ending.value(), KEYS + application.process));
+          }
+        });
+  }
+
+  private void bind(Registration registration) {
+    open.add(registration.lease());
+    Bytes key = Bytes.utf8(registration.key());
+    registration
+        .application()
+        .call(
+            "bind " + registration.key(),
+            null,
+            () -> registration.lease().bindAsync(key, key),
+            ending -> {
+              if (ending.isSuccess()) {
+                registrations.add(registration);
+              }
+            });
+  }
+
+  @Override
+  public boolean isUpToDate() {
+    return registrations.stream()
+        .filter(registration -> !registration.application().isClosed())
+        .allMatch(
+            registration ->
+                run.history
+                    .current()
+                    .get(registration.key())
+                    .filter(kv -> kv.lease().equals(registration.lease().id()))
+                    .isPresent());
+  }
+
+  @Override
+  public void close() {
+    open.forEach(SelfHealingLease::close);
+  }
+
+  @Override
+  public boolean hasLeftNothing() {
+    return run.history.current().range(KEYS).isEmpty();
+  }
+}

@@ -1,0 +1,85 @@
+package dev.rondo.etcd.seeds;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests that seeds can be trusted: they repeat, they reach all faults, and a failure says how to
+ * replay it.
+ */
+class SeededRunTest {
+  @Test
+  void theSameSeedGivesTheSameTrace() {
+    for (long seed = 1; seed <= 10; seed++) {
+      List<String> first = new SeededRun(seed).run().loop.trace().lines();
+
+      List<String> second = new SeededRun(seed).run().loop.trace().lines();
+
+      assertThat(first).hasSizeGreaterThan(100);
+      assertThat(second).as("seed %s", seed).isEqualTo(first);
+    }
+  }
+
+  @Test
+  void theFirstSeedsReachEveryFaultAndWhatFollowsFromIt() {
+    Set<String> missing =
+        new TreeSet<>(
+            List.of(
+                "kill",
+                "freeze",
+                "isolate",
+                "lag",
+                "cut",
+                "block",
+                "disturb",
+                "pause",
+                "transfer",
+                "compaction",
+                "restore",
+                "proxy",
+                "twin",
+                "close",
+                "Retried",
+                "UNAVAILABLE UNKNOWN",
+                "DEADLINE_EXCEEDED NOT_APPLIED",
+                "lost lease",
+                "watch Reconnected",
+                "watch Resynced"));
+
+    for (long seed = 1; seed <= 200 && !missing.isEmpty(); seed++) {
+      missing.removeAll(new SeededRun(seed).run().reached());
+    }
+
+    assertThat(missing).isEmpty();
+  }
+
+  @Test
+  void aFailureHasItsSeedTheLastEventsAndTheCommandThatReplaysIt() {
+    SeededRun run = new SeededRun(7);
+    run.history.onCommit(
+        entry -> run.check(entry.revision() < 5, "revision %s is wrong", entry.revision()));
+
+    assertThatThrownBy(run::run)
+        .hasMessageStartingWith("seed 7: revision 5 is wrong")
+        .hasMessageContaining("store: revision 5")
+        .hasMessageEndingWith("-Drondo.seed=7");
+  }
+
+  @Test
+  void aTaskOfTheClientThatThrowsFailsTheRun() {
+    SeededRun run = new SeededRun(7);
+    Runnable broken =
+        () -> {
+          throw new IllegalStateException("broken");
+        };
+    run.history.onCommit(entry -> new SerialExecutor(Runnable::run).execute(broken));
+
+    assertThatThrownBy(run::run).hasMessageStartingWith("seed 7: broken");
+  }
+}

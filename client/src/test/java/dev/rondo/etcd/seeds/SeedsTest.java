@@ -1,0 +1,33 @@
+package dev.rondo.etcd.seeds;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Runs the whole client under faults that are drawn from seeds. {@code -Drondo.seed=7} replays one
+ * seed, and {@code -Drondo.seeds=1..100000} runs others than the usual ones.
+ */
+class SeedsTest {
+  private static final String USUAL = Boolean.getBoolean("rondo.ci") ? "1..1000" : "1..200";
+
+  private static LongStream seeds() {
+    Long one = Long.getLong("rondo.seed");
+    if (one != null) {
+      return LongStream.of(one);
+    }
+    String range = System.getProperty("rondo.seeds", USUAL);
+    Matcher bounds = Pattern.compile("(\\d{1,18})\\.\\.(\\d{1,18})").matcher(range);
+    if (!bounds.matches() || Long.parseLong(bounds.group(1)) > Long.parseLong(bounds.group(2))) {
+      throw new IllegalArgumentException(
+          "rondo.seeds must be a range such as 1..1000, was " + range);
+    }
+    return LongStream.rangeClosed(Long.parseLong(bounds.group(1)), Long.parseLong(bounds.group(2)));
+  }
+
+  @Test
+  void theClientKeepsItsPromisesUnderTheFaultsOfEachSeed() {
+    seeds().forEach(seed -> new SeededRun(seed).run());
+  }
+}

@@ -1,0 +1,83 @@
+package dev.rondo.etcd.seeds;
+
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.kv.watch.Watch;
+import dev.rondo.etcd.kv.watch.WatchOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Watches of all data, which are opened, given up and closed at any moment. */
+final class WatchFollowers implements SeededWorkload {
+  private record OpenWatch(Application application, Watch watch, WatchedHistory seen) {}
+
+  private final SeededRun run;
+  private final List<OpenWatch> open = new ArrayList<>();
+
+  WatchFollowers(SeededRun run) {
+    this.run = run;
+  }
+
+  @Override
+  public void start(Application application) {
+    application.repeat(next -> watch(application, next));
+    application.repeat(next -> watch(application, next));
+  }
+
+  private void watch(Application application, Runnable next) {
+    Duration timeout = application.drawTimeout();
+    WatchedHistory seen = new WatchedHistory(run, application.process.toString());
+    long last = run.history.current().revision();
+    long start =
+        run.loop.chance(0.5) ? 0 : 1 + run.loop.random().nextLong(Math.max(1, last - 20), last + 1);
+    int buffer = run.loop.oneOf(List.of(2, 1_000));
+    if (start != 0) {
+      seen.startAfter(start - 1);
+    }
+    Consumer<WatchOptions> options =
+        watch -> {
+          watch.resyncWhenCompacted().bufferEvents(buffer);
+          var unused = start == 0 ? watch.currentFirst() : watch.startRevision(Revision.of(start));
+        };
+    application.call(
+        "watch from " + start,
+        timeout,
+        () -> application.kv(timeout).watch(KeyRange.prefix(DATA), options, seen),
+        ending -> {
+          if (ending.isSuccess()) {
+            follow(new OpenWatch(application, ending.value(), seen), next);
+          } else {
+            next.run();
+          }
+        });
+  }
+
+  private void follow(OpenWatch followed, Runnable next) {
+    open.add(followed);
+    followed
+        .application()
+        .process
+        .after(
+            run.loop.millis(10, 20_000),
+            () -> {
+              if (run.isWorking()) {
+                open.remove(followed);
+                followed.watch().close();
+              }
+              next.run();
+            });
+  }
+
+  @Override
+  public boolean isUpToDate() {
+    return open.stream()
+        .allMatch(each -> each.application().isClosed() || each.seen().isUpToDate());
+  }
+
+  @Override
+  public void close() {
+    open.forEach(each -> each.watch().close());
+  }
+}

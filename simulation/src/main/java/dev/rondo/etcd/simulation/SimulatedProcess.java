@@ -1,0 +1,167 @@
+package dev.rondo.etcd.simulation;
+
+import dev.rondo.etcd.balancer.ConnectionBuilder;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.Environment;
+import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.simulation.loop.Lane;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.simulation.network.NetworkLink;
+import dev.rondo.etcd.simulation.network.RetryingProxy;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.inprocess.InProcessChannelBuilder;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+
+/** A process of an application, with its connections and its links to the members. */
+public final class SimulatedProcess {
+  private static final Duration FOREVER = Duration.ofHours(1);
+
+  private final EventLoop loop;
+  private final String name;
+  private final Map<String, NetworkLink> links = new LinkedHashMap<>(); // by endpoint
+  private final RetryingProxy proxy;
+  private final Lane application;
+  private SplittableRandom entropy;
+  private boolean isPaused;
+
+  SimulatedProcess(EventLoop loop, String name, List<SimulatedMember> members) {
+    this.loop = loop;
+    this.name = name;
+    this.entropy = loop.random().split();
+    this.proxy = new RetryingProxy(loop, members);
+    this.application = new Lane(loop, name, this::isPaused);
+    for (SimulatedMember member : members) {
+      NetworkLink link = new NetworkLink(loop, name, this::isPaused, member);
+      link.setProxy(proxy);
+      links.put(member.endpoint(), link);
+    }
+  }
+
+  /** Builds a connection of this process to all members, or a client that owns one. */
+  public <T> T connect(ConnectionBuilder<T> builder) {
+    return builder.endpoints(links.keySet()).environment(new Surroundings()).build();
+  }
+
+  /** Runs code of the application after this time. It may block, and waits during a pause. */
+  public void after(Duration delay, Runnable code) {
+    application.after(delay, code);
+  }
+
+  /** Blocks the calling code of the application for this time. */
+  public void work(Duration time) {
+    block(() -> false, time);
+  }
+
+  private void block(BooleanSupplier isOver, Duration limit) {
+    Lane blocking = loop.current();
+    if (blocking != null && !blocking.equals(application)) {
+      loop.fail(new AssertionError(blocking + " must not block"));
+    }
+    if (!loop.runUntil(isOver, Collections.min(List.of(limit, FOREVER)))
+        && limit.compareTo(FOREVER) > 0) {
+      throw new AssertionError(name + " blocks forever");
+    }
+    if (blocking != null) {
+      loop.runUntil(() -> !isPaused, FOREVER);
+    }
+  }
+
+  /** Stops all threads of this process, as a long garbage collection does. Its clock goes on. */
+  public void pause() {
+    loop.note(name, "is paused");
+    isPaused = true;
+  }
+
+  /** Ends a pause. */
+  public void resume() {
+    if (isPaused) {
+      loop.note(name, "continues");
+      isPaused = false;
+      loop.wake();
+    }
+  }
+
+  public boolean isPaused() {
+    return isPaused;
+  }
+
+  /** Seeds the unique ids. Processes with the same seed draw the same ones, as copies have done. */
+  public void seedIds(long seed) {
+    entropy = new SplittableRandom(seed);
+  }
+
+  /** Returns the link to a member. */
+  public NetworkLink link(SimulatedMember member) {
+    return Objects.requireNonNull(links.get(member.endpoint()));
+  }
+
+  public List<NetworkLink> links() {
+    return List.copyOf(links.values());
+  }
+
+  /** Returns the proxy in front of all links, which does nothing until it is told to. */
+  public RetryingProxy proxy() {
+    return proxy;
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+
+  private final class Surroundings implements Environment {
+    private final Lane io = new Lane(loop, name + " I/O", () -> isPaused);
+
+    @Override
+    public Scheduler newScheduler() {
+      return new ProcessScheduler();
+    }
+
+    @Override
+    public ManagedChannelBuilder<?> newChannel(String target) {
+      var builder = InProcessChannelBuilder.forTarget(target).scheduledExecutorService(io);
+      return new OrderlyChannel.Builder(
+          builder, () -> links.values().forEach(NetworkLink::closeAll));
+    }
+
+    @Override
+    public SocketAddress address(Endpoint endpoint) {
+      return Objects.requireNonNull(links.get(endpoint.toString())).accept();
+    }
+  }
+
+  private final class ProcessScheduler extends ExecutorScheduler {
+    ProcessScheduler() {
+      super(
+          new Lane(loop, name + " timers", () -> isPaused), loop::nanoTime, loop.random().split());
+    }
+
+    @Override
+    public long uniqueId() {
+      return entropy.nextLong(1, Long.MAX_VALUE);
+    }
+
+    /** Tasks of a pool overtake each other. */
+    @Override
+    public Executor callbacks() {
+      return task -> application.after(loop.millis(0.001, 0.5), task);
+    }
+
+    @Override
+    public void await(Future<?> future, Duration timeout) {
+      block(future::isDone, timeout);
+    }
+  }
+}

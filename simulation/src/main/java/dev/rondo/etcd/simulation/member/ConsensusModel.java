@@ -1,0 +1,194 @@
+package dev.rondo.etcd.simulation.member;
+
+import dev.rondo.etcd.companion.lease.Lessor;
+import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.simulation.loop.Lane;
+import dev.rondo.etcd.wire.CompactionRequest;
+import dev.rondo.etcd.wire.LeaseRevokeRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a client can notice of Raft, with etcd's default times. There is one log. A proposal is
+ * lost, late, or committed by a later leader, and members learn of all that with a delay.
+ *
+ * <p>The model decides with knowledge of the whole cluster, so it cannot have two leaders that
+ * commit. A deposed leader only goes on believing that it leads.
+ */
+public final class ConsensusModel {
+  private static final Duration HEARTBEAT = Duration.ofMillis(100);
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
+  private static final int MEMBERS = 3;
+
+  /** A cluster that has lived for a while. A client notices a restore by the lower term. */
+  private static final long FIRST_TERM = 100;
+
+  private static final long RESTORED_TERM = 2;
+
+  /** The place in the log at which a backup was taken. */
+  public record Backup(int entries) {}
+
+  private final EventLoop loop;
+  private final Lane lane;
+  private final StoreHistory history;
+  private final List<SimulatedMember> members = new ArrayList<>();
+  private final List<LogProposal> log = new ArrayList<>(); // committed
+  private final List<LogProposal> uncommitted = new ArrayList<>(); // that the leader has accepted
+  private StoreCopy committed;
+  private @Nullable SimulatedMember leader;
+  private long term = FIRST_TERM;
+
+  /** Starts three members, one of which leads. */
+  public ConsensusModel(EventLoop loop, String version) {
+    this.loop = loop;
+    this.lane = new Lane(loop, "consensus", () -> false);
+    this.history = new StoreHistory(loop);
+    this.committed = new StoreCopy(loop, 0);
+    committed.store.onCommit(history::committed);
+    for (int id = 1; id <= MEMBERS; id++) {
+      members.add(new SimulatedMember(loop, this, id, version));
+    }
+    elect(loop.oneOf(members));
+    heartbeat();
+  }
+
+  public List<SimulatedMember> members() {
+    return List.copyOf(members);
+  }
+
+  /** Returns the member that was elected last, unless it has stepped down or was killed. */
+  public Optional<SimulatedMember> leader() {
+    return Optional.ofNullable(leader);
+  }
+
+  public StoreHistory history() {
+    return history;
+  }
+
+  /** Returns the ids of the leases that are granted and not revoked. */
+  public List<Long> leaseIds() {
+    return committed.leases.ids();
+  }
+
+  /** Returns the leases, whose clock is that of the leader. */
+  Lessor leases() {
+    return committed.leases;
+  }
+
+  List<LogProposal> log() {
+    return log;
+  }
+
+  /** Returns whether {@code member} can reach a leader that has a quorum. */
+  public boolean isInQuorum(SimulatedMember member) {
+    return member.isReachable() && canCommit();
+  }
+
+  private boolean canCommit() {
+    return leader != null && leader.isReachable() && hasMajority();
+  }
+
+  private boolean hasMajority() {
+    int reachable = 0;
+    for (SimulatedMember member : members) {
+      reachable += member.isReachable() ? 1 : 0;
+    }
+    return reachable > MEMBERS / 2;
+  }
+
+  private void heartbeat() {
+    lane.after(HEARTBEAT, this::heartbeat);
+    for (SimulatedMember member : members) {
+      if (isInQuorum(member)) {
+        member.heardFrom(Objects.requireNonNull(leader), term);
+      } else if (member.missedHeartbeat()) {
+        timedOut(member);
+      }
+    }
+    if (canCommit()) {
+      for (long id : committed.leases.expired(Integer.MAX_VALUE)) {
+        loop.note("store: lease", Long.toHexString(id), "has expired");
+        uncommitted.add(LogProposal.unanswered(LeaseRevokeRequest.newBuilder().setID(id).build()));
+      }
+      commit();
+    }
+  }
+
+  /** As with pre-vote, a member that cannot win does not raise the term. */
+  private void timedOut(SimulatedMember member) {
+    if (member.isReachable() && hasMajority()) {
+      elect(member);
+    } else {
+      resigned(member);
+    }
+  }
+
+  void resigned(SimulatedMember member) {
+    if (member.equals(leader)) {
+      leader = null;
+    }
+  }
+
+  /** Makes {@code member} the leader. It has a part of what the last one has accepted. */
+  public void elect(SimulatedMember member) {
+    uncommitted.subList(loop.random().nextInt(uncommitted.size() + 1), uncommitted.size()).clear();
+    leader = member;
+    term++;
+    loop.note(member, "leads in term", term);
+    committed.leases.becomeLeader(ELECTION_TIMEOUT);
+    member.heardFrom(member, term);
+  }
+
+  /** Takes a proposal at a member, and returns false if that does not lead. */
+  boolean accept(SimulatedMember member, LogProposal proposal) {
+    if (!member.equals(leader)) {
+      return false;
+    }
+    uncommitted.add(proposal);
+    lane.after(loop.millis(0.5, 5), this::commit);
+    return true;
+  }
+
+  private void commit() {
+    if (canCommit() && !uncommitted.isEmpty()) {
+      log.addAll(uncommitted);
+      uncommitted.clear();
+      committed.apply(log, log.size());
+      members.stream().filter(SimulatedMember::isReachable).forEach(SimulatedMember::catchUp);
+    }
+  }
+
+  /** Has the leader compact the store, as etcd does by itself. */
+  public void compact(long revision) {
+    loop.note("store: compaction at", revision);
+    uncommitted.add(
+        LogProposal.unanswered(CompactionRequest.newBuilder().setRevision(revision).build()));
+  }
+
+  public Backup backup() {
+    return new Backup(log.size());
+  }
+
+  /** Kills all members, and gives them the store of a backup. The cluster keeps its id. */
+  public void restore(Backup backup) {
+    rewind(backup);
+    term = RESTORED_TERM - 1;
+  }
+
+  /** As {@link #restore}, but the terms go on, so that no client can tell by them. */
+  public void rewind(Backup backup) {
+    members.forEach(SimulatedMember::kill);
+    log.subList(backup.entries(), log.size()).clear();
+    uncommitted.clear();
+    committed = new StoreCopy(loop, 0);
+    committed.apply(log, log.size());
+    loop.note("store: restored at revision", committed.store.revision());
+    history.restored(committed.store.revision());
+    committed.store.onCommit(history::committed);
+    members.forEach(SimulatedMember::loseData);
+  }
+}

@@ -1,0 +1,233 @@
+package dev.rondo.etcd.simulation.member;
+
+import com.google.protobuf.MessageLite;
+import dev.rondo.etcd.companion.engine.apply.Ranges;
+import dev.rondo.etcd.companion.engine.apply.Txns;
+import dev.rondo.etcd.companion.engine.apply.View;
+import dev.rondo.etcd.companion.error.EtcdError;
+import dev.rondo.etcd.companion.error.EtcdErrorException;
+import dev.rondo.etcd.companion.watch.ResponseStream;
+import dev.rondo.etcd.companion.watch.ServerWatchStream;
+import dev.rondo.etcd.companion.watch.WatchHub;
+import dev.rondo.etcd.companion.watch.WatchSettings;
+import dev.rondo.etcd.simulation.loop.Lane;
+import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
+import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
+import dev.rondo.etcd.wire.LeaseTimeToLiveRequest;
+import dev.rondo.etcd.wire.LeaseTimeToLiveResponse;
+import dev.rondo.etcd.wire.RangeRequest;
+import dev.rondo.etcd.wire.StatusRequest;
+import dev.rondo.etcd.wire.TxnRequest;
+import dev.rondo.etcd.wire.WatchGrpc;
+import dev.rondo.etcd.wire.WatchRequest;
+import dev.rondo.etcd.wire.WatchResponse;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * The RPCs that a member serves between a start and a kill: keys, leases, watches and its status.
+ */
+final class MemberServices {
+  private final SimulatedMember member;
+  private final StoreCopy copy;
+  private final WatchHub hub;
+  private final List<CallReply> requiringLeader = new ArrayList<>(); // streams
+  private final Set<Watches> watchStreams = new LinkedHashSet<>();
+
+  MemberServices(SimulatedMember member, StoreCopy copy, Lane lane) {
+    this.member = member;
+    this.copy = copy;
+    this.hub = new WatchHub(copy.store, lane, lane, copy.headers::at, WatchSettings.DEFAULT);
+  }
+
+  List<String> watchedKeys() {
+    return watchStreams.stream().flatMap(stream -> stream.keys.values().stream()).toList();
+  }
+
+  void endStreamsThatRequireLeader() {
+    requiringLeader.forEach(reply -> reply.end(EtcdError.NO_LEADER.status()));
+    requiringLeader.clear();
+  }
+
+  CallReceiver open(MethodDescriptor<?, ?> method, boolean requiresLeader, CallReply reply) {
+    if (method.getType().clientSendsOneMessage()) {
+      return request -> serve(request, reply);
+    }
+    if (requiresLeader) {
+      requiringLeader.add(reply);
+    }
+    return WatchGrpc.SERVICE_NAME.equals(method.getServiceName())
+        ? new Watches(reply)
+        : new Renewals(reply);
+  }
+
+  private void serve(MessageLite request, CallReply reply) {
+    if (request instanceof RangeRequest range) {
+      read(
+          reply,
+          range.getSerializable(),
+          () -> Ranges.range(new View.Newest(copy.store), range, copy.headers::at));
+    } else if (request instanceof TxnRequest txn && Txns.isReadOnly(txn)) {
+      read(reply, Txns.isSerializable(txn), () -> copy.txns.read(txn));
+    } else if (request instanceof LeaseTimeToLiveRequest lease) {
+      read(reply, false, () -> timeToLive(lease));
+    } else if (request instanceof StatusRequest) {
+      reply.finish(member.status());
+    } else if (StoreCopy.isCommand(request)) {
+      member.propose(request, reply);
+    } else {
+      reply.end(Status.UNIMPLEMENTED.withDescription("not simulated"));
+    }
+  }
+
+  private void read(CallReply reply, boolean isSerializable, Supplier<MessageLite> read) {
+    Runnable respond =
+        () -> {
+          try {
+            reply.finish(read.get());
+          } catch (EtcdErrorException refusal) {
+            reply.end(refusal.error().status());
+          }
+        };
+    if (isSerializable) {
+      respond.run();
+    } else {
+      member.confirm(reply, false, respond);
+    }
+  }
+
+  private LeaseTimeToLiveResponse timeToLive(LeaseTimeToLiveRequest request) {
+    var response =
+        LeaseTimeToLiveResponse.newBuilder()
+            .setHeader(copy.headers.now())
+            .setID(request.getID())
+            .setTTL(-1);
+    member
+        .leadersLeases()
+        .times(request.getID())
+        .ifPresent(
+            times ->
+                response
+                    .setTTL(times.remainingSeconds())
+                    .setGrantedTTL(times.grantedSeconds())
+                    .addAllKeys(request.getKeys() ? times.keys() : List.of()));
+    return response.build();
+  }
+
+  /** A stream of watches, which the companion serves. */
+  private final class Watches implements CallReceiver, ResponseStream {
+    private final CallReply reply;
+    private final ServerWatchStream stream = hub.open(this);
+    private final Queue<String> creating = new ArrayDeque<>();
+    private final Map<Long, String> keys = new HashMap<>(); // by watch id
+
+    Watches(CallReply reply) {
+      this.reply = reply;
+      watchStreams.add(this);
+    }
+
+    @Override
+    public void receive(MessageLite message) {
+      WatchRequest request = (WatchRequest) message;
+      if (request.hasCreateRequest()) {
+        creating.add(request.getCreateRequest().getKey().toStringUtf8());
+      }
+      stream.receive(request);
+    }
+
+    @Override
+    public void ended() {
+      watchStreams.remove(this);
+      stream.end();
+    }
+
+    @Override
+    public boolean isReady() {
+      return true;
+    }
+
+    @Override
+    public void send(WatchResponse response) {
+      if (response.getCreated()) {
+        keys.put(response.getWatchId(), creating.remove());
+      }
+      if (response.getCanceled()) {
+        keys.remove(response.getWatchId());
+      }
+      reply.send(response);
+    }
+
+    @Override
+    public void request(int count) {}
+
+    @Override
+    public void fail(RuntimeException cause) {
+      throw cause;
+    }
+  }
+
+  /** A stream of renewals. As in etcd, each waits for the one before it. */
+  private final class Renewals implements CallReceiver {
+    private final CallReply reply;
+    private final Queue<Long> ids = new ArrayDeque<>();
+    private boolean isHalfClosed;
+
+    Renewals(CallReply reply) {
+      this.reply = reply;
+    }
+
+    @Override
+    public void receive(MessageLite request) {
+      ids.add(((LeaseKeepAliveRequest) request).getID());
+      if (ids.size() == 1) {
+        next();
+      }
+    }
+
+    @Override
+    public void halfClosed() {
+      isHalfClosed = true;
+      if (ids.isEmpty()) {
+        next();
+      }
+    }
+
+    private void next() {
+      if (ids.isEmpty()) {
+        if (isHalfClosed) {
+          reply.end(Status.OK);
+        }
+        return;
+      }
+      CallReply one = new CallReply(reply::send, this::renewed);
+      member.confirm(one, true, () -> one.finish(renew(ids.element())));
+    }
+
+    private void renewed(Status status) {
+      if (status.isOk()) {
+        ids.remove();
+        next();
+      } else {
+        reply.end(status);
+      }
+    }
+
+    private LeaseKeepAliveResponse renew(long id) {
+      var response = LeaseKeepAliveResponse.newBuilder().setHeader(copy.headers.now()).setID(id);
+      try {
+        return response.setTTL(member.leadersLeases().renew(id)).build();
+      } catch (EtcdErrorException notFound) {
+        return response.build();
+      }
+    }
+  }
+}

@@ -1,0 +1,289 @@
+package dev.rondo.etcd.simulation.member;
+
+import com.google.protobuf.MessageLite;
+import dev.rondo.etcd.companion.error.EtcdError;
+import dev.rondo.etcd.companion.lease.Lessor;
+import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.simulation.loop.Lane;
+import dev.rondo.etcd.wire.StatusResponse;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** One member: its faults, what it knows of the leader, and the requests that wait for that. */
+public final class SimulatedMember {
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
+  private static final int ELECTION_HEARTBEATS = 10;
+
+  /** After this many heartbeats without a leader, etcd ends the streams that require one. */
+  private static final int LEADERLESS_HEARTBEATS = 30;
+
+  private enum Life {
+    RUNNING,
+    FROZEN,
+    DEAD
+  }
+
+  /** A linearizable read. It waits for the index of the leader, and then until that is applied. */
+  private static final class PendingRead {
+    final CallReply reply;
+    final Runnable read;
+    final boolean outlastsLeader;
+    int index = Integer.MAX_VALUE;
+
+    PendingRead(CallReply reply, Runnable read, boolean outlastsLeader) {
+      this.reply = reply;
+      this.read = read;
+      this.outlastsLeader = outlastsLeader;
+    }
+  }
+
+  private final EventLoop loop;
+  private final ConsensusModel consensus;
+  private final int id;
+  private final String version;
+  private final List<PendingRead> reads = new ArrayList<>();
+  private final Set<Runnable> onKill = new LinkedHashSet<>();
+
+  private Life life = Life.RUNNING;
+  private boolean isIsolated;
+  private Duration lag = Duration.ZERO;
+  private Lane lane;
+  private StoreCopy copy;
+  private MemberServices services;
+  private @Nullable SimulatedMember leader;
+  private long term = 1;
+  private int missedHeartbeats;
+  private int patience = ELECTION_HEARTBEATS; // in heartbeats
+
+  @SuppressWarnings("NullAway.Init") // by loseData
+  SimulatedMember(EventLoop loop, ConsensusModel consensus, int id, String version) {
+    this.loop = loop;
+    this.consensus = consensus;
+    this.id = id;
+    this.version = version;
+    loseData();
+  }
+
+  /** Returns the URL that clients use. No socket listens there. */
+  public String endpoint() {
+    return "http://127.0.0." + id + ":2379";
+  }
+
+  /** Ends the process. Its connections break, and it keeps what it has stored. */
+  public void kill() {
+    if (life != Life.DEAD) {
+      loop.note(this, "is killed");
+      life = Life.DEAD;
+      leader = null;
+      consensus.resigned(this);
+      reads.clear();
+      lane.shutdownNow();
+      List.copyOf(onKill).forEach(Runnable::run);
+      loop.wake();
+    }
+  }
+
+  /** Stops the process. Its connections stay open, and requests wait in them. */
+  public void freeze() {
+    if (life == Life.RUNNING) {
+      loop.note(this, "is frozen");
+      life = Life.FROZEN;
+    }
+  }
+
+  /** Drops all messages between this member and the others. Clients still reach it. */
+  public void isolate() {
+    loop.note(this, "is isolated");
+    isIsolated = true;
+  }
+
+  /** Has this member apply what is committed this much later. */
+  public void lag(Duration time) {
+    loop.note(this, "lags by", time);
+    lag = time;
+  }
+
+  /** Ends all faults of this member. */
+  public void heal() {
+    loop.note(this, "is healed");
+    if (life == Life.DEAD) {
+      start();
+    }
+    life = Life.RUNNING;
+    isIsolated = false;
+    lag = Duration.ZERO;
+    loop.wake();
+  }
+
+  void loseData() {
+    copy = new StoreCopy(loop, id);
+    copy.apply(consensus.log(), consensus.log().size());
+    term = 1;
+    copy.headers.term(term);
+    if (life != Life.DEAD) {
+      start();
+    }
+  }
+
+  private void start() {
+    lane = new Lane(loop, toString(), this::isFrozen);
+    services = new MemberServices(this, copy, lane);
+    missedHeartbeats = 0;
+  }
+
+  public boolean isDead() {
+    return life == Life.DEAD;
+  }
+
+  public boolean isFrozen() {
+    return life == Life.FROZEN;
+  }
+
+  /** Returns whether this member runs, and is not isolated from its peers. */
+  public boolean isReachable() {
+    return life == Life.RUNNING && !isIsolated;
+  }
+
+  /** Returns the first key of each watch that clients have at this member. */
+  public List<String> watchedKeys() {
+    return isDead() ? List.of() : services.watchedKeys();
+  }
+
+  /** Returns the actions that run when this member is killed, for connections to add theirs. */
+  public Set<Runnable> onKill() {
+    return onKill;
+  }
+
+  /** Runs {@code task} as soon as this member is not frozen, unless it is dead by then. */
+  public void whenRunning(Runnable task) {
+    lane.after(Duration.ZERO, task);
+  }
+
+  /** Begins a call. */
+  public CallReceiver open(MethodDescriptor<?, ?> method, boolean requiresLeader, CallReply reply) {
+    if (requiresLeader && leader == null) {
+      reply.end(EtcdError.NO_LEADER.status());
+      return request -> {};
+    }
+    return services.open(method, requiresLeader, reply);
+  }
+
+  StatusResponse status() {
+    return StatusResponse.newBuilder()
+        .setHeader(copy.headers.now())
+        .setVersion(version)
+        .setLeader(leader == null ? 0 : leader.id)
+        .setRaftTerm(term)
+        .build();
+  }
+
+  Lessor leadersLeases() {
+    return consensus.leases();
+  }
+
+  void heardFrom(SimulatedMember elected, long electedTerm) {
+    if (electedTerm != term) {
+      reads.stream()
+          .filter(read -> !read.outlastsLeader)
+          .forEach(read -> read.reply.end(EtcdError.LEADER_CHANGED.status()));
+    }
+    leader = elected;
+    term = electedTerm;
+    copy.headers.term(term);
+    missedHeartbeats = 0;
+    patience = ELECTION_HEARTBEATS + loop.random().nextInt(ELECTION_HEARTBEATS);
+    catchUp();
+    askLeader();
+  }
+
+  /** Returns whether this member has given up its leader. One that does not run notices nothing. */
+  boolean missedHeartbeat() {
+    if (life != Life.RUNNING || ++missedHeartbeats < patience) {
+      return false;
+    }
+    leader = null;
+    if (missedHeartbeats >= patience + LEADERLESS_HEARTBEATS) {
+      services.endStreamsThatRequireLeader();
+    }
+    return true;
+  }
+
+  void catchUp() {
+    int end = consensus.log().size();
+    if (end > copy.applied()) {
+      lane.after(
+          lag.plus(loop.millis(0.1, 3)),
+          () -> {
+            copy.apply(consensus.log(), end);
+            finishReads();
+          });
+    }
+  }
+
+  void propose(MessageLite request, CallReply reply) {
+    timeOut(reply);
+    forwardSoon(new LogProposal(request, copy, reply));
+  }
+
+  private void timeOut(CallReply reply) {
+    lane.after(REQUEST_TIMEOUT, () -> reply.end(EtcdError.TIMEOUT.status()));
+  }
+
+  /** A proposal that finds no leader is dropped, and its caller is not told. */
+  private void forward(LogProposal proposal) {
+    SimulatedMember next = leader;
+    if (consensus.accept(this, proposal) || next == null || next.equals(this)) {
+      return;
+    }
+    if (!isIsolated && !next.isIsolated) {
+      next.lane.after(loop.millis(0.1, 1), () -> next.forwardSoon(proposal));
+    }
+  }
+
+  /** A deposed leader that continues may hear of the new one before it reads a proposal. */
+  private void forwardSoon(LogProposal proposal) {
+    if (equals(leader) && !consensus.leader().equals(Optional.of(this))) {
+      lane.after(loop.millis(1, 300), () -> forward(proposal));
+    } else {
+      forward(proposal);
+    }
+  }
+
+  /**
+   * Runs {@code read} once a quorum has confirmed that this member is up to date.
+   *
+   * @param outlastsLeader whether it goes on waiting when the leader changes
+   */
+  void confirm(CallReply reply, boolean outlastsLeader, Runnable read) {
+    reads.add(new PendingRead(reply, read, outlastsLeader));
+    timeOut(reply);
+    lane.after(loop.millis(0.2, 2), this::askLeader);
+  }
+
+  private void askLeader() {
+    if (!reads.isEmpty()
+        && consensus.isInQuorum(this)
+        && consensus.leader().equals(Optional.ofNullable(leader))) {
+      reads.forEach(read -> read.index = Math.min(read.index, consensus.log().size()));
+      finishReads();
+    }
+  }
+
+  private void finishReads() {
+    reads.removeIf(read -> read.reply.isEnded());
+    List<PendingRead> due = reads.stream().filter(read -> read.index <= copy.applied()).toList();
+    reads.removeAll(due);
+    due.forEach(read -> read.read.run());
+  }
+
+  @Override
+  public String toString() {
+    return "m" + id;
+  }
+}

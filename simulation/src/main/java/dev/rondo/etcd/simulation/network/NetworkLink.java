@@ -1,0 +1,111 @@
+package dev.rondo.etcd.simulation.network;
+
+import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.simulation.member.CallReceiver;
+import dev.rondo.etcd.simulation.member.CallReply;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
+import io.grpc.MethodDescriptor;
+import io.grpc.inprocess.AnonymousInProcessSocketAddress;
+import io.grpc.inprocess.InProcessSocketAddress;
+import java.net.SocketAddress;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The way from one client process to one member, with its faults and its open connections. */
+public final class NetworkLink {
+  final EventLoop loop;
+  final SimulatedMember member;
+  final BooleanSupplier isClientPaused;
+  private final String name;
+  private final Set<SimulatedSocket> sockets = new LinkedHashSet<>();
+  private @Nullable RetryingProxy proxy;
+  private boolean isBlocked;
+  private double faultRate;
+
+  /** Creates a link without faults. */
+  public NetworkLink(
+      EventLoop loop, String client, BooleanSupplier isClientPaused, SimulatedMember member) {
+    this.loop = loop;
+    this.member = member;
+    this.isClientPaused = isClientPaused;
+    this.name = client + "-" + member;
+  }
+
+  /** Returns the address for one connection. Nothing listens there if the member is dead. */
+  public SocketAddress accept() {
+    if (member.isDead()) {
+      return new InProcessSocketAddress(member + ", which is down");
+    }
+    var address = new AnonymousInProcessSocketAddress();
+    sockets.add(new SimulatedSocket(this, address));
+    return address;
+  }
+
+  /** Has the calls of this link go through a proxy. */
+  public void setProxy(RetryingProxy given) {
+    proxy = given;
+  }
+
+  /** Holds all data back in both directions, as a firewall does that drops packets. */
+  public void block() {
+    loop.note(this, "is blocked");
+    isBlocked = true;
+  }
+
+  /** Has each message, with this probability, come late or break its connection. */
+  public void disturb(double rate) {
+    loop.note(this, "is disturbed");
+    faultRate = rate;
+  }
+
+  /** Breaks all connections. What is under way may still arrive. */
+  public void cut() {
+    List.copyOf(sockets).forEach(SimulatedSocket::cut);
+  }
+
+  /** Ends the faults of this link. */
+  public void heal() {
+    if (isBlocked || faultRate > 0) {
+      loop.note(this, "is healed");
+      isBlocked = false;
+      faultRate = 0;
+      loop.wake();
+    }
+  }
+
+  /** Ends all connections for the client now, in a fixed order, as its own close does. */
+  public void closeAll() {
+    List.copyOf(sockets).forEach(socket -> socket.close("Channel shutdownNow invoked"));
+  }
+
+  /** Returns the number of connections that the client has not closed. */
+  public int connections() {
+    return sockets.size();
+  }
+
+  boolean isBlocked() {
+    return isBlocked;
+  }
+
+  boolean isFaultDue() {
+    return faultRate > 0 && loop.chance(faultRate);
+  }
+
+  void closed(SimulatedSocket socket) {
+    sockets.remove(socket);
+  }
+
+  CallReceiver open(MethodDescriptor<?, ?> method, boolean requiresLeader, CallReply reply) {
+    return proxy != null && method.getType() == MethodDescriptor.MethodType.UNARY
+        ? proxy.open(member, method, requiresLeader, reply)
+        : member.open(method, requiresLeader, reply);
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

@@ -1,0 +1,60 @@
+package dev.rondo.etcd.simulation.network;
+
+import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.simulation.loop.Lane;
+import dev.rondo.etcd.simulation.member.CallReceiver;
+import dev.rondo.etcd.simulation.member.CallReply;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * A proxy that retries unary calls, as service meshes do. It gives up a first try that may still
+ * take effect, sends the request again, and passes on only the last answer.
+ */
+public final class RetryingProxy {
+  private final EventLoop loop;
+  private final List<SimulatedMember> members;
+  private final Lane lane;
+  private double rate;
+
+  /** Creates a proxy that does not retry yet. */
+  public RetryingProxy(EventLoop loop, List<SimulatedMember> members) {
+    this.loop = loop;
+    this.members = members;
+    this.lane = new Lane(loop, "proxy", () -> false);
+  }
+
+  /** Sends each call twice with this probability. */
+  public void repeat(double probability) {
+    rate = probability;
+  }
+
+  CallReceiver open(
+      SimulatedMember target,
+      MethodDescriptor<?, ?> method,
+      boolean requiresLeader,
+      CallReply reply) {
+    return request -> {
+      if (loop.chance(rate)) {
+        SimulatedMember other = loop.oneOf(members);
+        Duration delay = loop.millis(0.01, 3_000);
+        loop.note("proxy: also sends", method.getBareMethodName(), "to", other, "in", delay);
+        var ignored = new CallReply(response -> {}, status -> {});
+        lane.after(
+            delay,
+            () ->
+                other.whenRunning(
+                    () -> other.open(method, requiresLeader, ignored).receive(request)));
+        lane.after(
+            loop.millis(0.01, 50),
+            () ->
+                target.whenRunning(
+                    () -> target.open(method, requiresLeader, reply).receive(request)));
+      } else {
+        target.open(method, requiresLeader, reply).receive(request);
+      }
+    };
+  }
+}

@@ -1,0 +1,254 @@
+package dev.rondo.etcd.simulation.network;
+
+import com.google.protobuf.MessageLite;
+import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.simulation.loop.Lane;
+import dev.rondo.etcd.simulation.member.CallReceiver;
+import dev.rondo.etcd.simulation.member.CallReply;
+import dev.rondo.etcd.wire.KVGrpc;
+import dev.rondo.etcd.wire.LeaseGrpc;
+import dev.rondo.etcd.wire.MaintenanceGrpc;
+import dev.rondo.etcd.wire.WatchGrpc;
+import io.grpc.Attributes;
+import io.grpc.Deadline;
+import io.grpc.HandlerRegistry;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerTransportFilter;
+import io.grpc.Status;
+import io.grpc.inprocess.InProcessServerBuilder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One connection. The client reaches an in-process server of gRPC at once; that passes each message
+ * on through a lane for its direction, where it can be late, stalled or lost.
+ */
+final class SimulatedSocket extends HandlerRegistry {
+  private static final Metadata.Key<String> HAS_LEADER =
+      Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
+  private static final Map<String, MethodDescriptor<?, ?>> METHODS =
+      Stream.of(
+              KVGrpc.getServiceDescriptor(),
+              LeaseGrpc.getServiceDescriptor(),
+              WatchGrpc.getServiceDescriptor(),
+              MaintenanceGrpc.getServiceDescriptor())
+          .flatMap(service -> service.getMethods().stream())
+          .collect(Collectors.toMap(MethodDescriptor::getFullMethodName, method -> method));
+
+  private final NetworkLink link;
+  private final EventLoop loop;
+  private final Lane toMember;
+  private final Lane toClient;
+  private final Server server;
+  private final Set<Exchange> open = new LinkedHashSet<>(); // for the client
+  private final Runnable onKill = this::memberKilled;
+  private boolean isCut;
+  private int calls;
+
+  SimulatedSocket(NetworkLink link, SocketAddress address) {
+    this.link = link;
+    this.loop = link.loop;
+    this.toMember = new Lane(loop, link + " up", () -> link.isBlocked() || link.member.isFrozen());
+    this.toClient =
+        new Lane(
+            loop, link + " down", () -> link.isBlocked() || link.isClientPaused.getAsBoolean());
+    this.server =
+        InProcessServerBuilder.forAddress(address)
+            .directExecutor()
+            .scheduledExecutorService(
+                new Lane(loop, "deadlines, which the client keeps", () -> true))
+            .deadlineTicker(ticker())
+            .fallbackHandlerRegistry(this)
+            .addTransportFilter(new CloseListener())
+            .build();
+    try {
+      server.start();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    link.member.onKill().add(onKill);
+    loop.note(link, "connects");
+  }
+
+  private Deadline.Ticker ticker() {
+    return new Deadline.Ticker() {
+      @Override
+      public long nanoTime() {
+        return loop.nanoTime();
+      }
+    };
+  }
+
+  @Override
+  public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
+      String name, @Nullable String authority) {
+    @SuppressWarnings("unchecked") // all are methods of protobuf
+    var method = (MethodDescriptor<MessageLite, MessageLite>) METHODS.get(name);
+    return method == null ? null : ServerMethodDefinition.create(method, Exchange::new);
+  }
+
+  private void memberKilled() {
+    toMember.shutdownNow();
+    cut();
+  }
+
+  /** Breaks the connection. What is under way in each direction arrives, or does not. */
+  void cut() {
+    if (!isCut) {
+      loop.note(link, "is cut");
+      if (loop.chance(0.5)) {
+        List.copyOf(open).forEach(exchange -> exchange.isLost = true);
+      }
+      List.copyOf(open).forEach(Exchange::abort);
+      isCut = true;
+      toClient.send(latency(), () -> close("Connection reset"));
+    }
+  }
+
+  /** Ends the connection for the client. gRPC would end the calls in no fixed order. */
+  void close(String reason) {
+    server.shutdown();
+    List.copyOf(open)
+        .forEach(exchange -> exchange.close(Status.UNAVAILABLE.withDescription(reason)));
+  }
+
+  private Duration latency() {
+    return loop.millis(0.1, 1);
+  }
+
+  private void transmit(Lane direction, Runnable arrival) {
+    Duration latency = latency();
+    if (link.isFaultDue()) {
+      if (loop.chance(0.5)) {
+        cut();
+      } else {
+        latency = loop.millis(10, 3_000);
+      }
+    }
+    if (!isCut) {
+      direction.send(latency, arrival);
+    }
+  }
+
+  private final class CloseListener extends ServerTransportFilter {
+    @Override
+    public void transportTerminated(Attributes transport) {
+      server.shutdown();
+      link.member.onKill().remove(onKill);
+      link.closed(SimulatedSocket.this);
+    }
+  }
+
+  /** One call: the end that the client sees, and the one that the member sees. */
+  private final class Exchange extends ServerCall.Listener<MessageLite> {
+    private final ServerCall<MessageLite, MessageLite> call;
+    private final String name;
+    private final boolean requiresLeader;
+    private @Nullable CallReceiver receiver; // from the first request on
+    private boolean hasResponded;
+    private boolean isLost; // with all its messages that are under way
+
+    Exchange(ServerCall<MessageLite, MessageLite> call, Metadata headers) {
+      this.call = call;
+      this.name = call.getMethodDescriptor().getBareMethodName() + "#" + ++calls;
+      this.requiresLeader = headers.containsKey(HAS_LEADER);
+      open.add(this);
+      call.request(1);
+    }
+
+    @Override
+    public void onMessage(MessageLite request) {
+      loop.note(link, name, ">", request);
+      call.request(1);
+      toMember(() -> receiver().receive(request));
+    }
+
+    @Override
+    public void onHalfClose() {
+      if (!call.getMethodDescriptor().getType().clientSendsOneMessage()) {
+        toMember(() -> receiver().halfClosed());
+      }
+    }
+
+    @Override
+    public void onCancel() {
+      loop.note(link, name, "is cancelled");
+      open.remove(this);
+      abort();
+    }
+
+    private CallReceiver receiver() {
+      if (receiver == null) {
+        var reply = new CallReply(response -> toClient(() -> respond(response)), this::ended);
+        receiver = link.open(call.getMethodDescriptor(), requiresLeader, reply);
+      }
+      return receiver;
+    }
+
+    private void toMember(Runnable arrival) {
+      transmit(toMember, () -> arrive(arrival));
+    }
+
+    private void toClient(Runnable arrival) {
+      transmit(toClient, () -> arrive(arrival));
+    }
+
+    private void arrive(Runnable arrival) {
+      if (!isLost) {
+        arrival.run();
+      }
+    }
+
+    private void respond(MessageLite response) {
+      if (open.contains(this)) {
+        loop.note(link, name, "<", response);
+        if (!hasResponded) {
+          hasResponded = true;
+          call.sendHeaders(new Metadata());
+        }
+        call.sendMessage(response);
+      }
+    }
+
+    private void ended(Status status) {
+      toClient(() -> close(status));
+    }
+
+    void close(Status status) {
+      if (open.remove(this)) {
+        if (!status.isOk()) {
+          loop.note(link, name, "<", status.getCode(), status.getDescription());
+        }
+        abort();
+        call.close(status, new Metadata());
+      }
+    }
+
+    /** Tells the member, after the requests that are under way. */
+    void abort() {
+      if (!call.getMethodDescriptor().getType().clientSendsOneMessage()) {
+        toMember.send(
+            latency(),
+            () -> {
+              if (receiver != null) {
+                receiver.ended();
+              }
+            });
+      }
+    }
+  }
+}
