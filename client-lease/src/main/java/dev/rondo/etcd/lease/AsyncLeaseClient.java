@@ -70,7 +70,8 @@ public class AsyncLeaseClient {
     LeaseId id = LeaseId.of(calls.scheduler().uniqueId());
     SharedDeadline deadline = new SharedDeadline(calls);
     CompletableFuture<LeaseGrant> granted = grant(ttl, id);
-    return Operations.<LeaseGrant, LeaseGrant>chain(
+    OperationFuture<LeaseGrant> whole =
+        Operations.chain(
             GRANT,
             granted,
             (grant, failure) -> {
@@ -81,8 +82,9 @@ public class AsyncLeaseClient {
               // Nobody else has this id, so an earlier attempt has granted the lease. That may have
               // been a proxy's, of which the client knows nothing.
               return hasCode(failure, Code.LEASE_EXIST) ? renewGranted(id, deadline) : granted;
-            })
-        .onAbandoned(() -> revokeAbandoned(id, ttl));
+            });
+    whole.onAbandoned(() -> revokeAbandoned(id, ttl));
+    return whole;
   }
 
   /**

@@ -44,7 +44,7 @@ final class LeaseRenewer implements AutoCloseable {
         OutageWait.onTimers(
             () -> calls.outage("lease revoke", Duration.ZERO).isPresent(),
             calls.scheduler()::after);
-    StreamReopener reopener = new StreamReopener(calls, tasks);
+    StreamReopener reopener = new StreamReopener(tasks);
     this.sharedStreams = new RenewalStreams(this, calls, reopener);
     this.separateStreams = new RenewalStreams(this, calls, reopener.withOwnBackoff());
   }

@@ -65,7 +65,7 @@ final class RenewalStreams {
   }
 
   private void open() {
-    stream = new RenewalStream(this, renewer, reopener.calls());
+    stream = new RenewalStream(this, renewer, calls.avoiding(reopener.avoided()));
     flush();
   }
 

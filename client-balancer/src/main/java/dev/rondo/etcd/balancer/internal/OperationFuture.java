@@ -73,9 +73,8 @@ public class OperationFuture<T extends @Nullable Object> extends CompletableFutu
    * Sets what runs if the caller gives up, by ending this future in any way or by an interrupt. It
    * may run twice. To be called before the caller gets this future.
    */
-  public final OperationFuture<T> onAbandoned(Runnable action) {
+  public final void onAbandoned(Runnable action) {
     onAbandoned = action;
-    return this;
   }
 
   /** Runs {@code timedOut} unless {@link #end} is called in time. To be called by a task. */

@@ -92,9 +92,10 @@ public final class Operations {
     var unused =
         handle.whenComplete(
             (result, wrapped) -> opened.end(result, wrapped == null ? null : wrapped.getCause()));
-    return opened.onAbandoned(
+    opened.onAbandoned(
         () -> {
           var unusedClosing = handle.thenAccept(close);
         });
+    return opened;
   }
 }

@@ -24,7 +24,6 @@ public final class StreamReopener {
   /** The delay is the shortest again after this time without failures. */
   private static final Duration BACKOFF_RESET_DELAY = Duration.ofSeconds(10);
 
-  private final Calls calls;
   private final TaskLoop tasks;
   private final Set<Endpoint> avoided;
   private final Backoff backoff;
@@ -32,26 +31,25 @@ public final class StreamReopener {
   private @Nullable Timer timer; // null unless the owner waits
 
   /** Creates a reopener that avoids no endpoint. */
-  public StreamReopener(Calls calls, TaskLoop tasks) {
-    this(calls, tasks, new LinkedHashSet<>());
+  public StreamReopener(TaskLoop tasks) {
+    this(tasks, new LinkedHashSet<>());
   }
 
-  private StreamReopener(Calls calls, TaskLoop tasks, Set<Endpoint> avoided) {
-    this.calls = calls;
+  private StreamReopener(TaskLoop tasks, Set<Endpoint> avoided) {
     this.tasks = tasks;
     this.avoided = avoided;
-    this.backoff = new Backoff(calls.scheduler());
-    this.lastFailureNanos = calls.scheduler().nanoTime();
+    this.backoff = new Backoff(tasks.scheduler());
+    this.lastFailureNanos = tasks.scheduler().nanoTime();
   }
 
   /** Returns a reopener that shares the avoided endpoints with this one, but not the backoff. */
   public StreamReopener withOwnBackoff() {
-    return new StreamReopener(calls, tasks, avoided);
+    return new StreamReopener(tasks, avoided);
   }
 
-  /** Returns the calls with which to open the next stream. */
-  public Calls calls() {
-    return calls.avoiding(avoided);
+  /** Returns the endpoints that the next stream is to {@linkplain Calls#avoiding avoid}. */
+  public Set<Endpoint> avoided() {
+    return Set.copyOf(avoided);
   }
 
   /**
@@ -75,7 +73,7 @@ public final class StreamReopener {
     if (isWaiting()) {
       return;
     }
-    long now = calls.scheduler().nanoTime();
+    long now = tasks.scheduler().nanoTime();
     if (now - lastFailureNanos > BACKOFF_RESET_DELAY.toNanos()) {
       backoff.reset();
     }

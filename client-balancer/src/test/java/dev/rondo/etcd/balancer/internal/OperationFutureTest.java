@@ -27,8 +27,11 @@ class OperationFutureTest {
       new ExecutorScheduler(time, () -> time.elapsed().toNanos(), new Random(1));
   private final AtomicInteger releases = new AtomicInteger();
   private final OperationFuture<String> future =
-      new OperationFuture<String>("bind", WriteOutcome.UNKNOWN, scheduler, Runnable::run)
-          .onAbandoned(releases::incrementAndGet);
+      new OperationFuture<>("bind", WriteOutcome.UNKNOWN, scheduler, Runnable::run);
+
+  OperationFutureTest() {
+    future.onAbandoned(releases::incrementAndGet);
+  }
 
   static List<Named<Consumer<CompletableFuture<String>>>> waysToGiveUp() {
     return List.of(

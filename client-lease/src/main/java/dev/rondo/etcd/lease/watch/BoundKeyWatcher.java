@@ -61,7 +61,7 @@ public final class BoundKeyWatcher implements AutoCloseable {
   private BoundKeyWatcher(Calls calls) {
     this.calls = calls;
     this.tasks = new TaskLoop(calls.scheduler(), this::close);
-    this.reopener = new StreamReopener(calls, tasks);
+    this.reopener = new StreamReopener(tasks);
   }
 
   /** Returns the watcher of the connection that {@code calls} use. */
@@ -121,7 +121,7 @@ public final class BoundKeyWatcher implements AutoCloseable {
 
   private void open() {
     closeStream();
-    BoundKeyStream opened = new BoundKeyStream(this, reopener.calls());
+    BoundKeyStream opened = new BoundKeyStream(this, calls.avoiding(reopener.avoided()));
     stream = opened;
     keys.keySet().forEach(opened::add);
   }

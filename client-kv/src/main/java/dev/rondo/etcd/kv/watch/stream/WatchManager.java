@@ -46,7 +46,7 @@ final class WatchManager implements AutoCloseable {
   WatchManager(Calls calls) {
     this.calls = calls;
     this.tasks = new TaskLoop(calls.scheduler(), this::close);
-    this.reopener = new StreamReopener(calls, tasks);
+    this.reopener = new StreamReopener(tasks);
     this.disconnected = new DelayedWatches(reopener, this::assign);
     this.failed = new DelayedWatches(reopener.withOwnBackoff(), this::assign);
     calls.history().onReplaced(() -> tasks.execute(this::storeReplaced));
@@ -100,7 +100,7 @@ final class WatchManager implements AutoCloseable {
         return;
       }
     }
-    WatchStream opened = new WatchStream(this, reopener.calls(), half);
+    WatchStream opened = new WatchStream(this, calls.avoiding(reopener.avoided()), half);
     streams.add(opened);
     opened.add(watch);
   }
