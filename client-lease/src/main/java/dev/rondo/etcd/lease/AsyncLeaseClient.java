@@ -255,15 +255,17 @@ public class AsyncLeaseClient {
     KeptLeaseHandle lease = KeptLeaseHandle.existing(renewer, id, calls.executor());
     OperationFuture<KeptLease> kept =
         new OperationFuture<>(KEEP, WriteOutcome.UNKNOWN, calls.scheduler(), calls.completion());
-    CompletableFuture<?> unused =
-        lease.confirmation().whenComplete((none, failure) -> kept.end(lease, failure));
-    unused =
-        kept.whenComplete(
-            (handle, failure) -> {
-              if (handle != lease) { // it has failed, or the caller has ended it
-                lease.release();
-              }
-            });
+    kept.onAbandoned(lease::release);
+    var unused =
+        lease
+            .confirmation()
+            .whenComplete(
+                (none, failure) -> {
+                  if (failure != null) {
+                    lease.release();
+                  }
+                  kept.end(lease, failure);
+                });
     Duration timeout = calls.settings().timeout();
     Runnable timedOut =
         () -> lease.confirmation().completeExceptionally(unconfirmed(lease, timeout));

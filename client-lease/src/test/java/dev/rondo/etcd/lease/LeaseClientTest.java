@@ -14,6 +14,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Timed;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
@@ -330,6 +331,18 @@ class LeaseClientTest {
     assertThat(lease.ttl()).isEqualTo(ofSeconds(12));
     assertThatThrownBy(() -> leases.keep(LeaseId.of(8)))
         .hasMessageContaining("requested lease not found");
+  }
+
+  @Test
+  void stopsRenewingALeaseWhoseCallerWasInterruptedAsItWasConfirmed() {
+    leases.grant(TTL, LEASE);
+    var kept = leases.async().keep(LEASE);
+    var lease = kept.join();
+
+    var unused =
+        Blocking.abandoned(kept, Code.CANCELLED, "interrupted", new InterruptedException());
+
+    assertThat(lease.status().state()).isEqualTo(LeaseState.CLOSED);
   }
 
   @Test
