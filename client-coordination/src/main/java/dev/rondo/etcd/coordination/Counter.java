@@ -7,10 +7,13 @@ import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.api.ResultLostException;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.kv.ConditionalPutResult;
+import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.kv.Op;
+import dev.rondo.etcd.kv.PutOptions;
+import dev.rondo.etcd.kv.Txn;
+import dev.rondo.etcd.kv.TxnResult;
 import java.util.ArrayDeque;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -30,13 +33,25 @@ public final class Counter {
   /** A change that was not made yet. */
   private record Addition(long change, CompletableFuture<Long> sum) {}
 
+  /** The key as it was last seen. */
+  private record Known(Revision revision, Bytes value, long number) {
+    static final Known MISSING = new Known(Revision.NONE, Bytes.EMPTY, 0);
+
+    /** The revision alone would not do: a store that was restored uses revisions again. */
+    Txn whenUnchanged(Bytes key) {
+      Compare sameRevision = Compare.modRevision(key).isEqualTo(revision);
+      return equals(MISSING)
+          ? Txn.when(sameRevision)
+          : Txn.when(sameRevision, Compare.value(key).isEqualTo(value));
+    }
+  }
+
   private final Recipes recipes;
   private final Bytes key;
 
   // Used by the recipes' tasks only.
   private final Queue<Addition> additions = new ArrayDeque<>(); // one at a time: they conflict
-  private Revision revision = Revision.NONE; // of the last known number
-  private long number;
+  private Known known = Known.MISSING;
 
   private final ReentrantLock lock = new ReentrantLock();
   private long nextId; // of the reserved block; guarded by the lock
@@ -94,38 +109,45 @@ public final class Counter {
     if (addition == null) {
       return;
     }
-    long sum = number + addition.change();
-    if ((sum < number) != (addition.change() < 0)) {
+    long sum = known.number() + addition.change();
+    if ((sum < known.number()) != (addition.change() < 0)) {
       finish(null, new ArithmeticException("the counter would overflow"));
       return;
     }
+    Bytes value = Codec.int64().encode(sum);
+    // etcd refuses to keep the lease of a key that does not exist.
+    Op put =
+        known.equals(Known.MISSING)
+            ? Op.put(key, value)
+            : Op.put(key, value, PutOptions::ignoreLease);
     var unused =
         recipes
             .background()
-            .compareAndSet(key, revision, Codec.int64().encode(sum))
+            .txn(known.whenUnchanged(key).then(put).orElse(Op.get(key)))
             .whenComplete(
-                (put, failure) -> {
+                (result, failure) -> {
                   if (failure instanceof ResultLostException lost && !lost.succeeded()) {
                     makeNext(); // nothing was added
                   } else if (failure != null) {
                     finish(null, failure);
                   } else {
-                    made(put, sum);
+                    made(result, value, sum);
                   }
                 });
   }
 
-  private void made(ConditionalPutResult put, long sum) {
-    if (put.succeeded()) {
-      revision = put.header().revision();
-      number = sum;
+  private void made(TxnResult result, Bytes value, long sum) {
+    if (result.succeeded()) {
+      known = new Known(result.header().revision(), value, sum);
       finish(sum, null);
       return;
     }
-    Optional<KeyValue> existing = put.existing();
     try {
-      number = existing.map(Counter::number).orElse(0L);
-      revision = existing.map(KeyValue::modRevision).orElse(Revision.NONE);
+      known =
+          result.get(0).kvs().stream()
+              .map(kv -> new Known(kv.modRevision(), kv.value(), number(kv)))
+              .findAny()
+              .orElse(Known.MISSING);
       makeNext();
     } catch (EtcdException e) { // not a number
       finish(null, e);
@@ -137,8 +159,7 @@ public final class Counter {
     if (failure == null) {
       finished.complete(sum);
     } else {
-      revision = Revision.NONE; // reads the number again
-      number = 0;
+      known = Known.MISSING; // reads the number again
       finished.completeExceptionally(failure);
     }
     makeNext();

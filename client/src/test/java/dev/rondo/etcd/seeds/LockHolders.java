@@ -30,10 +30,13 @@ final class LockHolders implements SeededWorkload {
     for (Epoch.KeyChange change : entry.changes()) {
       if (change.key().equals(GUARDED)) {
         long token = change.kv().orElseThrow().value(Codec.int64());
-        run.check(
-            token == oldest(run.history.current(), entry.revision()),
-            "token %s has written without the lock",
-            token);
+        Epoch store = run.history.current();
+        // A restore brings back older keys, whose owners have released them.
+        boolean holds =
+            run.reached().contains("restore")
+                ? store.range(KEYS).stream().anyMatch(kv -> kv.createRevision().value() == token)
+                : token == oldest(store, entry.revision());
+        run.check(holds, "token %s has written without the lock", token);
       }
     }
   }
