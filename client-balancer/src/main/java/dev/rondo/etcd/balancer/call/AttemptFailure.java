@@ -7,6 +7,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.login.Login;
+import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
@@ -23,27 +24,32 @@ import org.jspecify.annotations.Nullable;
 final class AttemptFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  /** Where an attempt has failed. Only in the last case may a server have processed it. */
+  private enum Stage {
+    /** There was no token. */
+    LOGIN,
+    /** It has waited for a stream until its deadline. */
+    QUEUE,
+    /** It was not sent, or the server has refused its stream. */
+    TRANSPORT,
+    SERVER
+  }
+
   private final Code code;
   private final transient @Nullable Endpoint endpoint;
-  private final boolean isUnprocessed;
-  private final boolean isLoginFailure;
-  private final boolean isQueued;
+  private final Stage stage;
   private final String detail;
 
   private AttemptFailure(
       Code code,
       @Nullable Endpoint endpoint,
-      boolean isUnprocessed,
-      boolean isLoginFailure,
-      boolean isQueued,
+      Stage stage,
       String detail,
       @Nullable Throwable cause) {
     super(endpoint == null ? detail : endpoint + ": " + detail, cause, false, false);
     this.code = code;
     this.endpoint = endpoint;
-    this.isUnprocessed = isUnprocessed;
-    this.isLoginFailure = isLoginFailure;
-    this.isQueued = isQueued;
+    this.stage = stage;
     this.detail = detail;
   }
 
@@ -51,24 +57,18 @@ final class AttemptFailure extends RuntimeException {
     if (ended.getCause() instanceof UnreachableEndpointException unreachable) {
       EndpointFailure why = unreachable.failure();
       return new AttemptFailure(
-          why.code(),
-          null,
-          isUnprocessed(ended, attempt),
-          false,
-          false,
-          why.reason(),
-          unreachable.getCause());
+          why.code(), null, stage(ended, attempt), why.reason(), unreachable.getCause());
     }
     EndpointConnection source = attempt.streamSource();
     if (source != null
-        && !attempt.isStarted()
+        && attempt.progress() == AttemptStream.Progress.NOT_STARTED
         && ended.getCode() == Status.Code.DEADLINE_EXCEEDED) {
       String detail =
           "the server allows "
               + source.maxStreams()
               + " streams on a connection, and none was free";
       return new AttemptFailure(
-          Code.DEADLINE_EXCEEDED, source.endpoint(), true, false, true, detail, null);
+          Code.DEADLINE_EXCEEDED, source.endpoint(), Stage.QUEUE, detail, null);
     }
     // an evicted attempt ends as cancelled, but the reason for the eviction says more
     Status leaving = attempt.evictionReason();
@@ -79,9 +79,7 @@ final class AttemptFailure extends RuntimeException {
     return new AttemptFailure(
         codeOf(status),
         attempt.endpoint(),
-        isUnprocessed(ended, attempt),
-        false,
-        false,
+        stage(ended, attempt),
         FailureReason.of(status),
         status.getCause());
   }
@@ -92,7 +90,7 @@ final class AttemptFailure extends RuntimeException {
     return failure.code == Code.REQUEST_TOO_LARGE
             && AmbiguousErrors.isAboutResponse(failure.detail, request)
         ? new AttemptFailure(
-            Code.RESPONSE_TOO_LARGE, failure.endpoint, false, false, false, failure.detail, null)
+            Code.RESPONSE_TOO_LARGE, failure.endpoint, Stage.SERVER, failure.detail, null)
         : failure;
   }
 
@@ -112,26 +110,24 @@ final class AttemptFailure extends RuntimeException {
   static AttemptFailure loginFailure(EtcdException login) {
     // only this login has timed out: the next one may succeed before the call's deadline
     Code code = login.code() == Code.DEADLINE_EXCEEDED ? Code.UNAVAILABLE : login.code();
-    return new AttemptFailure(
-        code, null, true, true, false, "not logged in: " + login.reason(), login);
+    return new AttemptFailure(code, null, Stage.LOGIN, "not logged in: " + login.reason(), login);
   }
 
   /** The call ended before there was a token, so no attempt was made. */
   static AttemptFailure withoutToken(Code code, String detail) {
-    return new AttemptFailure(code, null, true, true, false, detail, null);
+    return new AttemptFailure(code, null, Stage.LOGIN, detail, null);
   }
 
-  /**
-   * Whether it is certain that no server has processed the request. That is so if no transport took
-   * the call, or if the server refused the stream. Otherwise, missing headers prove it only if the
-   * transport ended the call: after a cancellation or a timeout on this side, the headers may still
-   * be queued for sending.
-   */
-  private static boolean isUnprocessed(Status status, CallAttempt attempt) {
+  /** After a cancellation or a timeout on this side, headers may still be queued for sending. */
+  private static Stage stage(Status status, CallAttempt attempt) {
     boolean endedHere =
         status.getCode() == Status.Code.CANCELLED
             || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
-    return !attempt.isStarted() || attempt.isRefused() || !(attempt.areHeadersSent() || endedHere);
+    return switch (attempt.progress()) {
+      case NOT_STARTED, REFUSED -> Stage.TRANSPORT;
+      case STARTED -> endedHere ? Stage.SERVER : Stage.TRANSPORT;
+      case SENT, ANSWERED -> Stage.SERVER;
+    };
   }
 
   private static Code codeOf(Status status) {
@@ -192,12 +188,12 @@ final class AttemptFailure extends RuntimeException {
 
   /** Whether it is certain that no server has processed the request. */
   boolean isUnprocessed() {
-    return isUnprocessed;
+    return stage != Stage.SERVER;
   }
 
   /** Whether no attempt was made because there was no token. */
   boolean isLoginFailure() {
-    return isLoginFailure;
+    return stage == Stage.LOGIN;
   }
 
   /** Whether the attempt, or the login before it, ended because all endpoints are misconfigured. */
@@ -207,12 +203,12 @@ final class AttemptFailure extends RuntimeException {
 
   /** Whether the attempt has waited for a stream until its deadline. */
   boolean isQueued() {
-    return isQueued;
+    return stage == Stage.QUEUE;
   }
 
   /** Returns whether this attempt may have applied {@code request}. */
   WriteOutcome outcome(Object request) {
-    return isUnprocessed ? WriteOutcome.NOT_APPLIED : AmbiguousErrors.outcome(code, request);
+    return isUnprocessed() ? WriteOutcome.NOT_APPLIED : AmbiguousErrors.outcome(code, request);
   }
 
   /** Returns what happened, without the endpoint. */

@@ -1,7 +1,8 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.transport.ConnectTimeout;
+import dev.rondo.etcd.balancer.probe.ConnectTimeout;
+import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.NettyView;
@@ -29,20 +30,27 @@ final class AddressAttempt {
    */
   static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  static final Status CONNECTION_LOST = Status.UNAVAILABLE.withDescription("connection lost");
-  static final Status NOT_ANSWERED =
-      Status.UNAVAILABLE.withDescription(
+  private static final ConnectFailure NOT_ANSWERED =
+      ConnectFailure.of(
+          FailureKind.UNRESPONSIVE,
           "no response from the server within " + TIMEOUT.toSeconds() + " s");
+
+  private enum Phase {
+    CONNECTING,
+    /** The connection is up, and the member is not admitted yet. */
+    IDENTIFYING,
+    /** The connector uses the connection. */
+    IN_PLACE,
+    /** The attempt has failed, or was cancelled. */
+    ABANDONED
+  }
 
   private final EndpointConnector connector;
   private final BalancerContext context;
   private final ConnectAttempt owner;
   private final EndpointConnection connection;
   private final ConnectTimeout timeout;
-  private long probeStartNanos;
-  private boolean isUp; // the member may not be identified yet
-  private boolean isOver;
-  private boolean isInPlace; // the connector uses the connection
+  private Phase phase = Phase.CONNECTING;
 
   AddressAttempt(
       EndpointConnector connector,
@@ -94,18 +102,18 @@ final class AddressAttempt {
   private void changed(ConnectivityStateInfo change) {
     switch (change.getState()) {
       case READY -> identifyMember();
-      case TRANSIENT_FAILURE -> broken(change.getStatus());
+      case TRANSIENT_FAILURE -> broken(ConnectFailure.of(change.getStatus()));
       case IDLE -> { // the connection is closed, or the server sent GOAWAY
-        if (isUp) {
-          broken(CONNECTION_LOST);
+        if (phase != Phase.CONNECTING) {
+          broken(ConnectFailure.CONNECTION_LOST);
         }
       }
       case CONNECTING, SHUTDOWN -> {}
     }
   }
 
-  private void broken(Status why) {
-    if (isInPlace) {
+  private void broken(ConnectFailure why) {
+    if (phase == Phase.IN_PLACE) {
       connector.lost(connection);
     } else {
       fail(why);
@@ -114,24 +122,24 @@ final class AddressAttempt {
 
   /** Requests the identity of the member. The timeout of the attempt includes this probe. */
   private void identifyMember() {
-    isUp = true;
-    if (!isOver) {
-      probeStartNanos = context.scheduler().nanoTime();
+    if (phase == Phase.CONNECTING) {
+      phase = Phase.IDENTIFYING;
+      long start = context.scheduler().nanoTime();
       context
           .probes()
           .status(
               connection,
               TIMEOUT,
               (said, status) ->
-                  context.synchronization().execute(() -> memberIdentified(said, status)));
+                  context.synchronization().execute(() -> memberIdentified(said, status, start)));
     }
   }
 
-  private void memberIdentified(@Nullable MemberReport said, Status status) {
-    if (isOver) {
+  private void memberIdentified(@Nullable MemberReport said, Status status, long start) {
+    if (isOver()) {
       return;
     }
-    Duration took = context.scheduler().since(probeStartNanos);
+    Duration took = context.scheduler().since(start);
     if (said != null) {
       timeout.cancel(); // the member has responded, but may have to wait for others
       context
@@ -143,11 +151,11 @@ final class AddressAttempt {
                 if (mismatch == null) {
                   succeed(said, took);
                 } else {
-                  fail(mismatch.toStatus());
+                  fail(ConnectFailure.of(mismatch.toStatus()));
                 }
               });
     } else if (FailureReason.isForeign(status)) {
-      fail(status);
+      fail(ConnectFailure.of(status));
     } else if (took.compareTo(TIMEOUT) >= 0) {
       fail(NOT_ANSWERED); // the probe's own deadline, which counts all time, came first
     } else {
@@ -156,29 +164,32 @@ final class AddressAttempt {
   }
 
   private void succeed(@Nullable MemberReport said, Duration probeTime) {
-    if (!isOver) {
-      end();
-      isInPlace = true;
+    if (!isOver()) {
+      end(Phase.IN_PLACE);
       connection.becomeReady(probeTime);
       owner.connected(this, said);
     }
   }
 
-  private void fail(Status why) {
-    if (!isOver) {
-      cancel(why);
+  private void fail(ConnectFailure why) {
+    if (!isOver()) {
+      cancel(why.status());
       owner.failed(this, why);
     }
   }
 
   /** Cancels the attempt. */
   void cancel(Status why) {
-    end();
+    end(Phase.ABANDONED);
     connection.drain(why);
   }
 
-  private void end() {
-    isOver = true;
+  private boolean isOver() {
+    return phase == Phase.IN_PLACE || phase == Phase.ABANDONED;
+  }
+
+  private void end(Phase last) {
+    phase = last;
     timeout.cancel();
   }
 }

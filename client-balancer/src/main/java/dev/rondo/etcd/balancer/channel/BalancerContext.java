@@ -1,8 +1,9 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import dev.rondo.etcd.balancer.transport.ContextTimers;
-import dev.rondo.etcd.balancer.transport.LivenessMonitor;
+import dev.rondo.etcd.balancer.liveness.ContextTimers;
+import dev.rondo.etcd.balancer.probe.LivenessMonitor;
+import dev.rondo.etcd.balancer.probe.MemberProbes;
 import io.grpc.LoadBalancer.Helper;
 import io.grpc.SynchronizationContext;
 

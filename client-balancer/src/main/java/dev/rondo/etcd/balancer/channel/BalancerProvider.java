@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.balancer.probe.MemberProbes;
 import io.grpc.LoadBalancer;
 import io.grpc.LoadBalancerProvider;
 import io.grpc.LoadBalancerRegistry;
@@ -26,6 +27,15 @@ final class BalancerProvider extends LoadBalancerProvider {
   /** Tells channels apart whose schedulers are simulated, and draw the same ids. */
   private static final AtomicLong CHANNELS = new AtomicLong();
 
+  /** Whether a channel can carry calls. */
+  enum Health {
+    WORKING,
+    /** gRPC has shut the channel down. */
+    GIVEN_UP,
+    /** It has no event loop left for its I/O. */
+    WITHOUT_EVENT_LOOPS
+  }
+
   private final String name;
   private final Transport transport;
   private final ChannelContext context;
@@ -38,7 +48,7 @@ final class BalancerProvider extends LoadBalancerProvider {
   /**
    * Creates a provider.
    *
-   * @param onOver is called whenever the channel is found to be {@linkplain #isOver over}
+   * @param onOver is called whenever the channel is found not to work any more
    */
   BalancerProvider(
       ChannelContext context,
@@ -111,20 +121,22 @@ final class BalancerProvider extends LoadBalancerProvider {
     }
   }
 
-  /** Returns whether gRPC has given the channel up, or has no event loop left for its I/O. */
-  boolean isOver() {
+  Health health() {
     EndpointBalancer made = balancer;
-    return hasFailed || (made != null && (made.isShutDown() || made.hasNoEventLoops()));
-  }
-
-  boolean hasNoEventLoops() {
-    EndpointBalancer made = balancer;
-    return made != null && made.hasNoEventLoops();
+    if (made != null && made.hasNoEventLoops()) {
+      return Health.WITHOUT_EVENT_LOOPS;
+    }
+    return hasFailed || (made != null && made.isShutDown()) ? Health.GIVEN_UP : Health.WORKING;
   }
 
   List<EndpointStatus> statuses() {
     EndpointBalancer made = balancer;
     return made == null ? List.of() : made.statuses();
+  }
+
+  List<FailureKind> failureKinds() {
+    EndpointBalancer made = balancer;
+    return made == null ? List.of() : made.failureKinds();
   }
 
   boolean isLeaderless() {

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.probe.MemberReport;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.channel;
 import dev.rondo.etcd.balancer.dns.HostLookup;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import io.grpc.Status;
 import java.net.SocketAddress;
@@ -36,7 +37,7 @@ final class ConnectAttempt {
   private final Queue<SocketAddress> untried = new ArrayDeque<>();
   private final List<AddressAttempt> tried = new ArrayList<>(); // those in flight
   private @Nullable Timer next;
-  private @Nullable Status failure; // the most informative one
+  private @Nullable ConnectFailure failure; // the most informative one
   private boolean isOver;
 
   ConnectAttempt(EndpointConnector connector, BalancerContext context) {
@@ -59,16 +60,12 @@ final class ConnectAttempt {
       List<SocketAddress> found = context.transport().addresses(peer);
       inContext(() -> connect(found));
     } catch (UnknownHostException e) {
-      inContext(
-          () ->
-              fail(
-                  Status.UNAVAILABLE
-                      .withDescription("cannot resolve host " + peer.host())
-                      .withCause(e)));
+      lookupFailed(
+          Status.UNAVAILABLE.withDescription("cannot resolve host " + peer.host()).withCause(e));
     } catch (LinkageError e) {
-      inContext(() -> fail(FailureReason.incompatibleLibrary(e)));
+      lookupFailed(FailureReason.incompatibleLibrary(e));
     } catch (Throwable e) { // such as an OutOfMemoryError: the connector retries
-      inContext(() -> fail(Status.UNAVAILABLE.withCause(e)));
+      lookupFailed(Status.UNAVAILABLE.withCause(e));
     }
   }
 
@@ -102,9 +99,9 @@ final class ConnectAttempt {
   }
 
   /** Handles a failed attempt at one address. */
-  void failed(AddressAttempt attempt, Status why) {
+  void failed(AddressAttempt attempt, ConnectFailure why) {
     tried.remove(attempt);
-    if (failure == null || weight(why) >= weight(failure)) {
+    if (failure == null || why.weight() >= failure.weight()) {
       failure = why;
     }
     if (!untried.isEmpty()) {
@@ -114,19 +111,14 @@ final class ConnectAttempt {
     }
   }
 
-  /** A server's response at one address says more than that nothing listens at another. */
-  private int weight(Status why) {
-    if (FailureKind.isMisconfiguration(FailureReason.failure(connector.endpoint(), why))
-        || FailureReason.isClosedWithoutResponse(why)) {
-      return 2;
-    }
-    return why.equals(AddressAttempt.NOT_ANSWERED) ? 0 : 1;
+  private void lookupFailed(Status why) {
+    inContext(() -> fail(ConnectFailure.of(why)));
   }
 
-  private void fail(Status why) {
+  private void fail(ConnectFailure why) {
     if (!isOver) {
       isOver = true;
-      connector.failed(proxy == null ? why : proxy.explain(why));
+      connector.failed(proxy == null ? why : why.through(proxy));
     }
   }
 

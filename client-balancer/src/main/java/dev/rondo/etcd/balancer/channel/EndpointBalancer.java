@@ -8,14 +8,16 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.liveness.ContextTimers;
 import dev.rondo.etcd.balancer.pick.EndpointPicker;
 import dev.rondo.etcd.balancer.pick.PickStrategy;
 import dev.rondo.etcd.balancer.pick.PickTargets;
-import dev.rondo.etcd.balancer.transport.ContextTimers;
+import dev.rondo.etcd.balancer.probe.LivenessActions;
+import dev.rondo.etcd.balancer.probe.LivenessMonitor;
+import dev.rondo.etcd.balancer.probe.MemberProbes;
+import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
-import dev.rondo.etcd.balancer.transport.LivenessActions;
-import dev.rondo.etcd.balancer.transport.LivenessMonitor;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
 import io.grpc.ConnectivityState;
 import io.grpc.LoadBalancer;
@@ -34,6 +36,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -189,7 +192,8 @@ final class EndpointBalancer extends LoadBalancer {
         }
       }
     }
-    Status misconfiguration = isMisconfigured() ? Reachability.misconfiguration(statuses()) : null;
+    Status misconfiguration =
+        isMisconfigured() ? Reachability.misconfiguration(statuses(), failureKinds()) : null;
     return new EndpointPicker(
         targets,
         failures,
@@ -302,7 +306,7 @@ final class EndpointBalancer extends LoadBalancer {
 
   /** Handles a new token, with which members may report more. */
   void tokenChanged() {
-    connectors.values().forEach(EndpointConnector::tokenChanged);
+    members().forEach(ConnectedMember::tokenChanged);
   }
 
   /**
@@ -332,7 +336,7 @@ final class EndpointBalancer extends LoadBalancer {
   void refused(Endpoint endpoint, Code code) {
     EndpointConnector connector = connectors.get(endpoint);
     if (connector != null) {
-      connector.refused(code);
+      connector.member().ifPresent(member -> member.refused(code));
     }
   }
 
@@ -345,6 +349,15 @@ final class EndpointBalancer extends LoadBalancer {
     return now.stream().map(connector -> status(connector, leader)).toList();
   }
 
+  /** Returns the kind of the last failure of each endpoint that has one. Called on any thread. */
+  List<FailureKind> failureKinds() {
+    return connectors.values().stream()
+        .map(connector -> connector.connectorStatus().lastFailure())
+        .flatMap(Optional::stream)
+        .map(ConnectFailure::kind)
+        .toList();
+  }
+
   private static EndpointStatus status(EndpointConnector connector, long leader) {
     EndpointConnector.ConnectorStatus connectorStatus = connector.connectorStatus();
     EndpointConnection connection = connectorStatus.connection();
@@ -353,7 +366,7 @@ final class EndpointBalancer extends LoadBalancer {
         connector.endpoint(),
         connectorStatus.state(),
         connectorStatus.since(),
-        connectorStatus.lastFailure(),
+        connectorStatus.description(),
         connection == null ? 0 : connection.inFlight(),
         said.filter(report -> report.memberId() != 0).map(report -> MemberId.of(report.memberId())),
         said.map(MemberReport::isLearner).orElse(false),
@@ -362,9 +375,11 @@ final class EndpointBalancer extends LoadBalancer {
 
   /** Returns whether no connected member sees a leader. Called on any thread. */
   boolean isLeaderless() {
-    return connectors.values().stream()
-        .filter(connector -> connector.connectorStatus().connection() != null)
-        .allMatch(EndpointConnector::isLeaderless);
+    return members().allMatch(ConnectedMember::isLeaderless);
+  }
+
+  private Stream<ConnectedMember> members() {
+    return connectors.values().stream().flatMap(connector -> connector.member().stream());
   }
 
   /** Returns whether gRPC has shut this balancer down. Called on any thread. */

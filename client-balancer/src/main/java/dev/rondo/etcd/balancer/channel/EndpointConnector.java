@@ -1,6 +1,13 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.balancer.channel.ConnectorPhase.BackingOff;
+import dev.rondo.etcd.balancer.channel.ConnectorPhase.Connected;
+import dev.rondo.etcd.balancer.channel.ConnectorPhase.Connecting;
+import dev.rondo.etcd.balancer.channel.ConnectorPhase.Outdated;
+import dev.rondo.etcd.balancer.channel.ConnectorPhase.Replacing;
+import dev.rondo.etcd.balancer.channel.ConnectorPhase.Resting;
+import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
@@ -10,12 +17,13 @@ import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.probe.MemberReport;
+import dev.rondo.etcd.balancer.probe.SchemeProbe;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import io.grpc.Status;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,7 +33,8 @@ import org.slf4j.Logger;
  * replaces another. The next attempt starts immediately after the endpoint was disconnected or
  * became unresponsive, and after a {@linkplain #MAX_BACKOFF backoff} if it could not be reached.
  *
- * <p>Runs in gRPC's synchronization context, except for {@link #connectorStatus}.
+ * <p>Runs in gRPC's synchronization context, except for {@link #connectorStatus} and {@link
+ * #member}.
  */
 final class EndpointConnector {
   private static final Logger log = ConnectionLog.get();
@@ -36,28 +45,30 @@ final class EndpointConnector {
    */
   static final Duration MAX_BACKOFF = Duration.ofMillis(500);
 
-  /** The interval at which a learner is probed, to detect its promotion to a voter. */
-  private static final Duration LEARNER_PROBE_INTERVAL = Duration.ofSeconds(1);
-
   /**
    * The delay after a failed replacement. It may be long because the current connection still
    * works.
    */
   private static final Duration REPLACEMENT_RETRY_DELAY = Duration.ofSeconds(5);
 
-  /** How long it counts that a member saw no leader. Calls that wait for one ask more often. */
-  private static final long LEADERLESS_NANOS = Duration.ofSeconds(3).toNanos();
-
   private static final Status REPLACED =
       Status.UNAVAILABLE.withDescription("the connection was replaced by one with new credentials");
-  private static final Status UNRESPONSIVE =
-      Status.UNAVAILABLE.withDescription("unresponsive: no response to a probe");
+  private static final Status REMOVED =
+      Status.CANCELLED.withDescription("the endpoint was removed from the endpoint list");
+  private static final ConnectFailure NO_RESPONSE =
+      ConnectFailure.of(FailureKind.OTHER, "unresponsive: no response to a probe");
 
-  /** The status of the endpoint, as one immutable value for readers on other threads. */
+  /**
+   * The status of the endpoint, as one immutable value for readers on other threads.
+   *
+   * @param lastFailure since the last successful attempt
+   * @param description that of {@code lastFailure}
+   */
   record ConnectorStatus(
       State state,
       Instant since,
-      Optional<EndpointFailure> lastFailure,
+      Optional<ConnectFailure> lastFailure,
+      Optional<EndpointFailure> description,
       @Nullable EndpointConnection connection,
       @Nullable MemberReport report) {}
 
@@ -66,254 +77,95 @@ final class EndpointConnector {
   private final EndpointBalancer balancer;
   private final SchemeProbe schemeProbe;
   private final Backoff backoff;
-  private final Scheduler scheduler;
-  private @Nullable EndpointConnection connection; // null while the endpoint is not connected
-  private @Nullable MemberReport report; // of the connected member
-  private @Nullable ConnectAttempt attempt; // the one in flight
-  private @Nullable Timer retry; // starts the next attempt
-  private @Nullable Status lastFailure; // since the last successful attempt
-  private Runnable onReplaced = () -> {};
+
+  private volatile ConnectorPhase phase = Resting.NEW;
+  private @Nullable ConnectFailure lastFailure; // since the last successful attempt
   private long connectedUntil; // the last disconnect, or the beginning
-  private boolean isPromotionWatched;
-  private boolean isProbedWithToken; // such a probe is in flight
-  private volatile long leaderlessUntil;
   private volatile ConnectorStatus connectorStatus;
 
   EndpointConnector(Endpoint endpoint, BalancerContext context, EndpointBalancer balancer) {
+    ChannelContext channel = context.channel();
+    Scheduler scheduler = context.scheduler();
     this.endpoint = endpoint;
     this.context = context;
     this.balancer = balancer;
-    this.schemeProbe = new SchemeProbe(endpoint, context.channel());
-    this.scheduler = context.scheduler();
+    this.schemeProbe =
+        new SchemeProbe(endpoint, channel.hosts(), scheduler, channel.blockingExecutor());
     this.backoff = new Backoff(scheduler, MAX_BACKOFF);
     this.connectedUntil = scheduler.nanoTime();
-    this.leaderlessUntil = connectedUntil;
     this.connectorStatus =
-        new ConnectorStatus(State.CONNECTING, scheduler.now(), Optional.empty(), null, null);
+        new ConnectorStatus(
+            State.CONNECTING, scheduler.now(), Optional.empty(), Optional.empty(), null, null);
   }
 
   Endpoint endpoint() {
     return endpoint;
   }
 
-  /** Returns the current status. Called on any thread. */
   ConnectorStatus connectorStatus() {
     return connectorStatus;
   }
 
-  boolean isConnected() {
-    return connection != null;
+  /** Returns the member that serves; empty while the endpoint is not connected. */
+  Optional<ConnectedMember> member() {
+    return Optional.ofNullable(phase.member());
   }
 
-  /** Returns whether the member is a voter; true if that is unknown. */
-  boolean isVoter() {
-    MemberReport said = report;
-    return said == null || !said.isLearner();
+  boolean isConnected() {
+    return phase.member() != null;
+  }
+
+  /** Returns the connection for attempts. Only called while the endpoint is connected. */
+  EndpointConnection connection() {
+    return member().orElseThrow().connection();
   }
 
   /** Returns the last report of the member; null if it is not connected or does not report. */
   @Nullable MemberReport report() {
-    return report;
+    ConnectedMember member = phase.member();
+    return member == null ? null : member.report();
+  }
+
+  /** Returns whether the member is a voter; true if that is unknown. */
+  boolean isVoter() {
+    MemberReport said = report();
+    return said == null || !said.isLearner();
   }
 
   /**
    * Returns why the endpoint cannot be reached; null in any state but {@link State#DISCONNECTED}.
    */
   @Nullable Status failure() {
-    return connectorStatus.state() == State.DISCONNECTED ? lastFailure : null;
+    return connectorStatus.state() == State.DISCONNECTED && lastFailure != null
+        ? lastFailure.status()
+        : null;
   }
 
   /** Returns whether the last attempt has failed for a reason that waiting does not mend. */
   boolean isMisconfigured() {
     boolean waitsForHosts = context.channel().settings().dropIn() != null;
-    return connectorStatus
-        .lastFailure()
-        .filter(FailureKind::isMisconfiguration)
-        .filter(failure -> !waitsForHosts || !FailureKind.UNKNOWN_HOST.matches(failure))
-        .isPresent();
+    return lastFailure != null
+        && lastFailure.kind().isMisconfiguration()
+        && !(waitsForHosts && lastFailure.kind() == FailureKind.UNKNOWN_HOST);
   }
 
-  /** Returns whether the member has lately said that it sees no leader. Called on any thread. */
-  boolean isLeaderless() {
-    return scheduler.nanoTime() - leaderlessUntil < 0;
-  }
-
-  private void setLeaderless(boolean isLeaderless) {
-    leaderlessUntil = scheduler.nanoTime() + (isLeaderless ? LEADERLESS_NANOS : 0);
-  }
-
-  private void setReport(@Nullable MemberReport said) {
-    report = said;
-    if (said != null && said.hasLeaderInfo()) {
-      setLeaderless(said.leaderId() == 0);
-    }
-  }
-
-  /** Returns the connection for attempts. Only called while the endpoint is connected. */
-  EndpointConnection connection() {
-    return Objects.requireNonNull(connection);
+  /** Returns whether the last attempt reached a member of this cluster and rejected it. */
+  boolean hasRefused(long clusterId) {
+    return !isConnected()
+        && lastFailure != null
+        && lastFailure.status().getCause() instanceof ClusterIdMismatchException other
+        && other.clusterId() == clusterId;
   }
 
   /** Starts an attempt to connect, and cancels the one in flight. */
   void connect() {
-    stopTrying(REPLACED);
-    if (connection == null) {
-      setState(State.CONNECTING);
-    }
-    ConnectAttempt next = new ConnectAttempt(this, context);
-    attempt = next;
-    next.start();
+    replace(() -> {});
   }
 
   /** Ends the backoff, if the endpoint could not be reached. */
   void retryNow() {
     if (connectorStatus.state() == State.DISCONNECTED) {
       connect();
-    }
-  }
-
-  private void stopTrying(Status why) {
-    Timer.stop(retry);
-    retry = null;
-    if (attempt != null) {
-      attempt.cancel(why);
-      attempt = null;
-    }
-  }
-
-  /** Returns whether the last attempt reached a member of this cluster and rejected it. */
-  boolean hasRefused(long clusterId) {
-    return connection == null
-        && lastFailure != null
-        && lastFailure.getCause() instanceof ClusterIdMismatchException other
-        && other.clusterId() == clusterId;
-  }
-
-  /** Uses the connection that the attempt has made. */
-  void connected(EndpointConnection made, @Nullable MemberReport said) {
-    EndpointConnection before = connection;
-    attemptEnded();
-    context.cluster().reached();
-    connection = made;
-    setReport(said);
-    lastFailure = null;
-    backoff.reset();
-    setState(State.CONNECTED);
-    if (said != null) {
-      balancer.reportReceived(said);
-      watchPromotion();
-    }
-    if (before == null) {
-      context.channel().listener().onEvent(new ConnectionEvent.Connected(endpoint));
-    }
-    balancer.changed(); // before drain(): evicted streams must find the new connection
-    if (before != null) {
-      before.drain(REPLACED);
-    }
-    replaced();
-    isProbedWithToken = false; // a probe in flight uses the old connection
-    probeWithToken();
-    probe(); // the first probe of a JVM loads classes, and does not show the distance of the member
-  }
-
-  /** Handles a failed attempt. */
-  void failed(Status reason) {
-    attemptEnded();
-    Status why = context.channel().credentials().get().explain(reason, scheduler.now());
-    if (connection != null) {
-      keepCurrent(why);
-      return;
-    }
-    disconnected(context.cluster().wasReached() ? why : schemeProbe.explain(why), false);
-    setState(isStillAwaited(why) ? State.CONNECTING : State.DISCONNECTED);
-    retry = context.timers().schedule(this::connect, backoff.next());
-    balancer.changed();
-  }
-
-  /** Returns whether the member is only silent, and has not used up the connection's patience. */
-  private boolean isStillAwaited(Status why) {
-    DropInSettings dropIn = context.channel().settings().dropIn();
-    return dropIn != null
-        && FailureKind.UNRESPONSIVE.matches(FailureReason.failure(endpoint, why))
-        && scheduler.nanoTime() - connectedUntil < dropIn.patience().toNanos();
-  }
-
-  private void attemptEnded() {
-    attempt = null;
-    context.admission().attemptEnded(endpoint);
-  }
-
-  /** Keeps the current connection because it could not be replaced. */
-  private void keepCurrent(Status why) {
-    if (lastFailure == null || !FailureReason.of(lastFailure).equals(FailureReason.of(why))) {
-      log.warn(
-          "cannot connect to {} with the new credentials, so the current connection is kept: {}",
-          endpoint,
-          FailureReason.of(why));
-    }
-    lastFailure = why;
-    setState(State.CONNECTED);
-    retry = context.timers().schedule(this::connect, REPLACEMENT_RETRY_DELAY);
-    replaced();
-  }
-
-  /**
-   * Handles a connection that is closed, or that the server is about to close (GOAWAY). Calls in
-   * flight may complete on it.
-   */
-  void lost(EndpointConnection gone) {
-    if (gone == connection) {
-      disconnect(AddressAttempt.CONNECTION_LOST);
-      gone.drain(AddressAttempt.CONNECTION_LOST);
-    } else {
-      gone.close();
-    }
-  }
-
-  /** Disconnects an unresponsive endpoint and evicts the attempts on its connection. */
-  void unresponsive(EndpointConnection gone) {
-    if (gone == connection) {
-      disconnect(UNRESPONSIVE);
-    }
-    gone.evictAll(UNRESPONSIVE);
-  }
-
-  /** Lets attempts start that have waited for a stream. Called on any thread. */
-  void streamFreed() {
-    balancer.pickAgain();
-  }
-
-  private void disconnect(Status why) {
-    MemberReport said = report;
-    connection = null;
-    connectedUntil = scheduler.nanoTime();
-    report = null;
-    disconnected(why, true);
-    setState(State.CONNECTING);
-    balancer.memberDisconnected(said);
-    balancer.changed(); // before attempts are evicted: their retries must find the other endpoints
-    if (attempt == null) {
-      connect();
-    }
-    replaced();
-  }
-
-  /**
-   * Reports a disconnect, or a failed attempt if its error code differs from that of the last one.
-   * Descriptions are not compared, because they may alternate between attempts.
-   */
-  private void disconnected(Status why, boolean wasConnected) {
-    EndpointFailure now = FailureReason.failure(endpoint, why);
-    boolean isNews =
-        wasConnected
-            || lastFailure == null
-            || FailureReason.failure(endpoint, lastFailure).code() != now.code();
-    lastFailure = why;
-    if (isNews) {
-      if (now.code() == Code.CLUSTER_ID_MISMATCH) {
-        log.warn("{} is not used: {}", endpoint, now.reason());
-      }
-      context.channel().listener().onEvent(new ConnectionEvent.Disconnected(endpoint, now));
     }
   }
 
@@ -324,163 +176,249 @@ final class EndpointConnector {
    *     not connected
    */
   void replace(Runnable then) {
-    replaced();
-    onReplaced = then;
-    connect();
-    if (connection == null) {
-      replaced();
+    ConnectedMember member = phase.member();
+    if (member == null) {
+      context.synchronization().execute(then);
+    }
+    if (phase != Resting.CLOSED) {
+      stopTrying(REPLACED);
+      ConnectAttempt attempt = new ConnectAttempt(this, context);
+      enter(member == null ? new Connecting(attempt) : new Replacing(member, attempt, then));
+      attempt.start();
     }
   }
 
-  private void replaced() {
-    Runnable then = onReplaced;
-    onReplaced = () -> {};
-    context.synchronization().execute(then); // runs after the current task
+  private void stopTrying(Status why) {
+    Timer.stop(phase.retry());
+    ConnectAttempt attempt = phase.attempt();
+    if (attempt != null) {
+      attempt.cancel(why);
+    }
   }
 
-  /** Requests the status of the member, unless such a probe is in flight. */
+  /** Uses the connection that the attempt has made. */
+  void connected(EndpointConnection made, @Nullable MemberReport said) {
+    ConnectedMember before = phase.member();
+    ConnectedMember member = new ConnectedMember(made, context, this::reportReceived);
+    context.admission().attemptEnded(endpoint);
+    context.cluster().reached();
+    lastFailure = null;
+    backoff.reset();
+    if (said != null) {
+      member.accept(said);
+    }
+    enter(new Connected(member));
+    if (said != null) {
+      balancer.reportReceived(said);
+    }
+    if (before == null) {
+      context.channel().listener().onEvent(new ConnectionEvent.Connected(endpoint));
+    }
+    balancer.changed(); // before drain(): evicted streams must find the new connection
+    if (before != null) {
+      before.connection().drain(REPLACED);
+    }
+    member.probeWithToken();
+    member.probe(); // the first probe of a JVM loads classes, and does not show the distance
+  }
+
+  /** Handles a failed attempt. */
+  void failed(ConnectFailure reason) {
+    context.admission().attemptEnded(endpoint);
+    CredentialBundle credentials = context.channel().credentials().get();
+    ConnectFailure why =
+        new ConnectFailure(
+            reason.kind(), credentials.explain(reason.status(), context.scheduler().now()));
+    ConnectedMember member = phase.member();
+    if (member != null) {
+      keepCurrent(member, why);
+      return;
+    }
+    disconnected(withScheme(why), false);
+    enter(new BackingOff(context.timers().schedule(this::connect, backoff.next())));
+    balancer.changed();
+  }
+
+  /**
+   * A server that was never reached, and closes connections at once, may expect the other scheme.
+   */
+  private ConnectFailure withScheme(ConnectFailure why) {
+    boolean isDirectTcp =
+        !endpoint.scheme().isSocketFile() && context.channel().settings().proxy() == null;
+    boolean isSuspected =
+        isDirectTcp
+            && !context.cluster().wasReached()
+            && FailureReason.isClosedWithoutResponse(why.status());
+    return isSuspected && schemeProbe.isSchemeWrong()
+        ? ConnectFailure.of(
+            FailureKind.WRONG_SCHEME, "the server expects " + FailureReason.otherScheme(endpoint))
+        : why;
+  }
+
+  /** Keeps the current connection because it could not be replaced. */
+  private void keepCurrent(ConnectedMember member, ConnectFailure why) {
+    String reason = FailureReason.of(why.status());
+    if (lastFailure == null || !FailureReason.of(lastFailure.status()).equals(reason)) {
+      log.warn(
+          "cannot connect to {} with the new credentials, so the current connection is kept: {}",
+          endpoint,
+          reason);
+    }
+    lastFailure = why;
+    enter(new Outdated(member, context.timers().schedule(this::connect, REPLACEMENT_RETRY_DELAY)));
+  }
+
+  /**
+   * Handles a connection that is closed, or that the server is about to close (GOAWAY). Calls in
+   * flight may complete on it.
+   */
+  void lost(EndpointConnection gone) {
+    if (isCurrent(gone)) {
+      disconnect(ConnectFailure.CONNECTION_LOST);
+      gone.drain(ConnectFailure.CONNECTION_LOST.status());
+    } else {
+      gone.close();
+    }
+  }
+
+  /** Disconnects an unresponsive endpoint and evicts the attempts on its connection. */
+  void unresponsive(EndpointConnection gone) {
+    if (isCurrent(gone)) {
+      disconnect(NO_RESPONSE);
+    }
+    gone.evictAll(NO_RESPONSE.status());
+  }
+
+  private boolean isCurrent(EndpointConnection connection) {
+    return isConnected() && connection() == connection;
+  }
+
+  /** Lets attempts start that have waited for a stream. Called on any thread. */
+  void streamFreed() {
+    balancer.pickAgain();
+  }
+
+  /** Goes on with the attempt of a replacement, or starts one. */
+  private void disconnect(ConnectFailure why) {
+    MemberReport said = report();
+    ConnectAttempt started = phase.attempt();
+    ConnectAttempt attempt = started == null ? new ConnectAttempt(this, context) : started;
+    Timer.stop(phase.retry());
+    connectedUntil = context.scheduler().nanoTime();
+    disconnected(why, true);
+    enter(new Connecting(attempt));
+    balancer.memberDisconnected(said);
+    balancer.changed(); // before attempts are evicted: their retries must find the other endpoints
+    if (started == null) {
+      attempt.start();
+    }
+  }
+
+  /**
+   * Reports a disconnect, or a failed attempt if its error code differs from that of the last one.
+   * Descriptions are not compared, because they may alternate between attempts.
+   */
+  private void disconnected(ConnectFailure why, boolean wasConnected) {
+    EndpointFailure now = why.describe(endpoint);
+    boolean isNews =
+        wasConnected
+            || connectorStatus.description().filter(last -> last.code() == now.code()).isEmpty();
+    lastFailure = why;
+    if (isNews) {
+      if (now.code() == Code.CLUSTER_ID_MISMATCH) {
+        log.warn("{} is not used: {}", endpoint, now.reason());
+      }
+      context.channel().listener().onEvent(new ConnectionEvent.Disconnected(endpoint, now));
+    }
+  }
+
+  /** Requests the status of the member, if the endpoint is connected. */
   void probe() {
-    if (connection != null) {
-      probe(connection);
-    }
+    member().ifPresent(ConnectedMember::probe);
   }
 
-  /** Likewise, over the current connection or an earlier one. */
+  /** Probes over the current connection or an earlier one. */
   void probe(EndpointConnection asked) {
-    if (asked.tryStartProbe()) {
-      long start = scheduler.nanoTime();
-      context
-          .probes()
-          .status(
-              asked,
-              context.channel().settings().liveness().maxProbeTimeout(),
-              (said, status) -> {
-                Duration took = scheduler.since(start);
-                context.synchronization().execute(() -> probeCompleted(asked, said, took));
-              });
+    if (isCurrent(asked)) {
+      probe();
+    } else {
+      ConnectedMember.probe(asked, context, said -> {});
     }
   }
 
-  private void probeCompleted(
-      EndpointConnection asked, @Nullable MemberReport said, Duration took) {
-    asked.probeCompleted(said == null ? null : took);
-    reportReceived(asked, said);
-    probeWithToken();
-  }
-
-  /** Handles a new token, with which a member may report its leader. */
-  void tokenChanged() {
-    isProbedWithToken = false;
-    probeWithToken();
-  }
-
-  /** Probes with the user's token if the member does not report its leader without one. */
-  private void probeWithToken() {
-    EndpointConnection asked = connection;
-    if (asked == null || report == null || report.hasLeaderInfo() || isProbedWithToken) {
-      return;
+  private void reportReceived(ConnectedMember member, MemberReport said) {
+    if (member == phase.member()) {
+      context.admission().check(endpoint, said, mismatch -> checked(member, said, mismatch));
     }
-    isProbedWithToken = true;
-    context
-        .probes()
-        .statusWithToken(
-            asked,
-            AddressAttempt.TIMEOUT,
-            said ->
-                context
-                    .synchronization()
-                    .execute(
-                        () -> {
-                          isProbedWithToken = false;
-                          reportReceived(asked, said);
-                        }));
-  }
-
-  private void reportReceived(EndpointConnection asked, @Nullable MemberReport said) {
-    if (said == null || asked != connection) {
-      return;
-    }
-    context.admission().check(endpoint, said, mismatch -> checked(asked, said, mismatch));
   }
 
   private void checked(
-      EndpointConnection asked, MemberReport said, @Nullable ClusterIdMismatchException mismatch) {
-    if (asked != connection) {
+      ConnectedMember member, MemberReport said, @Nullable ClusterIdMismatchException mismatch) {
+    if (member != phase.member()) {
       return;
     }
     if (mismatch != null) { // it did not report at first, or it is a proxy with another target now
-      disconnect(mismatch.toStatus());
-      asked.drain(AddressAttempt.CONNECTION_LOST);
+      disconnect(ConnectFailure.of(mismatch.toStatus()));
+      member.connection().drain(ConnectFailure.CONNECTION_LOST.status());
       return;
     }
-    boolean isNews = !said.equals(report);
-    setReport(said);
-    setState(State.CONNECTED);
+    boolean isNews = !said.equals(member.report());
+    member.accept(said);
+    publishStatus();
     balancer.reportReceived(said);
-    watchPromotion();
     if (isNews) {
       balancer.changed();
     }
   }
 
-  /**
-   * Handles a refusal by the member. If it contradicts the last report, the member is probed again:
-   * a leader that is disconnected from its peers stays connected to us, and nothing else reveals
-   * that.
-   */
-  void refused(Code code) {
-    if (code == Code.NO_LEADER) {
-      setLeaderless(true);
-    }
-    MemberReport said = report;
-    if (said != null && contradicts(code, said)) {
-      probe();
-    }
+  /** Stops connecting. Attempts in flight may complete, except for streams, which are evicted. */
+  void close() {
+    Optional<ConnectedMember> member = member();
+    stopTrying(REMOVED);
+    leavePhase();
+    phase = Resting.CLOSED; // the status stays, for callers that ask why their calls have failed
+    member.ifPresent(last -> last.connection().drain(REMOVED));
   }
 
-  private static boolean contradicts(Code code, MemberReport said) {
-    return switch (code) {
-      case NOT_SUPPORTED_FOR_LEARNER -> !said.isLearner();
-      case NO_LEADER -> said.leaderId() != 0;
-      default -> false;
-    };
+  private void enter(ConnectorPhase next) {
+    leavePhase();
+    phase = next;
+    publishStatus();
   }
 
-  /** Probes a learner again after a delay, because it may be promoted to a voter. */
-  private void watchPromotion() {
-    if (!isVoter() && !isPromotionWatched) {
-      isPromotionWatched = true;
-      context
-          .timers()
-          .schedule(
-              () -> {
-                isPromotionWatched = false;
-                probe(); // its response leads here again
-              },
-              LEARNER_PROBE_INTERVAL);
+  private void leavePhase() {
+    if (phase instanceof Replacing replacing) {
+      context.synchronization().execute(replacing.then()); // runs after the current task
     }
   }
 
-  private void setState(State state) {
+  private void publishStatus() {
+    State state = state();
     ConnectorStatus before = connectorStatus;
+    Optional<ConnectFailure> failure = Optional.ofNullable(lastFailure);
     connectorStatus =
         new ConnectorStatus(
             state,
-            state == before.state() ? before.since() : scheduler.now(),
-            Optional.ofNullable(lastFailure).map(why -> FailureReason.failure(endpoint, why)),
-            connection,
-            report);
+            state == before.state() ? before.since() : context.scheduler().now(),
+            failure,
+            failure.map(why -> why.describe(endpoint)),
+            isConnected() ? connection() : null,
+            report());
   }
 
-  /** Stops connecting. Attempts in flight may complete, except for streams, which are evicted. */
-  void close() {
-    Status why =
-        Status.CANCELLED.withDescription("the endpoint was removed from the endpoint list");
-    stopTrying(why);
-    if (connection != null) {
-      connection.drain(why);
-      connection = null;
+  private State state() {
+    if (isConnected()) {
+      return State.CONNECTED;
     }
-    replaced();
+    return phase instanceof BackingOff && !isStillAwaited() ? State.DISCONNECTED : State.CONNECTING;
+  }
+
+  /** Returns whether the member is only silent, and has not used up the connection's patience. */
+  private boolean isStillAwaited() {
+    DropInSettings dropIn = context.channel().settings().dropIn();
+    return dropIn != null
+        && lastFailure != null
+        && lastFailure.kind() == FailureKind.UNRESPONSIVE
+        && context.scheduler().since(connectedUntil).compareTo(dropIn.patience()) < 0;
   }
 }

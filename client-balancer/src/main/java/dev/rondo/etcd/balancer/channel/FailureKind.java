@@ -1,10 +1,10 @@
 package dev.rondo.etcd.balancer.channel;
 
-import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.dns.HostLookup;
-import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.internal.Causes;
+import dev.rondo.etcd.balancer.transport.FailureReason;
+import io.grpc.Status;
 import io.netty.channel.ConnectTimeoutException;
 import java.net.ConnectException;
 import java.security.cert.CertificateException;
@@ -12,12 +12,9 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/**
- * The well-known reasons why an endpoint cannot be reached, and what helps against each. The first
- * that matches counts.
- */
+/** The well-known reasons why an endpoint cannot be reached, and what helps against each. */
 enum FailureKind {
   PROXY_DOWN(false, "Check that the proxy runs there"),
   PROXY_DENIES(true, "Correct httpProxy(...) or the rules of the proxy"),
@@ -29,7 +26,9 @@ enum FailureKind {
   EXPIRED(true, "Renew the certificate of the server, or correct the clock"),
   WRONG_NAME(true, "Use a host that the certificate names, or set Tls.Builder.serverName(...)"),
   UNTRUSTED(true, "Give the CA of the cluster to Tls.Builder.trust(...)"),
-  CLIENT_REFUSED(true, "Give a certificate that the server trusts to Tls.Builder.identity(...)");
+  CLIENT_REFUSED(true, "Give a certificate that the server trusts to Tls.Builder.identity(...)"),
+  /** Any other reason, against which nothing is known to help. */
+  OTHER(false, "");
 
   /** A proxy sends these while the members behind it start. */
   private static final Pattern PROXY_ERROR = Pattern.compile("HTTP status code (5\\d\\d|429)");
@@ -47,43 +46,42 @@ enum FailureKind {
     this.advice = advice;
   }
 
+  /**
+   * Returns the kind of a failure of the transport. The client knows the other kinds first-hand.
+   */
+  static FailureKind of(Status failure) {
+    String reason = FailureReason.of(failure);
+    Throwable cause = failure.getCause();
+    if (PROXY_DENIAL.matcher(reason).find()) {
+      return PROXY_DENIES;
+    } else if (has(ConnectException.class, cause) && !has(ConnectTimeoutException.class, cause)) {
+      return REFUSED;
+    } else if (cause != null && HostLookup.isNoSuchName(cause)) {
+      return UNKNOWN_HOST;
+    } else if (FailureReason.isForeign(failure) && !PROXY_ERROR.matcher(reason).find()) {
+      return NOT_ETCD;
+    } else if (has(CertificateExpiredException.class, cause)
+        || has(CertificateNotYetValidException.class, cause)) {
+      return EXPIRED;
+    } else if (NAME_MISMATCH.matcher(reason).find() || CredentialBundle.isAboutIllegalName(cause)) {
+      return WRONG_NAME;
+    } else if (has(CertificateException.class, cause)) {
+      return UNTRUSTED;
+    }
+    return CredentialBundle.isAboutOurCertificate(cause) ? CLIENT_REFUSED : OTHER;
+  }
+
+  private static boolean has(Class<? extends Throwable> type, @Nullable Throwable cause) {
+    return Causes.ofType(type, cause).findAny().isPresent();
+  }
+
   /** Returns whether waiting does not mend this failure. */
-  static boolean isMisconfiguration(EndpointFailure failure) {
-    return of(failure).filter(kind -> kind.isMisconfiguration).isPresent();
+  boolean isMisconfiguration() {
+    return isMisconfiguration;
   }
 
   /** Returns what helps against this failure, if that is known. */
-  static Optional<String> advice(EndpointFailure failure) {
-    return of(failure).map(kind -> kind.advice);
-  }
-
-  private static Optional<FailureKind> of(EndpointFailure failure) {
-    return Stream.of(values()).filter(kind -> kind.matches(failure)).findFirst();
-  }
-
-  boolean matches(EndpointFailure failure) {
-    String reason = failure.reason();
-    return switch (this) {
-      case PROXY_DOWN -> REFUSED.matches(failure) && reason.contains(HttpProxy.THROUGH);
-      case PROXY_DENIES -> PROXY_DENIAL.matcher(reason).find();
-      case REFUSED ->
-          isCausedBy(ConnectException.class, failure)
-              && !isCausedBy(ConnectTimeoutException.class, failure);
-      case UNRESPONSIVE -> reason.startsWith(AddressAttempt.NOT_ANSWERED.getDescription());
-      case UNKNOWN_HOST -> failure.cause().filter(HostLookup::isNoSuchName).isPresent();
-      case WRONG_SCHEME -> reason.startsWith(SchemeProbe.EXPECTS);
-      case NOT_ETCD -> failure.code() == Code.NOT_ETCD && !PROXY_ERROR.matcher(reason).find();
-      case EXPIRED ->
-          isCausedBy(CertificateExpiredException.class, failure)
-              || isCausedBy(CertificateNotYetValidException.class, failure);
-      case WRONG_NAME -> NAME_MISMATCH.matcher(reason).find();
-      case UNTRUSTED -> isCausedBy(CertificateException.class, failure);
-      case CLIENT_REFUSED ->
-          failure.cause().filter(CredentialBundle::isAboutOurCertificate).isPresent();
-    };
-  }
-
-  private static boolean isCausedBy(Class<? extends Throwable> type, EndpointFailure failure) {
-    return Causes.ofType(type, failure.cause().orElse(null)).findAny().isPresent();
+  Optional<String> advice() {
+    return this == OTHER ? Optional.empty() : Optional.of(advice);
   }
 }

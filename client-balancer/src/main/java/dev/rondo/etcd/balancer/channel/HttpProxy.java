@@ -14,9 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** An HTTP proxy that opens tunnels to endpoints. Messages do not show its login. */
 public final class HttpProxy {
-  /** Joins the description of a failure and the address of the proxy. */
-  static final String THROUGH = "; through the HTTP proxy ";
-
   private static final Pattern URL =
       Pattern.compile("(?i)(http://)?((?<login>[^/]*:[^/]*)@)?(?<address>[^/@]+:\\d+)/?");
 
@@ -74,6 +71,6 @@ public final class HttpProxy {
       return failure;
     }
     String reason = FailureReason.of(failure.withCause(null));
-    return failure.withDescription(reason + THROUGH + address.authority());
+    return failure.withDescription(reason + "; through the HTTP proxy " + address.authority());
   }
 }

@@ -1,7 +1,8 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.balancer.internal.time.Timer;
-import dev.rondo.etcd.balancer.transport.ContextTimers;
+import dev.rondo.etcd.balancer.liveness.ContextTimers;
+import dev.rondo.etcd.balancer.probe.MemberProbes;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import java.time.Duration;
 import java.util.Collection;

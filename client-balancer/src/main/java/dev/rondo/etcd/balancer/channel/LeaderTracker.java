@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.channel;
 
+import dev.rondo.etcd.balancer.probe.MemberReport;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

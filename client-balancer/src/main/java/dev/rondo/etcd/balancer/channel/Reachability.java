@@ -79,14 +79,17 @@ public final class Reachability {
    * @param within how long the caller waited, such as {@code " within PT5S"}, or empty
    */
   public String unreachable(String within) {
-    return unreachable(within, channel.statuses(), discoveryFailure.get());
+    return unreachable(within, channel.statuses(), channel.failureKinds(), discoveryFailure.get());
   }
 
   private static String unreachable(
-      String within, List<EndpointStatus> statuses, Optional<String> discoveryFailure) {
+      String within,
+      List<EndpointStatus> statuses,
+      List<FailureKind> kinds,
+      Optional<String> discoveryFailure) {
     String advice =
-        statuses.stream()
-            .flatMap(status -> status.lastFailure().flatMap(FailureKind::advice).stream())
+        kinds.stream()
+            .flatMap(kind -> kind.advice().stream())
             .distinct()
             .map(sentence -> ". " + sentence)
             .collect(Collectors.joining());
@@ -98,12 +101,12 @@ public final class Reachability {
   }
 
   /** Returns the status that ends calls because all of these endpoints are misconfigured. */
-  static Status misconfiguration(List<EndpointStatus> statuses) {
+  static Status misconfiguration(List<EndpointStatus> statuses, List<FailureKind> kinds) {
     return Status.UNAVAILABLE.withCause(
         new MisconfigurationException(
             code(statuses),
             new EtcdException.Call("connect", null, 0),
-            unreachable("", statuses, Optional.empty()),
+            unreachable("", statuses, kinds, Optional.empty()),
             statuses.get(0).lastFailure().flatMap(EndpointFailure::cause).orElse(null)));
   }
 

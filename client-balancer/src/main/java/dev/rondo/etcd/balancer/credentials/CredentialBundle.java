@@ -143,7 +143,7 @@ public final class CredentialBundle {
    * such.
    */
   public Status explain(Status failure, Instant now) {
-    if (hasCause(failure.getCause(), CertificateException.class, ILLEGAL_NAME)) {
+    if (isAboutIllegalName(failure.getCause())) {
       return failure.withDescription(
           "No name matching this host is valid for the JDK, which refuses underscores, for example");
     }
@@ -160,6 +160,11 @@ public final class CredentialBundle {
   /** Returns whether a server has refused the client certificate, or that there was none. */
   public static boolean isAboutOurCertificate(@Nullable Throwable failure) {
     return hasCause(failure, SSLException.class, CERTIFICATE_ALERT);
+  }
+
+  /** Returns whether the JDK has refused the name of the host, whatever the certificate says. */
+  public static boolean isAboutIllegalName(@Nullable Throwable failure) {
+    return hasCause(failure, CertificateException.class, ILLEGAL_NAME);
   }
 
   private static boolean hasCause(

@@ -1,24 +1,19 @@
 package dev.rondo.etcd.balancer.transport;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.liveness.PendingWrite;
 import io.grpc.CallOptions;
-import io.grpc.ClientStreamTracer;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt at a call. It records which endpoints may be used, which one was used, and whether
- * the attempt has left this process.
- *
- * <p>gRPC calls the tracer methods on the transport's event loop. Other threads may read the
- * recorded values at any time; they are final once the call is closed, which happens later on the
- * same event loop.
+ * One attempt at a call. It travels in gRPC's call options, tells the picker which endpoints it may
+ * use, and can be withdrawn or evicted. What happens on the wire is in its {@link AttemptStream}.
+ * Safe for use by many threads.
  */
-public final class CallAttempt extends ClientStreamTracer {
+public final class CallAttempt {
   /** The behaviour of an attempt, which decides when it may be moved to another endpoint. */
   public enum Kind {
     /** Expects a response; may be moved if that takes long. */
@@ -33,7 +28,16 @@ public final class CallAttempt extends ClientStreamTracer {
     STREAM
   }
 
-  private static final int GRACE_TICKS = 20;
+  /** How far the picker has come with the attempt. The last two are final. */
+  private enum Pick {
+    NEW,
+    /** No endpoint could take it. */
+    WAITING,
+    PICKED,
+    /** It stays in this process. */
+    WITHDRAWN
+  }
+
   private static final CallOptions.Key<CallAttempt> KEY =
       CallOptions.Key.create("dev.rondo.etcd.attempt");
 
@@ -41,25 +45,12 @@ public final class CallAttempt extends ClientStreamTracer {
   private final Kind kind;
   private final @Nullable PendingWrite write;
   private final @Nullable Duration patience;
+  private final AtomicReference<Pick> pick = new AtomicReference<>(Pick.NEW);
   private @Nullable GuardedCall<?, ?> call; // set before the attempt starts
-  private @Nullable Runnable onEventLoopEnded; // set with the call
-  private volatile @Nullable EndpointConnection connection;
+  private Runnable onEventLoopEnded = () -> {}; // set with the call
   private volatile @Nullable EndpointConnection streamSource;
-  private volatile boolean hasWaited;
-  private volatile boolean isEnded;
-  private volatile boolean isPicked;
-  private volatile boolean isWithdrawn;
+  private volatile @Nullable AttemptStream stream; // the last one; null until a transport has it
   private volatile @Nullable Status evictionReason;
-  private volatile boolean isStarted;
-  private volatile boolean areHeadersSent;
-  private volatile boolean isRefused;
-  private boolean isAnswered; // used on the event loop only
-  private volatile int start; // in ticks
-  private volatile int requestBytes; // 0 once the response begins
-  private volatile int receivingSince =
-      -1; // the tick in which the current message began to arrive; -1 for none
-  private volatile int number; // 0 until the attempt has started
-  private int evictionAttempts; // used in the synchronization context
 
   /** Creates an attempt that is never taken for a lost write. */
   public CallAttempt(PickRequest request, Kind kind) {
@@ -104,15 +95,12 @@ public final class CallAttempt extends ClientStreamTracer {
 
   /** Records that no endpoint could take the attempt, and returns whether that was so before. */
   public boolean markWaiting() {
-    boolean before = hasWaited;
-    hasWaited = true;
-    return before;
+    return !pick.compareAndSet(Pick.NEW, Pick.WAITING);
   }
 
   /** Records that the attempt goes to a connection. Returns false if it was withdrawn before. */
   boolean markPicked() {
-    isPicked = true;
-    return !isWithdrawn;
+    return pick.updateAndGet(now -> now == Pick.WITHDRAWN ? now : Pick.PICKED) == Pick.PICKED;
   }
 
   /**
@@ -120,39 +108,24 @@ public final class CallAttempt extends ClientStreamTracer {
    * is so. Unlike a cancel, this takes effect at once.
    */
   public boolean withdraw() {
-    isWithdrawn = true;
-    return !isPicked;
+    return pick.updateAndGet(now -> now == Pick.PICKED ? now : Pick.WITHDRAWN) == Pick.WITHDRAWN;
+  }
+
+  /** Records the stream of this attempt. With gRPC's own retries, one follows another. */
+  void started(AttemptStream started) {
+    stream = started;
   }
 
   /** Returns the endpoint that was used last; null if there was none. */
   public @Nullable Endpoint endpoint() {
-    EndpointConnection current = connection;
-    return current == null ? null : current.endpoint();
+    AttemptStream last = stream;
+    return last == null ? null : last.endpoint();
   }
 
-  /**
-   * Returns whether the attempt was handed to a transport. If not, none of its bytes were sent,
-   * however the call ended.
-   */
-  public boolean isStarted() {
-    return isStarted;
-  }
-
-  /**
-   * Returns whether the headers were written to the socket. If not, the server cannot have seen the
-   * request. That is only certain if the transport itself has closed the call: a call that was
-   * cancelled by the client may still be in the transport's queue.
-   */
-  public boolean areHeadersSent() {
-    return areHeadersSent;
-  }
-
-  /**
-   * Returns whether the server refused the stream, which guarantees that it did not process the
-   * request.
-   */
-  public boolean isRefused() {
-    return isRefused;
+  /** Returns how far the attempt has come. That is final once its call is closed. */
+  public AttemptStream.Progress progress() {
+    AttemptStream last = stream;
+    return last == null ? AttemptStream.Progress.NOT_STARTED : last.progress();
   }
 
   /**
@@ -167,7 +140,7 @@ public final class CallAttempt extends ClientStreamTracer {
   boolean acquireStream(EndpointConnection connection) {
     streamSource = connection;
     boolean isAcquired = connection.permits().acquire(this);
-    if (isEnded) { // meanwhile, or an interceptor makes the call again
+    if (call != null && call.isOver()) { // meanwhile, or an interceptor makes the call again
       connection.releaseStream(this);
       return true;
     }
@@ -185,7 +158,6 @@ public final class CallAttempt extends ClientStreamTracer {
 
   /** Handles the end of the call, which may never have started. */
   void callEnded() {
-    isEnded = true;
     EndpointConnection source = streamSource;
     if (source != null) {
       source.releaseStream(this);
@@ -206,16 +178,8 @@ public final class CallAttempt extends ClientStreamTracer {
     return write != null && write.isLost();
   }
 
-  @Nullable PendingWrite write() {
+  public @Nullable PendingWrite write() {
     return write;
-  }
-
-  /** Returns the number of this attempt, which it draws when it first starts. */
-  int number(AtomicInteger numbers) {
-    if (number == 0) {
-      number = numbers.incrementAndGet() | Integer.MIN_VALUE;
-    }
-    return number;
   }
 
   Kind kind() {
@@ -233,144 +197,30 @@ public final class CallAttempt extends ClientStreamTracer {
     return patience;
   }
 
-  /** Returns the number of ticks since the attempt was handed to its endpoint. */
-  int age(int now) {
-    return now - start;
-  }
-
-  /**
-   * Returns the size of the request; 0 once the response begins, because the request has arrived
-   * then.
-   */
-  int requestBytes() {
-    return requestBytes;
-  }
-
-  /** Returns whether this is a read that another endpoint may serve, with no response arriving. */
-  boolean mayMove(int now) {
-    return kind == Kind.READ && request.pinned() == null && receivingTicks(now) < 0;
-  }
-
-  /** Returns for how many ticks a message has been arriving; -1 for none. */
-  int receivingTicks(int now) {
-    int since = receivingSince;
-    return since < 0 ? -1 : now - since;
-  }
-
-  /**
-   * Records that a stream was created for this attempt. If the user has enabled gRPC's retries,
-   * there may be several, one after the other.
-   */
-  void startedOn(EndpointConnection connection, int now) {
-    this.connection = connection;
-    start = now;
-    areHeadersSent = false;
-    isRefused = false;
-    isAnswered = false;
-    requestBytes = 0;
-    receivingSince = -1;
-    isStarted = true;
-    connection.add(this);
-  }
-
-  /**
-   * Evicts the attempt: cancels it, so that the caller can use another endpoint. Called again at
-   * each tick while the attempt is in flight. If gRPC has not ended it after {@code GRACE_TICKS}
-   * calls, its event loop has ended or is blocked, and the attempt is ended without gRPC.
-   */
+  /** Cancels the call, so that the caller can use another endpoint. */
   void evict(Status why) {
-    evictionAttempts++;
-    if (evictionAttempts > GRACE_TICKS) {
-      end(why);
-      Objects.requireNonNull(onEventLoopEnded).run();
-    } else if (call != null) {
+    if (call != null) {
       evictionReason(why);
       call.cancel(FailureReason.of(why), null);
     }
   }
 
-  /** Ends the attempt without gRPC. */
+  /** Ends the call without gRPC. */
   void end(Status why) {
     evictionReason(why);
     if (call != null) {
       call.end(Status.CANCELLED.withDescription(FailureReason.of(why)));
     }
-    streamClosed(Status.CANCELLED);
+  }
+
+  /** Reports that gRPC does not end the call, because its event loop has ended or is blocked. */
+  void eventLoopEnded() {
+    onEventLoopEnded.run();
   }
 
   private void evictionReason(Status why) {
     if (evictionReason == null) {
       evictionReason = why;
-    }
-  }
-
-  @Override
-  public void outboundHeaders() {
-    areHeadersSent = true;
-  }
-
-  @Override
-  public void outboundMessage(int sequence) {
-    EndpointConnection current = connection;
-    if (kind == Kind.STREAM && current != null) {
-      current.expectResponse();
-    }
-  }
-
-  @Override
-  public void outboundWireSize(long bytes) {
-    requestBytes = (int) Math.min(bytes, Integer.MAX_VALUE);
-  }
-
-  @Override
-  public void inboundHeaders() {
-    isAnswered = true;
-    EndpointConnection current = connection;
-    if (current != null) {
-      current.received(this);
-    }
-    requestBytes = 0;
-    dataReceived();
-  }
-
-  @Override
-  public void inboundMessage(int sequence) {
-    EndpointConnection current = connection;
-    if (current != null) {
-      receivingSince = current.now();
-    }
-  }
-
-  @Override
-  public void inboundWireSize(long bytes) { // called for each part of a message
-    dataReceived();
-  }
-
-  @Override
-  public void inboundMessageRead(int sequence, long wireSize, long size) {
-    receivingSince = -1;
-    dataReceived(); // an empty message has no parts
-  }
-
-  @Override
-  public void inboundTrailers(Metadata trailers) {
-    isAnswered = true;
-    dataReceived();
-  }
-
-  private void dataReceived() {
-    EndpointConnection current = connection;
-    if (current != null) {
-      current.dataReceived();
-    }
-  }
-
-  @Override
-  public void streamClosed(Status status) {
-    isRefused = !isAnswered && FailureReason.isRefusedStream(status);
-    EndpointConnection current = connection;
-    if (current != null) {
-      current.remove(this, status);
     }
   }
 }

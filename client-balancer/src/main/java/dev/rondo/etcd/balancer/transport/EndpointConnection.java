@@ -1,6 +1,10 @@
 package dev.rondo.etcd.balancer.transport;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.liveness.LivenessContext;
+import dev.rondo.etcd.balancer.liveness.LivenessSettings;
+import dev.rondo.etcd.balancer.liveness.LivenessState;
+import dev.rondo.etcd.balancer.liveness.QuorumState;
 import io.grpc.ClientStreamTracer;
 import io.grpc.LoadBalancer.PickResult;
 import io.grpc.LoadBalancer.Subchannel;
@@ -31,8 +35,10 @@ public final class EndpointConnection {
   private final Subchannel subchannel;
   private final LivenessContext context;
   private final PickResult pick;
-  private final Map<Integer, CallAttempt> numbered = new ConcurrentHashMap<>();
-  private final Collection<CallAttempt> attempts = numbered.values();
+  private final AtomicInteger numbers = new AtomicInteger();
+  // By number, so that their order does not depend on identity hash codes.
+  private final Map<Integer, AttemptStream> numbered = new ConcurrentHashMap<>();
+  private final Collection<AttemptStream> attempts = numbered.values();
   private final AtomicInteger blocking =
       new AtomicInteger(); // the number of attempts that block the member
   private final LivenessState liveness;
@@ -52,7 +58,7 @@ public final class EndpointConnection {
   private boolean isSuspect;
   private boolean isProbeInFlight;
 
-  EndpointConnection(
+  public EndpointConnection(
       Endpoint endpoint,
       Subchannel subchannel,
       LivenessContext context,
@@ -118,11 +124,11 @@ public final class EndpointConnection {
     return why == null || isOpen ? pick : PickResult.withDrop(why);
   }
 
-  LivenessState liveness() {
+  public LivenessState liveness() {
     return liveness;
   }
 
-  EventLoopPulse pulse() {
+  public EventLoopPulse pulse() {
     return pulse;
   }
 
@@ -135,22 +141,22 @@ public final class EndpointConnection {
     return attempts.size();
   }
 
-  Iterable<CallAttempt> attempts() {
+  public Iterable<AttemptStream> attempts() {
     return attempts;
   }
 
   /** Returns the total size of the requests that may still be in flight. */
-  long requestBytes() {
+  public long requestBytes() {
     long bytes = 0;
-    for (CallAttempt attempt : attempts) {
+    for (AttemptStream attempt : attempts) {
       bytes += attempt.requestBytes();
     }
     return bytes;
   }
 
   /** Returns whether a message has been arriving for so long that it may saturate the network. */
-  boolean isSaturated(int now) {
-    for (CallAttempt attempt : attempts) {
+  public boolean isSaturated(int now) {
+    for (AttemptStream attempt : attempts) {
       if (attempt.receivingTicks(now) >= LONG_TRANSFER_TICKS) {
         return true;
       }
@@ -159,7 +165,7 @@ public final class EndpointConnection {
   }
 
   /** Returns whether there is nothing to monitor. */
-  boolean isIdle() {
+  public boolean isIdle() {
     return attempts.isEmpty() && !(isReady && liveness.isProbing()) && !(isEnded() && isOpen);
   }
 
@@ -174,35 +180,39 @@ public final class EndpointConnection {
   }
 
   /** Returns whether {@link #isSuspect} has changed since the last call. */
-  boolean updateSuspicion() {
+  public boolean updateSuspicion() {
     boolean before = isSuspect;
     isSuspect = isReady && liveness.isSuspect();
     return isSuspect != before;
   }
 
   /** Returns whether the member would respond to a probe if it were alive. */
-  boolean isFree() {
+  public boolean isFree() {
     return isReady && !isBlocked();
   }
 
-  void add(CallAttempt attempt) {
-    if (numbered.put(attempt.number(context.numbers()), attempt) == null
-        && attempt.kind() == CallAttempt.Kind.BLOCKING) {
+  /** Adds an attempt for which gRPC creates a stream. */
+  public AttemptStream start(CallAttempt attempt) {
+    AttemptStream stream = new AttemptStream(attempt, this, numbers.incrementAndGet());
+    attempt.started(stream);
+    numbered.put(stream.number(), stream);
+    if (attempt.kind() == CallAttempt.Kind.BLOCKING) {
       blocking.incrementAndGet();
     }
     context.clock().start();
+    return stream;
   }
 
-  void remove(CallAttempt attempt, Status status) {
-    if (numbered.remove(attempt.number(context.numbers())) != null
-        && attempt.kind() == CallAttempt.Kind.BLOCKING) {
+  void remove(AttemptStream stream, Status status) {
+    CallAttempt attempt = stream.attempt();
+    if (numbered.remove(stream.number()) != null && attempt.kind() == CallAttempt.Kind.BLOCKING) {
       blocking.decrementAndGet();
     }
     if (permits.areLimited()) {
       releaseStream(attempt);
     }
     if (status.isOk() && attempt.kind() == CallAttempt.Kind.READ) {
-      context.slowReads().readCompleted(attempt.age(now()));
+      context.slowReads().readCompleted(stream.age(now()));
       if (attempt.request().requiredMember() == RequiredMember.QUORUM) {
         quorum.confirm();
       }
@@ -210,17 +220,17 @@ public final class EndpointConnection {
   }
 
   /** Returns the current tick. */
-  int now() {
+  public int now() {
     return context.clock().now();
   }
 
   /** Records that the response to an attempt begins, so its whole request has arrived. */
-  void received(CallAttempt attempt) {
+  void received(AttemptStream attempt) {
     context.throughput().requestArrived(attempt.requestBytes(), attempt.age(now()));
   }
 
   /** Records that data has arrived. Called for every response, so it avoids volatile writes. */
-  void dataReceived() {
+  public void dataReceived() {
     if (!hasReceivedData) {
       hasReceivedData = true;
     }
@@ -230,16 +240,16 @@ public final class EndpointConnection {
   }
 
   /** Records that a stream has sent a message. A response is due until data arrives. */
-  void expectResponse() {
+  public void expectResponse() {
     isResponseDue = true;
   }
 
-  boolean isResponseDue() {
+  public boolean isResponseDue() {
     return isResponseDue;
   }
 
   /** Returns whether data has arrived since the last call of this method. */
-  boolean takeDataReceived() {
+  public boolean takeDataReceived() {
     boolean was = hasReceivedData;
     if (was) { // an unconditional write could lose data that arrives just now
       hasReceivedData = false;
@@ -248,7 +258,7 @@ public final class EndpointConnection {
   }
 
   /** Returns whether attempts may use this connection. */
-  boolean isReady() {
+  public boolean isReady() {
     return isReady;
   }
 
@@ -319,16 +329,16 @@ public final class EndpointConnection {
   }
 
   /** Returns whether the member can be probed. After the end that is so while attempts await it. */
-  boolean isOpen() {
+  public boolean isOpen() {
     return isOpen;
   }
 
   /** Returns whether the connection was ended because the member did not respond. */
-  boolean isUnresponsive() {
+  public boolean isUnresponsive() {
     return isUnresponsive;
   }
 
-  boolean isEnded() {
+  public boolean isEnded() {
     return end != null;
   }
 
@@ -337,13 +347,13 @@ public final class EndpointConnection {
    * the connection ended is not known yet or cannot be cancelled yet, so the monitor calls this
    * again at each tick.
    */
-  void evictAttempts() {
+  public void evictAttempts() {
     Status why = end;
     if (why == null) {
       return;
     }
     boolean isAwaited = false;
-    for (CallAttempt attempt : attempts) {
+    for (AttemptStream attempt : attempts) {
       if (isAwaiting(attempt)) {
         isAwaited = true;
       } else if (attempt.kind() == CallAttempt.Kind.STREAM
@@ -357,7 +367,8 @@ public final class EndpointConnection {
   }
 
   /** Returns whether an attempt still waits for this member, although that is unresponsive. */
-  private boolean isAwaiting(CallAttempt attempt) {
+  private boolean isAwaiting(AttemptStream stream) {
+    CallAttempt attempt = stream.attempt();
     if (!isUnresponsive || !attempt.waitsForResponse() || attempt.evictionReason() != null) {
       return false;
     }
@@ -366,12 +377,12 @@ public final class EndpointConnection {
   }
 
   /** Ends all attempts without gRPC. */
-  void endCalls() {
+  public void endCalls() {
     attempts.forEach(attempt -> attempt.end(CHANNEL_ENDED));
   }
 
   /** Reports that the endpoint did not respond to a probe. */
-  void unresponsive() {
+  public void unresponsive() {
     onUnresponsive.accept(this);
   }
 
@@ -380,17 +391,14 @@ public final class EndpointConnection {
     return endpoint.toString();
   }
 
-  /**
-   * Notifies each attempt of the stream that is created for it; the attempt is the stream's tracer.
-   */
+  /** Gives each stream its tracer. */
   private final class AttemptTracerFactory extends ClientStreamTracer.Factory {
     @Override
     public ClientStreamTracer newClientStreamTracer(
         ClientStreamTracer.StreamInfo info, Metadata headers) {
       CallAttempt attempt = CallAttempt.of(info.getCallOptions());
       if (attempt != null) {
-        attempt.startedOn(EndpointConnection.this, now());
-        return attempt;
+        return start(attempt);
       }
       MemberProbe<?> probe = MemberProbe.of(info.getCallOptions());
       // an interceptor may have dropped the call options

@@ -9,11 +9,11 @@ import java.util.concurrent.RejectedExecutionException;
  *
  * <p>Used in gRPC's synchronization context.
  */
-final class EventLoopPulse {
+public final class EventLoopPulse {
   private final NettyView netty;
   private volatile boolean isWaiting; // for the event loop to run the last task
 
-  EventLoopPulse(NettyView netty) {
+  public EventLoopPulse(NettyView netty) {
     this.netty = netty;
   }
 
@@ -21,7 +21,7 @@ final class EventLoopPulse {
    * Returns whether the event loop is stalled: it has not run the task of the previous call, or has
    * not taken the connection yet. Otherwise gives it the next task. Called once in a tick.
    */
-  boolean pollStalled() {
+  public boolean pollStalled() {
     if (isWaiting || netty.isWaitingForEventLoop()) {
       return true;
     }

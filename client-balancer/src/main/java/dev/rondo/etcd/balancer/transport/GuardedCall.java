@@ -139,6 +139,10 @@ public final class GuardedCall<Q, R> extends ClientCall<Q, R> {
     }
   }
 
+  boolean isOver() {
+    return isOver;
+  }
+
   private boolean isFirstEnd() {
     synchronized (this) {
       if (isOver) {

@@ -1,9 +1,9 @@
 /**
- * One connection to one endpoint, the attempts on it, and the detection of unresponsive endpoints.
- * Not for users.
+ * One connection to one endpoint, and the attempts on it. Not for users.
  *
- * <p>Start with {@link dev.rondo.etcd.balancer.transport.EndpointConnection} and {@link
- * dev.rondo.etcd.balancer.transport.LivenessMonitor}.
+ * <p>A {@code CallAttempt} is picked for an {@code EndpointConnection}, where it may wait for one
+ * of the {@code StreamPermits}. Its {@code AttemptStream} knows whether it was sent. {@code
+ * FailureReason} reads gRPC's statuses of broken connections, and of servers that are not etcd.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.transport;

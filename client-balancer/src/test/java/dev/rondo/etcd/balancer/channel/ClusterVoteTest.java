@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.channel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.probe.MemberReport;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 

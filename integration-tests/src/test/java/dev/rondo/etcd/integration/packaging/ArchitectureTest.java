@@ -81,7 +81,9 @@ class ArchitectureTest {
   private static final String[] MAY_USE_UNSTABLE_API = {
     ROOT + ".balancer.channel",
     ROOT + ".balancer.pick",
+    ROOT + ".balancer.probe",
     ROOT + ".balancer.transport",
+    ROOT + ".balancer.liveness",
     ROOT + ".balancer.credentials",
     ROOT + ".balancer.dns",
     ROOT + ".balancer.libraries",

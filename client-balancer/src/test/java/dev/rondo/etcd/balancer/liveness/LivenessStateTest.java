@@ -1,9 +1,9 @@
-package dev.rondo.etcd.balancer.transport;
+package dev.rondo.etcd.balancer.liveness;
 
-import static dev.rondo.etcd.balancer.transport.LivenessState.LivenessAction.DISCONNECT;
-import static dev.rondo.etcd.balancer.transport.LivenessState.LivenessAction.NONE;
-import static dev.rondo.etcd.balancer.transport.LivenessState.LivenessAction.PROBE;
-import static dev.rondo.etcd.balancer.transport.LivenessState.LivenessAction.PROBE_OTHERS;
+import static dev.rondo.etcd.balancer.liveness.LivenessState.LivenessAction.DISCONNECT;
+import static dev.rondo.etcd.balancer.liveness.LivenessState.LivenessAction.NONE;
+import static dev.rondo.etcd.balancer.liveness.LivenessState.LivenessAction.PROBE;
+import static dev.rondo.etcd.balancer.liveness.LivenessState.LivenessAction.PROBE_OTHERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;

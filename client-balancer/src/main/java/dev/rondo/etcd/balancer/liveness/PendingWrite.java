@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.transport;
+package dev.rondo.etcd.balancer.liveness;
 
 import java.time.Duration;
 
@@ -47,16 +47,16 @@ public final class PendingWrite {
   }
 
   /** Returns whether the attempt was taken for lost. Called on any thread. */
-  boolean isLost() {
+  public boolean isLost() {
     return isLost;
   }
 
-  void leaderChanged() {
+  public void leaderChanged() {
     mayBeLost = true;
   }
 
   /** Returns whether probes should decide about a write that has waited for {@code age} ticks. */
-  boolean isOverdue(int age, int slowReadTicks) {
+  public boolean isOverdue(int age, int slowReadTicks) {
     return mayBeLost && !isLost && age >= scaled(slowReadTicks / GROWTH);
   }
 
@@ -65,7 +65,7 @@ public final class PendingWrite {
    *
    * @param probeStart the tick in which the latest successful probe began
    */
-  void tick(int now, int probeStart) {
+  public void tick(int now, int probeStart) {
     if (probeDueAt < 0) {
       probeDueAt = now;
     } else if (probeStart >= probeDueAt) {
@@ -75,7 +75,7 @@ public final class PendingWrite {
     }
   }
 
-  boolean isProbeDue(int now) {
+  public boolean isProbeDue(int now) {
     return now >= probeDueAt;
   }
 

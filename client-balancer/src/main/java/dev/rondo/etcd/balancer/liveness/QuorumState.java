@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.transport;
+package dev.rondo.etcd.balancer.liveness;
 
 /**
  * When the member of one connection has last shown that it has a quorum. Used in gRPC's
@@ -12,7 +12,7 @@ public final class QuorumState {
   private int successfulProbeStart = -1;
   private boolean isProbeInFlight;
 
-  QuorumState(TickClock clock) {
+  public QuorumState(TickClock clock) {
     this.clock = clock;
   }
 
@@ -37,22 +37,22 @@ public final class QuorumState {
     }
   }
 
-  void confirm() {
+  public void confirm() {
     confirmedAt = clock.now();
   }
 
   /** Returns the tick in which a read or a probe last confirmed a quorum; -1 for none. */
-  int confirmedAt() {
+  public int confirmedAt() {
     return confirmedAt;
   }
 
   /** Returns the tick in which the latest successful probe began; -1 for none. */
-  int successfulProbeStart() {
+  public int successfulProbeStart() {
     return successfulProbeStart;
   }
 
   /** Returns the tick of the first probe since a quorum was last confirmed; -1 for none. */
-  int missingSince() {
+  public int missingSince() {
     return probedSince > confirmedAt ? probedSince : -1;
   }
 }

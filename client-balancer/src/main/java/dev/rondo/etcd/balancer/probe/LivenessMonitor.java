@@ -1,7 +1,18 @@
-package dev.rondo.etcd.balancer.transport;
+package dev.rondo.etcd.balancer.probe;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.liveness.ContextTimers;
+import dev.rondo.etcd.balancer.liveness.LivenessContext;
+import dev.rondo.etcd.balancer.liveness.LivenessSettings;
+import dev.rondo.etcd.balancer.liveness.LivenessState;
+import dev.rondo.etcd.balancer.liveness.RequestThroughput;
+import dev.rondo.etcd.balancer.liveness.SlowReadThreshold;
+import dev.rondo.etcd.balancer.liveness.TickClock;
+import dev.rondo.etcd.balancer.transport.AttemptStream;
+import dev.rondo.etcd.balancer.transport.CallAttempt;
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import dev.rondo.etcd.balancer.transport.NettyView;
 import io.grpc.LoadBalancer.Subchannel;
 import io.grpc.Status;
 import java.time.Duration;
@@ -10,7 +21,6 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,8 +55,7 @@ public final class LivenessMonitor {
     this.actions = actions;
     TickClock clock = new TickClock(timers, this::checkAll, this::isIdle);
     this.context =
-        new LivenessContext(
-            limits, clock, new SlowReadThreshold(), new RequestThroughput(), new AtomicInteger());
+        new LivenessContext(limits, clock, new SlowReadThreshold(), new RequestThroughput());
     this.slowReads = new SlowReadMover(context, connections, actions::probeQuorum);
     this.lostWrites = new LostWriteDetector(context, actions::probeQuorum);
   }
@@ -153,7 +162,7 @@ public final class LivenessMonitor {
       if (connection.isUnresponsive()) {
         actions.probe(connection); // probes time out, and one must be there when it continues
       } else {
-        connection.attempts().forEach(attempt -> throughput.requestLost(attempt.requestBytes()));
+        connection.attempts().forEach(stream -> throughput.requestLost(stream.requestBytes()));
         connection.unresponsive();
       }
     }
@@ -180,9 +189,9 @@ public final class LivenessMonitor {
         connection.isBlocked(); // other calls wait until the blocking request is done
     boolean hasCalls = connection.isResponseDue() && !isBlocked;
     boolean hasStreams = false;
-    for (CallAttempt attempt : connection.attempts()) {
-      hasCalls |= attempt.kind() != CallAttempt.Kind.STREAM && !isBlocked;
-      hasStreams |= attempt.kind() == CallAttempt.Kind.STREAM;
+    for (AttemptStream stream : connection.attempts()) {
+      hasCalls |= stream.kind() != CallAttempt.Kind.STREAM && !isBlocked;
+      hasStreams |= stream.kind() == CallAttempt.Kind.STREAM;
     }
     boolean isDataReceived = responsive.contains(connection);
     boolean isDataReceivedElsewhere = responsive.size() > (isDataReceived ? 1 : 0);
@@ -213,9 +222,9 @@ public final class LivenessMonitor {
 
   /** Moves reads away from a suspect member, if another one can serve them. */
   private void retryReadsElsewhere(EndpointConnection suspect, int tick) {
-    for (CallAttempt attempt : suspect.attempts()) {
-      if (attempt.mayMove(tick) && actions.canServe(attempt.request().requiredMember())) {
-        attempt.evict(
+    for (AttemptStream stream : suspect.attempts()) {
+      if (stream.mayMove(tick) && actions.canServe(stream.attempt().request().requiredMember())) {
+        stream.evict(
             Status.UNAVAILABLE.withDescription(
                 "the member has not responded to a probe yet, but another endpoint has"));
       }

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.transport;
+package dev.rondo.etcd.balancer.liveness;
 
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.Timer;

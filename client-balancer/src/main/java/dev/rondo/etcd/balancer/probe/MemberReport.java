@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.probe;
 
 import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.StatusResponse;
@@ -12,7 +12,8 @@ import dev.rondo.etcd.wire.StatusResponse;
  * @param leaderId the ID of the leader in this term; 0 if the member sees none
  * @param isLearner whether it is a learner, which has no vote
  */
-record MemberReport(long clusterId, long memberId, long term, long leaderId, boolean isLearner) {
+public record MemberReport(
+    long clusterId, long memberId, long term, long leaderId, boolean isLearner) {
   /** The report of a learner that reveals nothing else without permission. */
   static final MemberReport OF_LEARNER = new MemberReport(0, 0, 0, 0, true);
 
@@ -31,7 +32,7 @@ record MemberReport(long clusterId, long memberId, long term, long leaderId, boo
   }
 
   /** Returns whether the member has reported its leader, or that it sees none. */
-  boolean hasLeaderInfo() {
+  public boolean hasLeaderInfo() {
     return term != 0;
   }
 }

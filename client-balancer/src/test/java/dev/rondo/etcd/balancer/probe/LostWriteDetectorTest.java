@@ -1,14 +1,27 @@
-package dev.rondo.etcd.balancer.transport;
+package dev.rondo.etcd.balancer.probe;
+
+import dev.rondo.etcd.balancer.transport.AttemptStream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
+import dev.rondo.etcd.balancer.liveness.ContextTimers;
+import dev.rondo.etcd.balancer.liveness.LivenessContext;
+import dev.rondo.etcd.balancer.liveness.LivenessSettings;
+import dev.rondo.etcd.balancer.liveness.PendingWrite;
+import dev.rondo.etcd.balancer.liveness.RequestThroughput;
+import dev.rondo.etcd.balancer.liveness.SlowReadThreshold;
+import dev.rondo.etcd.balancer.liveness.TickClock;
+import dev.rondo.etcd.balancer.transport.CallAttempt;
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import dev.rondo.etcd.balancer.transport.NettyView;
+import dev.rondo.etcd.balancer.transport.PickRequest;
+import dev.rondo.etcd.balancer.transport.RequiredMember;
 import dev.rondo.etcd.testing.FakeTime;
 import io.grpc.SynchronizationContext;
 import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,8 +47,7 @@ class LostWriteDetectorTest {
               this::check,
               () -> false),
           new SlowReadThreshold(),
-          new RequestThroughput(),
-          new AtomicInteger());
+          new RequestThroughput());
   private final EndpointConnection connection =
       new EndpointConnection(
           Endpoint.parse("http://member:2379"),
@@ -73,8 +85,7 @@ class LostWriteDetectorTest {
   private CallAttempt send(PendingWrite pending) {
     var request = new PickRequest(RequiredMember.LEADER, 0, Set.of(), null, true);
     var attempt = new CallAttempt(request, CallAttempt.Kind.READ, pending, null);
-    attempt.startedOn(connection, connection.now());
-    attempt.outboundWireSize(100);
+    connection.start(attempt).outboundWireSize(100);
     return attempt;
   }
 
@@ -152,7 +163,8 @@ class LostWriteDetectorTest {
 
   @Test
   void aWriteWhoseResponseHasBegunIsNotLost() {
-    send(write).inboundHeaders();
+    send(write);
+    connection.attempts().forEach(AttemptStream::inboundHeaders);
 
     assertThat(millisUntilLost(write)).isEqualTo(NEVER);
   }

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.transport;
+package dev.rondo.etcd.balancer.liveness;
 
 import java.time.Duration;
 
@@ -12,7 +12,7 @@ import java.time.Duration;
  */
 public record LivenessSettings(Duration quietThreshold, Duration probeTimeout) {
   /** The interval between checks of all connections. */
-  static final Duration TICK = Duration.ofMillis(50);
+  public static final Duration TICK = Duration.ofMillis(50);
 
   /**
    * The probe timeout while no other endpoint responds, because this machine may be disconnected or
@@ -34,7 +34,7 @@ public record LivenessSettings(Duration quietThreshold, Duration probeTimeout) {
   public static final LivenessSettings DEFAULT =
       new LivenessSettings(Duration.ofMillis(100), Duration.ofMillis(500));
 
-  int probeTimeoutTicks() {
+  public int probeTimeoutTicks() {
     return ticks(probeTimeout);
   }
 
@@ -51,7 +51,7 @@ public record LivenessSettings(Duration quietThreshold, Duration probeTimeout) {
     return Math.max(ticks(quietThreshold), ticks(STREAM_PROBE_INTERVAL));
   }
 
-  static int ticks(Duration duration) {
+  public static int ticks(Duration duration) {
     return Math.toIntExact(Math.max(1, duration.toMillis() / TICK.toMillis()));
   }
 }

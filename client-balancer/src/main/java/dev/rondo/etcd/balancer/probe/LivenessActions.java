@@ -1,4 +1,7 @@
-package dev.rondo.etcd.balancer.transport;
+package dev.rondo.etcd.balancer.probe;
+
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import dev.rondo.etcd.balancer.transport.RequiredMember;
 
 /** What the balancer does for its {@link LivenessMonitor}. */
 public interface LivenessActions {

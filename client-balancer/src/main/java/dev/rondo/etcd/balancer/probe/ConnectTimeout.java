@@ -1,5 +1,10 @@
-package dev.rondo.etcd.balancer.transport;
+package dev.rondo.etcd.balancer.probe;
 
+import dev.rondo.etcd.balancer.liveness.ContextTimers;
+import dev.rondo.etcd.balancer.liveness.LivenessSettings;
+import dev.rondo.etcd.balancer.liveness.TickClock;
+import dev.rondo.etcd.balancer.transport.EventLoopPulse;
+import dev.rondo.etcd.balancer.transport.NettyView;
 import java.time.Duration;
 
 /**

@@ -1,5 +1,9 @@
-package dev.rondo.etcd.balancer.transport;
+package dev.rondo.etcd.balancer.probe;
 
+import dev.rondo.etcd.balancer.liveness.LivenessContext;
+import dev.rondo.etcd.balancer.liveness.PendingWrite;
+import dev.rondo.etcd.balancer.transport.AttemptStream;
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import io.grpc.Status;
 import java.util.function.Consumer;
 
@@ -24,8 +28,8 @@ final class LostWriteDetector {
   }
 
   void leaderChanged(EndpointConnection connection) {
-    for (CallAttempt attempt : connection.attempts()) {
-      PendingWrite write = attempt.write();
+    for (AttemptStream stream : connection.attempts()) {
+      PendingWrite write = stream.attempt().write();
       if (write != null) {
         write.leaderChanged();
       }
@@ -37,15 +41,15 @@ final class LostWriteDetector {
       return;
     }
     boolean isProbeDue = false;
-    for (CallAttempt attempt : connection.attempts()) {
-      PendingWrite write = attempt.write();
-      if (write == null || !write.isOverdue(waited(attempt, tick), context.slowReads().ticks())) {
+    for (AttemptStream stream : connection.attempts()) {
+      PendingWrite write = stream.attempt().write();
+      if (write == null || !write.isOverdue(waited(stream, tick), context.slowReads().ticks())) {
         continue;
       }
       write.tick(tick, connection.quorum().successfulProbeStart());
       isProbeDue |= write.isProbeDue(tick);
       if (write.isLost()) {
-        attempt.evict(LOST);
+        stream.evict(LOST);
       }
     }
     if (isProbeDue) {
@@ -57,9 +61,7 @@ final class LostWriteDetector {
    * Returns the ticks since the request should have arrived; 0 before it is sent, and once the
    * response begins.
    */
-  private int waited(CallAttempt attempt, int tick) {
-    return attempt.requestBytes() == 0
-        ? 0
-        : attempt.age(tick) - context.throughput().ticksInFlight();
+  private int waited(AttemptStream stream, int tick) {
+    return stream.requestBytes() == 0 ? 0 : stream.age(tick) - context.throughput().ticksInFlight();
   }
 }

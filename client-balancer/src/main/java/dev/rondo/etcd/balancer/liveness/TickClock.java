@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.transport;
+package dev.rondo.etcd.balancer.liveness;
 
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Runs in gRPC's synchronization context, except for {@link #now} and {@link #start}.
  */
-final class TickClock {
+public final class TickClock {
   private static final long TICK_NANOS = LivenessSettings.TICK.toNanos();
 
   private final ContextTimers timers;
@@ -30,19 +30,19 @@ final class TickClock {
    * @param onTick is called with each tick that counts
    * @param isIdle whether the clock may pause until the next {@link #start}
    */
-  TickClock(ContextTimers timers, IntConsumer onTick, BooleanSupplier isIdle) {
+  public TickClock(ContextTimers timers, IntConsumer onTick, BooleanSupplier isIdle) {
     this.timers = timers;
     this.onTick = onTick;
     this.isIdle = isIdle;
   }
 
   /** Returns the current tick. Called on any thread. */
-  int now() {
+  public int now() {
     return now;
   }
 
   /** Starts the ticks unless they are running. Called on any thread, for every attempt. */
-  void start() {
+  public void start() {
     if (!isRunning.get() && isRunning.compareAndSet(false, true)) {
       timers
           .context()
@@ -55,7 +55,7 @@ final class TickClock {
   }
 
   /** Stops permanently. */
-  void stop() {
+  public void stop() {
     isStopped = true;
     Timer.stop(timer);
   }

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.transport;
+package dev.rondo.etcd.balancer.liveness;
 
 import java.time.Duration;
 
@@ -10,7 +10,7 @@ import java.time.Duration;
  *
  * <p>Many threads record reads. Lost updates are harmless.
  */
-final class SlowReadThreshold {
+public final class SlowReadThreshold {
   private static final int MIN_TICKS = LivenessSettings.ticks(Duration.ofSeconds(1));
   private static final int MULTIPLE_OF_AVERAGE = 10;
   private static final double WEIGHT = 1.0 / 64; // of the latest read
@@ -18,7 +18,7 @@ final class SlowReadThreshold {
   private volatile double average; // in ticks
 
   /** Records a completed read that took this many ticks. */
-  void readCompleted(int ticks) {
+  public void readCompleted(int ticks) {
     double before = average;
     if (ticks != 0 || before != 0) { // most reads take less than a tick, and need no write here
       average = before + WEIGHT * (ticks - before);
@@ -26,7 +26,7 @@ final class SlowReadThreshold {
   }
 
   /** Returns the threshold in ticks. */
-  int ticks() {
+  public int ticks() {
     return Math.max(MIN_TICKS, (int) (MULTIPLE_OF_AVERAGE * average));
   }
 }

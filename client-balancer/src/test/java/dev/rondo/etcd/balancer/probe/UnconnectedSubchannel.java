@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.transport;
+package dev.rondo.etcd.balancer.probe;
 
 import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.probe;
 
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.api.Code;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Sends the balancer's probes to members. Thread-safe. The scheduler makes the calls, because the
  * application's interceptors must not run in gRPC's synchronization context.
  */
-final class MemberProbes {
+public final class MemberProbes {
   private static final Rpc<RangeRequest, RangeResponse> QUORUM_READ =
       Rpcs.Kv.GET.named("quorum probe");
 
@@ -59,13 +59,13 @@ final class MemberProbes {
    *
    * @param addToken adds the token of the connection's user to headers, if there is one
    */
-  MemberProbes(Scheduler scheduler, Consumer<Metadata> addToken) {
+  public MemberProbes(Scheduler scheduler, Consumer<Metadata> addToken) {
     this.scheduler = scheduler;
     this.addToken = addToken;
   }
 
   /** Sets the channel for the probes. Must be called before the first probe. */
-  void setChannel(Channel channel) {
+  public void setChannel(Channel channel) {
     this.channel = channel;
   }
 
@@ -76,7 +76,7 @@ final class MemberProbes {
    *
    * @param then receives the report, or null, and the status of the call
    */
-  void status(
+  public void status(
       EndpointConnection connection,
       Duration limit,
       BiConsumer<@Nullable MemberReport, Status> then) {
@@ -101,7 +101,7 @@ final class MemberProbes {
    * @param then receives the report, or null if there is no token or the member does not report to
    *     this user
    */
-  void statusWithToken(
+  public void statusWithToken(
       EndpointConnection connection, Duration limit, Consumer<@Nullable MemberReport> then) {
     Metadata headers = new Metadata();
     addToken.accept(headers);
@@ -156,7 +156,7 @@ final class MemberProbes {
    * user without permission only after it has contacted the leader, so that refusal confirms the
    * quorum as well. Others do not: a learner, or a member that is starting, sends them by itself.
    */
-  void quorum(EndpointConnection connection, Duration limit, Consumer<Boolean> then) {
+  public void quorum(EndpointConnection connection, Duration limit, Consumer<Boolean> then) {
     send(
         connection,
         QUORUM_READ.method(),

@@ -1,16 +1,17 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.probe;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.rondo.etcd.balancer.dns.HostLookup;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.transport.FailureReason;
-import io.grpc.Status;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 
 /**
  * Finds out whether a server that closes connections without a response expects the other scheme.
@@ -19,10 +20,7 @@ import java.time.Duration;
  *
  * <p>Runs in gRPC's synchronization context, except for the probe itself.
  */
-final class SchemeProbe {
-  /** Begins the description of a failure that the probe has explained. */
-  static final String EXPECTS = "the server expects ";
-
+public final class SchemeProbe {
   private static final long INTERVAL = Duration.ofSeconds(5).toNanos();
   private static final int TIMEOUT_MILLIS = 3_000;
 
@@ -38,35 +36,34 @@ final class SchemeProbe {
   private static final int HTTP2_SETTINGS = 4; // the fourth byte of a frame
 
   private final Endpoint endpoint;
-  private final ChannelContext channel;
+  private final HostLookup hosts;
+  private final Scheduler scheduler;
+  private final Executor blockingExecutor;
   private long nextProbe;
   private volatile boolean isSchemeWrong;
 
-  SchemeProbe(Endpoint endpoint, ChannelContext channel) {
+  public SchemeProbe(
+      Endpoint endpoint, HostLookup hosts, Scheduler scheduler, Executor blockingExecutor) {
     this.endpoint = endpoint;
-    this.channel = channel;
-    this.nextProbe = channel.scheduler().nanoTime();
+    this.hosts = hosts;
+    this.scheduler = scheduler;
+    this.blockingExecutor = blockingExecutor;
+    this.nextProbe = scheduler.nanoTime();
   }
 
-  /** Returns a failure with what the last probe has found, and starts another one if it is due. */
-  Status explain(Status failure) {
-    boolean isDirectTcp = !endpoint.scheme().isSocketFile() && channel.settings().proxy() == null;
-    if (!isDirectTcp || !FailureReason.isClosedWithoutResponse(failure)) {
-      return failure;
-    }
-    long now = channel.scheduler().nanoTime();
+  /** Returns whether the last probe has found the other scheme, and starts one if it is due. */
+  public boolean isSchemeWrong() {
+    long now = scheduler.nanoTime();
     if (now - nextProbe >= 0) {
       nextProbe = now + INTERVAL;
-      channel.blockingExecutor().execute(() -> isSchemeWrong = speaksOtherScheme());
+      blockingExecutor.execute(() -> isSchemeWrong = speaksOtherScheme());
     }
-    return isSchemeWrong
-        ? Status.UNAVAILABLE.withDescription(EXPECTS + FailureReason.otherScheme(endpoint))
-        : failure;
+    return isSchemeWrong;
   }
 
   private boolean speaksOtherScheme() {
     try {
-      return channel.hosts().addresses(endpoint).stream().anyMatch(this::speaksOtherScheme);
+      return hosts.addresses(endpoint).stream().anyMatch(this::speaksOtherScheme);
     } catch (UnknownHostException e) {
       return false; // the next attempt to connect reports it
     }

@@ -1,5 +1,8 @@
-package dev.rondo.etcd.balancer.transport;
+package dev.rondo.etcd.balancer.probe;
 
+import dev.rondo.etcd.balancer.liveness.LivenessContext;
+import dev.rondo.etcd.balancer.transport.AttemptStream;
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import io.grpc.Status;
 import java.util.Collection;
 import java.util.function.Consumer;
@@ -36,13 +39,13 @@ final class SlowReadMover {
     int suspicious = limit - probeTicks;
     boolean isSuspected = false;
     boolean isStuck = isStuck(connection, tick);
-    for (CallAttempt attempt : connection.attempts()) {
-      if (!attempt.mayMove(tick)) {
+    for (AttemptStream stream : connection.attempts()) {
+      if (!stream.mayMove(tick)) {
         continue;
       }
-      isSuspected |= attempt.age(tick) >= suspicious;
-      if (isStuck && attempt.age(tick) >= limit) {
-        attempt.evict(
+      isSuspected |= stream.age(tick) >= suspicious;
+      if (isStuck && stream.age(tick) >= limit) {
+        stream.evict(
             Status.UNAVAILABLE.withDescription(
                 "the member cannot serve reads, but other endpoints can"));
       }

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.transport;
+package dev.rondo.etcd.balancer.liveness;
 
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Time is counted in ticks in which this process was running, so an overloaded client machine
  * does not make endpoints look unresponsive.
  */
-final class LivenessState {
+public final class LivenessState {
   /** The action that a tick requires. */
-  enum LivenessAction {
+  public enum LivenessAction {
     /** Do nothing. */
     NONE,
     /** Probe the endpoint, which was quiet for too long. */
@@ -36,7 +36,7 @@ final class LivenessState {
   private int stalledTicksInARow;
   private int maxSendTicks; // how long requests may take to arrive; the maximum since the probe
 
-  LivenessState(LivenessSettings limits) {
+  public LivenessState(LivenessSettings limits) {
     this.limits = limits;
   }
 
@@ -45,7 +45,7 @@ final class LivenessState {
    * shortest round trip counts, because others include delays that have nothing to do with the
    * distance.
    */
-  void observeRoundTrip(Duration observed) {
+  public void observeRoundTrip(Duration observed) {
     if (roundTrip == null || observed.compareTo(roundTrip) < 0) {
       roundTrip = observed;
     }
@@ -68,7 +68,7 @@ final class LivenessState {
    * @param isComparable whether this endpoint could have responded as fast as others
    * @param sendTicks how long the requests in flight may take to arrive
    */
-  LivenessAction tick(
+  public LivenessAction tick(
       boolean isDataReceived,
       boolean hasCalls,
       boolean hasStreams,
@@ -110,7 +110,7 @@ final class LivenessState {
    * Returns whether the member has not responded to a probe in the usual time, while another one
    * has.
    */
-  boolean isSuspect() {
+  public boolean isSuspect() {
     return areOthersResponsive && ticksSinceProbe >= within(SUSPICION, 3) + maxSendTicks;
   }
 
@@ -120,7 +120,7 @@ final class LivenessState {
    *
    * <p>Another event loop is somewhere else too, if that of this connection no longer runs.
    */
-  boolean isOvertaken() {
+  public boolean isOvertaken() {
     int late = Math.max(0, othersRespondedAt - within(SUSPICION, 3));
     return isProbing()
         && (stalledTicksInARow >= limits.loneProbeTimeoutTicks()
@@ -128,12 +128,12 @@ final class LivenessState {
   }
 
   /** Returns whether a probe has waited for this long. */
-  boolean isSilentFor(Duration time) {
+  public boolean isSilentFor(Duration time) {
     return ticksSinceProbe >= LivenessSettings.ticks(time);
   }
 
   /** Records that a probe was sent. */
-  void probeStarted() {
+  public void probeStarted() {
     if (!isProbing()) {
       ticksSinceProbe = 0;
       areOthersResponsive = false;
@@ -149,13 +149,13 @@ final class LivenessState {
    * the disconnect, up to the limit for a lone endpoint. The suspicion comes as usual, because
    * another event loop may serve the reads.
    */
-  void observeEventLoop(boolean isStalled) {
+  public void observeEventLoop(boolean isStalled) {
     stalledTicks += isStalled ? 1 : 0;
     stalledTicksInARow = isStalled ? stalledTicksInARow + 1 : 0;
   }
 
   /** Returns whether a probe is in flight. */
-  boolean isProbing() {
+  public boolean isProbing() {
     return ticksSinceProbe >= 0;
   }
 }

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.transport;
+package dev.rondo.etcd.balancer.liveness;
 
 import java.time.Duration;
 
@@ -8,7 +8,7 @@ import java.time.Duration;
  *
  * <p>Many threads record requests. Lost updates are harmless.
  */
-final class RequestThroughput {
+public final class RequestThroughput {
   /**
    * Smaller requests fit into network buffers, so their timing says nothing about the throughput.
    */
@@ -25,7 +25,7 @@ final class RequestThroughput {
   private volatile long bytesInFlight;
 
   /** Sets the total size of the requests in flight on all connections. Called at each tick. */
-  void setBytesInFlight(long bytes) {
+  public void setBytesInFlight(long bytes) {
     bytesInFlight = bytes;
   }
 
@@ -35,7 +35,7 @@ final class RequestThroughput {
    * @param bytes the size of the request
    * @param ticks how long the request took
    */
-  void requestArrived(int bytes, int ticks) {
+  public void requestArrived(int bytes, int ticks) {
     if (bytes < LARGE) {
       return;
     }
@@ -50,14 +50,14 @@ final class RequestThroughput {
    *
    * @param bytes the size of the request
    */
-  void requestLost(int bytes) {
+  public void requestLost(int bytes) {
     if (bytes >= LARGE) {
       bytesPerTick = INITIAL_RATE;
     }
   }
 
   /** Returns the number of ticks after which the requests in flight should have arrived. */
-  int ticksInFlight() {
+  public int ticksInFlight() {
     return (int) Math.min(MARGIN * bytesInFlight / bytesPerTick, MAX_TICKS);
   }
 }

@@ -1,0 +1,46 @@
+package dev.rondo.etcd.balancer.channel;
+
+import dev.rondo.etcd.balancer.internal.time.Timer;
+import org.jspecify.annotations.Nullable;
+
+/** What an {@link EndpointConnector} is doing. Each phase has only what exists in it. */
+sealed interface ConnectorPhase {
+  /** Before the first attempt, and after the close. */
+  enum Resting implements ConnectorPhase {
+    NEW,
+    CLOSED
+  }
+
+  record Connecting(ConnectAttempt attempt) implements ConnectorPhase {}
+
+  /** The endpoint could not be reached, and {@code retry} starts the next attempt. */
+  record BackingOff(Timer retry) implements ConnectorPhase {}
+
+  record Connected(ConnectedMember member) implements ConnectorPhase {}
+
+  /**
+   * The member serves, while a connection with new credentials is made.
+   *
+   * @param then runs when that has succeeded or failed
+   */
+  record Replacing(ConnectedMember member, ConnectAttempt attempt, Runnable then)
+      implements ConnectorPhase {}
+
+  /** The member serves over a connection that could not be replaced, until {@code retry}. */
+  record Outdated(ConnectedMember member, Timer retry) implements ConnectorPhase {}
+
+  /** Returns the member that serves; null while the endpoint is not connected. */
+  default @Nullable ConnectedMember member() {
+    return null;
+  }
+
+  /** Returns the attempt to connect that is in flight; null if there is none. */
+  default @Nullable ConnectAttempt attempt() {
+    return null;
+  }
+
+  /** Returns the timer that starts the next attempt; null if there is none. */
+  default @Nullable Timer retry() {
+    return null;
+  }
+}

@@ -1,0 +1,8 @@
+package dev.rondo.etcd.balancer.liveness;
+
+/** The limits and measurements that all connections of one channel share. */
+public record LivenessContext(
+    LivenessSettings limits,
+    TickClock clock,
+    SlowReadThreshold slowReads,
+    RequestThroughput throughput) {}

@@ -1,0 +1,174 @@
+package dev.rondo.etcd.balancer.transport;
+
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Metadata;
+import io.grpc.Status;
+
+/**
+ * An attempt in flight on one connection. As the tracer of its stream, it learns from gRPC whether
+ * the request has left this process, and when data arrives.
+ *
+ * <p>gRPC calls the tracer methods on the transport's event loop. Other threads may read the
+ * recorded values at any time.
+ */
+public final class AttemptStream extends ClientStreamTracer {
+  /** How far an attempt has come on its way to the server. */
+  public enum Progress {
+    /** No transport has it, so none of its bytes were sent, however the call ends. */
+    NOT_STARTED,
+    /**
+     * A transport has it, but has not written its headers. If the transport itself ends the call,
+     * the server has not seen it. One that the client cancels may still be in the transport's
+     * queue.
+     */
+    STARTED,
+    /** The headers were written to the socket. */
+    SENT,
+    /** The server has sent headers or trailers. */
+    ANSWERED,
+    /** The server has refused the stream, which guarantees that it did not process the request. */
+    REFUSED
+  }
+
+  private static final int GRACE_TICKS = 20;
+
+  private final CallAttempt attempt;
+  private final EndpointConnection connection;
+  private final int number;
+  private final int start; // in ticks
+  private volatile Progress progress = Progress.STARTED;
+  private volatile int requestBytes; // 0 once the response begins
+  private volatile int receivingSince = -1; // when the current message began to arrive; -1 for none
+  private int evictions; // used in the synchronization context
+
+  AttemptStream(CallAttempt attempt, EndpointConnection connection, int number) {
+    this.attempt = attempt;
+    this.connection = connection;
+    this.number = number;
+    this.start = connection.now();
+  }
+
+  public CallAttempt attempt() {
+    return attempt;
+  }
+
+  public CallAttempt.Kind kind() {
+    return attempt.kind();
+  }
+
+  /** Returns the place of this stream among those of its connection. */
+  int number() {
+    return number;
+  }
+
+  Endpoint endpoint() {
+    return connection.endpoint();
+  }
+
+  Progress progress() {
+    return progress;
+  }
+
+  /** Returns the number of ticks since the attempt was handed to its endpoint. */
+  public int age(int now) {
+    return now - start;
+  }
+
+  /**
+   * Returns the size of the request; 0 once the response begins, because the request has arrived
+   * then.
+   */
+  public int requestBytes() {
+    return requestBytes;
+  }
+
+  /** Returns whether this is a read that another endpoint may serve, with no response arriving. */
+  public boolean mayMove(int now) {
+    return kind() == CallAttempt.Kind.READ
+        && attempt.request().pinned() == null
+        && receivingTicks(now) < 0;
+  }
+
+  /** Returns for how many ticks a message has been arriving; -1 for none. */
+  int receivingTicks(int now) {
+    int since = receivingSince;
+    return since < 0 ? -1 : now - since;
+  }
+
+  /**
+   * Evicts the attempt. Called again at each tick while it is in flight. If gRPC has not ended it
+   * after {@code GRACE_TICKS} calls, its event loop has ended or is blocked.
+   */
+  public void evict(Status why) {
+    if (++evictions <= GRACE_TICKS) {
+      attempt.evict(why);
+    } else {
+      end(why);
+      attempt.eventLoopEnded();
+    }
+  }
+
+  /** Ends the attempt without gRPC. */
+  void end(Status why) {
+    attempt.end(why);
+    connection.remove(this, Status.CANCELLED);
+  }
+
+  @Override
+  public void outboundHeaders() {
+    if (progress == Progress.STARTED) {
+      progress = Progress.SENT;
+    }
+  }
+
+  @Override
+  public void outboundMessage(int sequence) {
+    if (kind() == CallAttempt.Kind.STREAM) {
+      connection.expectResponse();
+    }
+  }
+
+  @Override
+  public void outboundWireSize(long bytes) {
+    requestBytes = (int) Math.min(bytes, Integer.MAX_VALUE);
+  }
+
+  @Override
+  public void inboundHeaders() {
+    progress = Progress.ANSWERED;
+    connection.received(this);
+    requestBytes = 0;
+    connection.dataReceived();
+  }
+
+  @Override
+  public void inboundMessage(int sequence) {
+    receivingSince = connection.now();
+  }
+
+  @Override
+  public void inboundWireSize(long bytes) { // called for each part of a message
+    connection.dataReceived();
+  }
+
+  @Override
+  public void inboundMessageRead(int sequence, long wireSize, long size) {
+    receivingSince = -1;
+    connection.dataReceived(); // an empty message has no parts
+  }
+
+  @Override
+  public void inboundTrailers(Metadata trailers) {
+    progress = Progress.ANSWERED;
+    connection.dataReceived();
+  }
+
+  @Override
+  public void streamClosed(Status status) {
+    if (progress != Progress.ANSWERED && FailureReason.isRefusedStream(status)) {
+      progress = Progress.REFUSED;
+    }
+    connection.remove(this, status);
+  }
+}
