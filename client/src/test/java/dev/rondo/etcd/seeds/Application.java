@@ -72,6 +72,12 @@ final class Application {
     loop.note(process, event);
     run.reach(event.getClass().getSimpleName());
     run.check(!(event instanceof ConnectionEvent.ChannelReplaced), "gRPC has given up its channel");
+    run.check(
+        !(event instanceof ConnectionEvent.Disconnected)
+            || isClosed
+            || run.hasReachedAny("kill", "freeze", "cut", "block", "disturb", "restore", "twin"),
+        "an endpoint was dropped that has always responded: %s",
+        event);
   }
 
   /** Returns a timeout for a call: mostly long enough for an election, and sometimes not. */
@@ -168,6 +174,18 @@ final class Application {
     } else {
       loop.fail(failure);
     }
+  }
+
+  /**
+   * Checks that a call which can be retried has not failed for a passing reason while it had time.
+   */
+  void checkPersisted(Ending<?> ending, Duration timeout) {
+    boolean isEarly = loop.now() - ending.start() < timeout.toNanos();
+    run.check(
+        !(isEarly && ending.failure() instanceof EtcdException known && known.code().isTransient()),
+        "a call has not used its time of %s: %s",
+        timeout,
+        ending.failure());
   }
 
   boolean isExactlyOnce() {

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.seeds;
 
+import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.loop.Lane;
 import dev.rondo.etcd.simulation.member.ConsensusModel;
@@ -40,7 +41,7 @@ final class FaultDraw {
       application.etcd.kv().get("term");
       if (application.isExactlyOnce() && loop.chance(0.5)) { // only then is a proxy harmless
         run.reach("proxy");
-        application.process.proxy().repeat(loop.oneOf(List.of(0.05, 0.5)));
+        application.process.proxy().repeat(loop.oneOf(List.of(0.05, 0.3, 0.8)));
       }
     }
   }
@@ -100,7 +101,8 @@ final class FaultDraw {
             () -> atLinks("disturb", link -> link.disturb(loop.oneOf(List.of(0.02, 0.2)))),
             this::pause,
             this::transferLeadership,
-            this::compact);
+            this::compact,
+            this::cleanUp);
     for (int faults = loop.random().nextInt(MAX_FAULTS + 1); faults > 0; faults--) {
       Runnable fault = loop.oneOf(kinds);
       lane.after(momentWithin(length), () -> due.add(fault));
@@ -168,6 +170,23 @@ final class FaultDraw {
     run.reach("compaction");
     long last = run.history.current().revision();
     consensus.compact(loop.chance(0.5) ? last : 1 + loop.random().nextLong(last));
+  }
+
+  /** Somebody deletes what belongs to a client: a lock, a bound key, a slot, or a lease. */
+  private void cleanUp() {
+    List<String> leased =
+        run.history.current().range("").stream()
+            .filter(kv -> !kv.lease().equals(LeaseId.NONE))
+            .map(kv -> kv.key().utf8())
+            .toList();
+    if (!leased.isEmpty()) {
+      run.reach("clean-up");
+      if (loop.chance(0.5)) {
+        consensus.delete(loop.oneOf(leased));
+      } else {
+        consensus.revoke(loop.oneOf(consensus.leaseIds()));
+      }
+    }
   }
 
   private void backUp(Duration untilRestore) {

@@ -14,6 +14,11 @@ import java.util.List;
 final class LeaseHolders implements SeededWorkload {
   private static final String KEYS = "registration/";
 
+  /** In seconds. Sessions and slots have other times to live. */
+  private static final long MIN_TTL = 4;
+
+  private static final long MAX_TTL = 9;
+
   private record Registration(Application application, SelfHealingLease lease, String key) {}
 
   private final SeededRun run;
@@ -31,7 +36,7 @@ final class LeaseHolders implements SeededWorkload {
   }
 
   private Duration drawTtl() {
-    return Duration.ofSeconds(run.loop.random().nextInt(2, 10));
+    return Duration.ofSeconds(run.loop.random().nextLong(MIN_TTL, MAX_TTL + 1));
   }
 
   private void keep(Application application, Runnable next) {
@@ -56,7 +61,10 @@ final class LeaseHolders implements SeededWorkload {
     boolean isAlive = lease.isAlive();
     boolean exists = run.cluster.consensus().leaseIds().contains(lease.id().value());
     run.check(
-        !isAlive || exists || run.history.wasRestoredSince(kept.start()),
+        !isAlive
+            || exists
+            || run.history.wasRestoredSince(kept.start())
+            || run.hasReachedAny("clean-up"),
         "lease %s is gone, but said to be alive",
         lease.id());
     if (isAlive && looks > 0 && run.isWorking()) {
@@ -117,6 +125,8 @@ final class LeaseHolders implements SeededWorkload {
 
   @Override
   public boolean hasLeftNothing() {
-    return run.history.current().range(KEYS).isEmpty();
+    return run.history.current().range(KEYS).isEmpty()
+        && run.cluster.consensus().leaseTtls().stream()
+            .noneMatch(ttl -> ttl.toSeconds() >= MIN_TTL && ttl.toSeconds() <= MAX_TTL);
   }
 }

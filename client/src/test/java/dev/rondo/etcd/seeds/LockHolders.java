@@ -3,26 +3,35 @@ package dev.rondo.etcd.seeds;
 import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.HeldLock;
-import dev.rondo.etcd.coordination.Lock;
 import dev.rondo.etcd.simulation.member.Epoch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 
-/** Contenders for one lock. One holds it at a time, and only the holder's guarded writes count. */
+/**
+ * Contenders for a lock, a leadership or two permits. No more hold than may, and only their guarded
+ * writes count.
+ */
 final class LockHolders implements SeededWorkload {
   static final String NAME = "lock";
   static final String KEYS = NAME + "/";
   private static final String GUARDED = DATA + "guarded";
 
+  private interface Contention {
+    CompletableFuture<? extends HeldLock> start(Duration timeout);
+  }
+
   private record Holder(HeldLock lock, long since) {}
 
   private final SeededRun run;
+  private final int permits;
   private final List<Holder> holders = new ArrayList<>();
 
   LockHolders(SeededRun run) {
     this.run = run;
+    this.permits = run.loop.chance(0.3) ? 2 : 1;
     run.history.onCommit(this::committed);
   }
 
@@ -30,42 +39,52 @@ final class LockHolders implements SeededWorkload {
     for (Epoch.KeyChange change : entry.changes()) {
       if (change.key().equals(GUARDED)) {
         long token = change.kv().orElseThrow().value(Codec.int64());
-        Epoch store = run.history.current();
+        List<Long> queue = queue(run.history.current(), entry.revision());
         // A restore brings back older keys, whose owners have released them.
         boolean holds =
-            run.reached().contains("restore")
-                ? store.range(KEYS).stream().anyMatch(kv -> kv.createRevision().value() == token)
-                : token == oldest(store, entry.revision());
+            run.hasReachedAny("restore") ? queue.contains(token) : isAtFront(token, queue);
         run.check(holds, "token %s has written without the lock", token);
       }
     }
   }
 
-  /** Returns the token of the key that holds the lock at a revision; 0 if there is none. */
-  private static long oldest(Epoch epoch, long revision) {
+  /** Returns the tokens of the contenders at a revision, the oldest first. */
+  private static List<Long> queue(Epoch epoch, long revision) {
     return epoch.range(KEYS, revision).stream()
-        .mapToLong(kv -> kv.createRevision().value())
-        .min()
-        .orElse(0);
+        .map(kv -> kv.createRevision().value())
+        .sorted()
+        .toList();
+  }
+
+  private boolean isAtFront(long token, List<Long> queue) {
+    return queue.contains(token) && queue.indexOf(token) < permits;
   }
 
   @Override
   public void start(Application application) {
-    CoordinationClient coordination = application.etcd.coordination();
-    Lock lock =
-        (run.loop.chance(0.5) ? coordination : coordination.withTtl(Duration.ofSeconds(3)))
-            .lock(NAME);
+    CoordinationClient usual = application.etcd.coordination();
+    Contention lock =
+        contention(run.loop.chance(0.5) ? usual : usual.withTtl(Duration.ofSeconds(3)));
     for (int actors = 1 + run.loop.random().nextInt(2); actors > 0; actors--) {
       application.repeat(next -> acquire(application, lock, next));
     }
   }
 
-  private void acquire(Application application, Lock lock, Runnable next) {
+  private Contention contention(CoordinationClient coordination) {
+    if (permits > 1) {
+      return coordination.semaphore(NAME, permits)::acquireAsync;
+    }
+    return run.loop.chance(0.7)
+        ? coordination.lock(NAME)::acquireAsync
+        : timeout -> coordination.election(NAME).campaignAsync("me", timeout);
+  }
+
+  private void acquire(Application application, Contention lock, Runnable next) {
     Duration timeout = application.drawTimeout();
     application.call(
         "lock",
         timeout,
-        () -> lock.acquireAsync(timeout),
+        () -> lock.start(timeout),
         ending -> {
           if (ending.isSuccess()) {
             hold(application, new Holder(ending.value(), ending.start()), next);
@@ -76,8 +95,8 @@ final class LockHolders implements SeededWorkload {
   }
 
   private void hold(Application application, Holder holder, Runnable next) {
-    checkAlone(holder);
     holders.add(holder);
+    checkAlone(holder);
     application.process.after(
         run.loop.millis(0.1, 2_000),
         () -> write(application, holder, () -> release(application, holder, next)));
@@ -90,19 +109,13 @@ final class LockHolders implements SeededWorkload {
             .anyMatch(
                 epoch ->
                     LongStream.rangeClosed(token, epoch.revision())
-                        .anyMatch(revision -> oldest(epoch, revision) == token));
-    run.check(wasFirst, "token %s holds, but its key was never the oldest", token);
-    for (Holder other : holders) {
-      // A restore or a copy takes keys away, which their holders notice later.
-      boolean mayBeRobbed =
-          run.history.wasRestoredSince(Math.min(other.since(), holder.since()))
-              || run.reached().contains("twin");
-      run.check(
-          mayBeRobbed || !other.lock().isHeld() || !holder.lock().isHeld(),
-          "tokens %s and %s hold at once",
-          other.lock().token(),
-          token);
-    }
+                        .anyMatch(revision -> isAtFront(token, queue(epoch, revision))));
+    run.check(wasFirst, "token %s holds, but its key was never at the front", token);
+    List<Long> holding =
+        holders.stream().map(Holder::lock).filter(HeldLock::isHeld).map(HeldLock::token).toList();
+    // These take keys away, which their holders notice later.
+    boolean mayBeRobbed = run.hasReachedAny("restore", "twin", "clean-up");
+    run.check(mayBeRobbed || holding.size() <= permits, "tokens %s hold at once", holding);
   }
 
   private void write(Application application, Holder holder, Runnable next) {

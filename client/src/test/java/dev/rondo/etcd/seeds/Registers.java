@@ -59,6 +59,7 @@ final class Registers implements SeededWorkload {
         timeout,
         () -> application.kv(timeout).getWithHeader(key),
         ending -> {
+          application.checkPersisted(ending, timeout);
           if (ending.isSuccess()) {
             checkRead(ending, key, ending.value().header(), ending.value().kv());
           }
@@ -88,6 +89,9 @@ final class Registers implements SeededWorkload {
         timeout,
         () -> application.kv(timeout).put(key, value, put -> put.prevKv()),
         ending -> {
+          if (application.isExactlyOnce()) {
+            application.checkPersisted(ending, timeout);
+          }
           if (write.hasResult(ending)) {
             PutResult put = ending.value();
             write.confirmed(

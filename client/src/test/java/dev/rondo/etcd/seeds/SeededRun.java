@@ -10,6 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +31,7 @@ final class SeededRun {
           LockHolders::new,
           LeaseHolders::new,
           WatchFollowers::new,
-          CacheReaders::new);
+          CacheFollowers::new);
 
   final EventLoop loop;
   final SimulatedCluster cluster;
@@ -143,6 +144,10 @@ final class SeededRun {
   /** Notes a kind of event, so that a test can tell what its seeds have covered. */
   void reach(String kind) {
     reached.add(kind);
+  }
+
+  boolean hasReachedAny(String... kinds) {
+    return Stream.of(kinds).anyMatch(reached::contains);
   }
 
   SortedSet<String> reached() {

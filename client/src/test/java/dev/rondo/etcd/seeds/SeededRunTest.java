@@ -45,6 +45,7 @@ class SeededRunTest {
                 "proxy",
                 "twin",
                 "close",
+                "clean-up",
                 "Retried",
                 "UNAVAILABLE UNKNOWN",
                 "DEADLINE_EXCEEDED NOT_APPLIED",

@@ -1,9 +1,12 @@
 package dev.rondo.etcd.simulation.member;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import dev.rondo.etcd.companion.lease.Lessor;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.loop.Lane;
 import dev.rondo.etcd.wire.CompactionRequest;
+import dev.rondo.etcd.wire.DeleteRangeRequest;
 import dev.rondo.etcd.wire.LeaseRevokeRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,6 +77,13 @@ public final class ConsensusModel {
     return committed.leases.ids();
   }
 
+  /** Returns the times to live with which these leases were granted. */
+  public List<Duration> leaseTtls() {
+    return leaseIds().stream()
+        .map(id -> Duration.ofSeconds(committed.leases.times(id).orElseThrow().grantedSeconds()))
+        .toList();
+  }
+
   /** Returns the leases, whose clock is that of the leader. */
   Lessor leases() {
     return committed.leases;
@@ -110,10 +120,7 @@ public final class ConsensusModel {
       }
     }
     if (canCommit()) {
-      for (long id : committed.leases.expired(Integer.MAX_VALUE)) {
-        loop.note("store: lease", Long.toHexString(id), "has expired");
-        uncommitted.add(LogProposal.unanswered(LeaseRevokeRequest.newBuilder().setID(id).build()));
-      }
+      committed.leases.expired(Integer.MAX_VALUE).forEach(this::revoke);
       commit();
     }
   }
@@ -165,8 +172,23 @@ public final class ConsensusModel {
   /** Has the leader compact the store, as etcd does by itself. */
   public void compact(long revision) {
     loop.note("store: compaction at", revision);
-    uncommitted.add(
-        LogProposal.unanswered(CompactionRequest.newBuilder().setRevision(revision).build()));
+    propose(CompactionRequest.newBuilder().setRevision(revision).build());
+  }
+
+  /** Deletes a key, as a person with {@code etcdctl} does. */
+  public void delete(String key) {
+    loop.note("store: somebody deletes", key);
+    propose(DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
+  }
+
+  /** Revokes a lease, as its expiry or a person does. */
+  public void revoke(long lease) {
+    loop.note("store: lease", Long.toHexString(lease), "ends");
+    propose(LeaseRevokeRequest.newBuilder().setID(lease).build());
+  }
+
+  private void propose(MessageLite request) {
+    uncommitted.add(LogProposal.unanswered(request));
   }
 
   public Backup backup() {
@@ -187,6 +209,7 @@ public final class ConsensusModel {
     committed = new StoreCopy(loop, 0);
     committed.apply(log, log.size());
     loop.note("store: restored at revision", committed.store.revision());
+    committed.leases.becomeLeader(ELECTION_TIMEOUT);
     history.restored(committed.store.revision());
     committed.store.onCommit(history::committed);
     members.forEach(SimulatedMember::loseData);

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.simulation.network;
 
+import dev.rondo.etcd.companion.error.EtcdError;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.loop.Lane;
 import dev.rondo.etcd.simulation.member.CallReceiver;
@@ -8,12 +9,16 @@ import dev.rondo.etcd.simulation.member.SimulatedMember;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * A proxy that retries unary calls, as service meshes do. It gives up a first try that may still
  * take effect, sends the request again, and passes on only the last answer.
  */
 public final class RetryingProxy {
+  /** How often the last try meets a member that has just lost its leader. */
+  private static final double REFUSALS = 0.3;
+
   private final EventLoop loop;
   private final List<SimulatedMember> members;
   private final Lane lane;
@@ -37,23 +42,22 @@ public final class RetryingProxy {
       boolean requiresLeader,
       CallReply reply) {
     return request -> {
+      BiConsumer<SimulatedMember, CallReply> send =
+          (member, back) -> member.open(method, requiresLeader, back).receive(request);
       if (loop.chance(rate)) {
         SimulatedMember other = loop.oneOf(members);
-        Duration delay = loop.millis(0.01, 3_000);
+        Duration delay = loop.millis(0.01, 10_000);
         loop.note("proxy: also sends", method.getBareMethodName(), "to", other, "in", delay);
-        var ignored = new CallReply(response -> {}, status -> {});
-        lane.after(
-            delay,
-            () ->
-                other.whenRunning(
-                    () -> other.open(method, requiresLeader, ignored).receive(request)));
-        lane.after(
-            loop.millis(0.01, 50),
-            () ->
-                target.whenRunning(
-                    () -> target.open(method, requiresLeader, reply).receive(request)));
+        CallReply ignored = new CallReply(response -> {}, status -> {});
+        lane.after(delay, () -> other.whenRunning(() -> send.accept(other, ignored)));
+        if (loop.chance(REFUSALS)) {
+          reply.end(EtcdError.NO_LEADER.status());
+        } else {
+          lane.after(
+              loop.millis(0.01, 50), () -> target.whenRunning(() -> send.accept(target, reply)));
+        }
       } else {
-        target.open(method, requiresLeader, reply).receive(request);
+        send.accept(target, reply);
       }
     };
   }

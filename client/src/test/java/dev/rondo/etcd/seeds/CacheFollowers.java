@@ -1,22 +1,29 @@
 package dev.rondo.etcd.seeds;
 
+import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.kv.cache.CacheBatch;
+import dev.rondo.etcd.kv.cache.CacheChange;
+import dev.rondo.etcd.kv.cache.CacheListener;
 import dev.rondo.etcd.kv.cache.CacheSnapshot;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /** Caches of all data. A snapshot is the store at its revision, and in the end at the last one. */
-final class CacheReaders implements SeededWorkload {
+final class CacheFollowers implements SeededWorkload {
   private record OpenCache(Application application, KeyCache cache, long since) {}
 
   private final SeededRun run;
   private final List<OpenCache> open = new ArrayList<>();
 
-  CacheReaders(SeededRun run) {
+  CacheFollowers(SeededRun run) {
     this.run = run;
   }
 
@@ -35,6 +42,7 @@ final class CacheReaders implements SeededWorkload {
           if (ending.isSuccess()) {
             OpenCache loaded = new OpenCache(application, ending.value(), ending.start());
             open.add(loaded);
+            loaded.cache().onChange(new Mirror(loaded));
             read(loaded, next);
           } else {
             next.run();
@@ -75,9 +83,47 @@ final class CacheReaders implements SeededWorkload {
             });
   }
 
+  /** Keeps a copy of a cache from what its listener is told. */
+  private final class Mirror implements CacheListener {
+    private final OpenCache source;
+    private final Map<Bytes, KeyValue> copy = new TreeMap<>();
+
+    Mirror(OpenCache source) {
+      this.source = source;
+    }
+
+    @Override
+    public void onStart(CacheSnapshot start) {
+      copy.putAll(start.map());
+    }
+
+    @Override
+    public void onChange(CacheBatch batch) {
+      for (CacheChange change : batch.changes()) {
+        Optional<KeyValue> before = Optional.ofNullable(copy.remove(change.key()));
+        Optional<KeyValue> said =
+            change instanceof CacheChange.Put put
+                ? put.prevKv()
+                : Optional.of(((CacheChange.Delete) change).prevKv());
+        run.check(before.equals(said), "%s does not follow %s", change, before);
+        if (change instanceof CacheChange.Put put) {
+          copy.put(put.key(), put.kv());
+        }
+      }
+      check(source, batch.revision().value(), List.copyOf(copy.values()));
+    }
+
+    @Override
+    public void onError(Throwable thrown) {
+      run.loop.fail(thrown);
+    }
+  }
+
   private void check(OpenCache read, CacheSnapshot snapshot) {
-    long revision = snapshot.revision().value();
-    List<KeyValue> contents = List.copyOf(snapshot.map().values());
+    check(read, snapshot.revision().value(), List.copyOf(snapshot.map().values()));
+  }
+
+  private void check(OpenCache read, long revision, List<KeyValue> contents) {
     boolean isTrue =
         run.history.since(read.since()).stream()
             .anyMatch(
