@@ -4,27 +4,24 @@ import com.google.protobuf.Message;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.simulation.FakeCalls;
 import dev.rondo.etcd.testing.FakeTime;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Answers calls from a script and remembers them; streams are played by the test itself. */
-public final class FakeClusterCalls implements Calls {
+public final class FakeClusterCalls extends FakeCalls {
   /** A call as it was made. */
   public record Made(
       Rpc<?, ?> rpc, Message request, Optional<Endpoint> endpoint, CallSettings settings) {
@@ -47,7 +44,6 @@ public final class FakeClusterCalls implements Calls {
       List<FakeStream<?, ?>> streams) {}
 
   private final Shared shared;
-  private final CallSettings settings;
   private final Optional<Endpoint> pin;
 
   public FakeClusterCalls(Endpoint... endpoints) {
@@ -63,8 +59,9 @@ public final class FakeClusterCalls implements Calls {
   }
 
   private FakeClusterCalls(Shared shared, CallSettings settings, Optional<Endpoint> pin) {
+    super(new ExecutorScheduler(shared.time, shared.time::nanoTime, () -> 0), shared.endpoints);
+    settings(settings);
     this.shared = shared;
-    this.settings = settings;
     this.pin = pin;
   }
 
@@ -101,18 +98,8 @@ public final class FakeClusterCalls implements Calls {
   }
 
   @Override
-  public CallSettings settings() {
-    return settings;
-  }
-
-  @Override
   public Calls with(CallSettings settings) {
     return new FakeClusterCalls(shared, settings, pin);
-  }
-
-  @Override
-  public Calls background() {
-    return this;
   }
 
   @Override
@@ -121,28 +108,16 @@ public final class FakeClusterCalls implements Calls {
   }
 
   @Override
-  public Calls async() {
-    return this;
-  }
-
-  @Override
   public Calls at(Endpoint endpoint) {
-    if (!shared.endpoints.contains(endpoint)) {
-      throw new IllegalArgumentException("no such endpoint: " + endpoint);
-    }
-    return new FakeClusterCalls(shared, settings, Optional.of(endpoint));
-  }
-
-  @Override
-  public Calls avoiding(Set<Endpoint> endpoints) {
-    throw new UnsupportedOperationException("nobody avoids endpoints here");
+    super.at(endpoint); // checks it
+    return new FakeClusterCalls(shared, settings(), Optional.of(endpoint));
   }
 
   @Override
   @SuppressWarnings("unchecked") // scripts are kept under the name of their method
   public <Q, R, T> CompletableFuture<T> call(
       Rpc<Q, R> rpc, Q request, Function<? super R, ? extends T> result) {
-    shared.made.add(new Made(rpc, (Message) request, pin, settings));
+    shared.made.add(new Made(rpc, (Message) request, pin, settings()));
     var callScript = (CallScript<Q, R>) shared.scripts.get(rpc.method().getFullMethodName());
     var answer = callScript.answer(pin, request);
     CompletableFuture<T> call =
@@ -170,21 +145,6 @@ public final class FakeClusterCalls implements Calls {
     var stream = new FakeStream<>(rpc, pin, executor, listener);
     shared.streams.add(stream);
     return stream;
-  }
-
-  @Override
-  public <S> S shared(Class<S> type, Supplier<S> make) {
-    throw new UnsupportedOperationException("nobody shares anything here");
-  }
-
-  @Override
-  public RestoreDetector history() {
-    return new RestoreDetector();
-  }
-
-  @Override
-  public Scheduler scheduler() {
-    return new ExecutorScheduler(shared.time, shared.time::nanoTime, () -> 0);
   }
 
   @Override

@@ -1,22 +1,27 @@
 package dev.rondo.etcd.kv;
 
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
+import dev.rondo.etcd.simulation.FakeCalls;
+import dev.rondo.etcd.testing.FakeTime;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Answers each call before it returns, and keeps the RPCs that were called. */
-final class FakeKvCalls extends TestCalls {
+final class FakeKvCalls extends FakeCalls {
   private final Function<Object, Object> server;
-  private final Map<Class<?>, Object> shared = new HashMap<>();
   final List<Rpc<?, ?>> called = new ArrayList<>();
 
   /** Makes calls that {@code server} answers, which turns a request into its response. */
   FakeKvCalls(Function<Object, Object> server) {
+    this(server, new FakeTime());
+  }
+
+  private FakeKvCalls(Function<Object, Object> server, FakeTime still) {
+    super(new ExecutorScheduler(still, still::nanoTime, new Random(1)), List.of());
     this.server = server;
   }
 
@@ -30,10 +35,5 @@ final class FakeKvCalls extends TestCalls {
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
-  }
-
-  @Override
-  public <S> S shared(Class<S> type, Supplier<S> make) {
-    return type.cast(shared.computeIfAbsent(type, absent -> make.get()));
   }
 }

@@ -1,18 +1,15 @@
 package dev.rondo.etcd.lease;
 
-import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.simulation.FakeCalls;
 import dev.rondo.etcd.testing.FakeTime;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
@@ -25,23 +22,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * A cluster of three members that renews leases, on fake time. It answers every renewal at once and
  * in order, unless told otherwise. Streams go to the first member that is not avoided.
  */
-final class FakeLeaseServer implements Calls {
+final class FakeLeaseServer extends FakeCalls {
   static final Endpoint A = Endpoint.parse("http://a:2379");
   static final Endpoint B = Endpoint.parse("http://b:2379");
   static final Endpoint C = Endpoint.parse("http://c:2379");
-
-  CallSettings settings = CallSettings.DEFAULT;
 
   /** What the server got, and when. */
   record Received(LeaseId id, Duration at) {}
@@ -69,21 +61,20 @@ final class FakeLeaseServer implements Calls {
   boolean reportsOutage;
   long ttl = 12;
   private final FakeTime time;
-  private final Scheduler scheduler;
-  private final List<Runnable> forUsers = new ArrayList<>();
-  private Set<Endpoint> avoided = Set.of();
 
   /** Creates a server whose client draws its fractions from {@code fractions}. */
   FakeLeaseServer(FakeTime time, DoubleSupplier fractions) {
-    var random =
-        new Random(1) {
-          @Override
-          public double nextDouble() {
-            return fractions.getAsDouble();
-          }
-        };
-    this.scheduler = new ExecutorScheduler(time, time::nanoTime, random);
+    super(new ExecutorScheduler(time, time::nanoTime, drawing(fractions)), List.of(A, B, C));
     this.time = time;
+  }
+
+  private static Random drawing(DoubleSupplier fractions) {
+    return new Random(1) {
+      @Override
+      public double nextDouble() {
+        return fractions.getAsDouble();
+      }
+    };
   }
 
   static EtcdException failure(Code code) {
@@ -106,13 +97,6 @@ final class FakeLeaseServer implements Calls {
 
   void silence() {
     silent.addAll(List.of(A, B, C));
-  }
-
-  /** Runs what was handed to the connection's executor, the last first, as many threads might. */
-  void runUsers() {
-    while (!forUsers.isEmpty()) {
-      forUsers.remove(forUsers.size() - 1).run();
-    }
   }
 
   /** One stream, and the member's side of it. */
@@ -213,81 +197,15 @@ final class FakeLeaseServer implements Calls {
   @Override
   @SuppressWarnings("unchecked") // only renewals are streams here
   public <Q, R> RpcStream<Q> open(Rpc<Q, R> rpc, Executor executor, StreamListener<R> listener) {
-    List<Endpoint> ring = new ArrayList<>(List.of(A, B, C));
-    if (!avoided.containsAll(ring)) {
-      ring.removeAll(avoided);
-    }
     FakeLeaseStream fakeLeaseStream =
         new FakeLeaseStream(
-            ring.get(0), executor, (StreamListener<LeaseKeepAliveResponse>) listener);
+            nextEndpoint(), executor, (StreamListener<LeaseKeepAliveResponse>) listener);
     fakeLeaseStreams.add(fakeLeaseStream);
     return (RpcStream<Q>) fakeLeaseStream;
   }
 
   @Override
-  public Calls avoiding(Set<Endpoint> endpoints) {
-    avoided = Set.copyOf(endpoints);
-    return this;
-  }
-
-  @Override
-  public CallSettings settings() {
-    return settings;
-  }
-
-  @Override
-  public Calls with(CallSettings settings) {
-    return this;
-  }
-
-  @Override
-  public Calls background() {
-    return this;
-  }
-
-  @Override
-  public Executor completion() {
-    return executor();
-  }
-
-  @Override
-  public Calls async() {
-    return this;
-  }
-
-  @Override
-  public Calls at(Endpoint endpoint) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public <Q, R, T> CompletableFuture<T> call(
-      Rpc<Q, R> rpc, Q request, Function<? super R, ? extends T> result) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public <S> S shared(Class<S> type, Supplier<S> make) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public RestoreDetector history() {
-    return new RestoreDetector();
-  }
-
-  @Override
   public Optional<EtcdException> outage(String operation, Duration waited) {
     return reportsOutage ? Optional.of(failure(Code.UNAVAILABLE)) : Optional.empty();
-  }
-
-  @Override
-  public Scheduler scheduler() {
-    return scheduler;
-  }
-
-  @Override
-  public Executor executor() {
-    return forUsers::add;
   }
 }

@@ -50,7 +50,7 @@ class LeaseRenewerTest {
   @Test
   void renewsWithinAThirdOfTheTtlInPlaceOfAnotherClient() {
     var latest = new RenewerFixture(() -> 1);
-    latest.server.settings = CallSettings.builder().dropIn(true).build();
+    latest.server.settings(CallSettings.builder().dropIn(true).build());
     latest.keep(LEASE);
 
     for (int renewals = 1; renewals <= 5; renewals++) {

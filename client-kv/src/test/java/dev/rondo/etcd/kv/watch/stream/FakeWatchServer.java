@@ -1,20 +1,17 @@
 package dev.rondo.etcd.kv.watch.stream;
 
-import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import dev.rondo.etcd.kv.TestCalls;
+import dev.rondo.etcd.simulation.FakeCalls;
 import dev.rondo.etcd.testing.FakeTime;
 import dev.rondo.etcd.wire.Event;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -27,7 +24,6 @@ import dev.rondo.etcd.wire.WatchResponse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,7 +35,6 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * A cluster of three members that serve watches of one store, on fake time. They do what etcd does:
@@ -47,7 +42,7 @@ import java.util.function.Supplier;
  * fragments if told so, and never more messages than were asked for. Streams go to the first member
  * in the client's list that is not avoided.
  */
-public final class FakeWatchServer extends TestCalls {
+public final class FakeWatchServer extends FakeCalls {
   public static final Endpoint A = Endpoint.parse("http://a:2379");
   public static final Endpoint B = Endpoint.parse("http://b:2379");
   public static final Endpoint C = Endpoint.parse("http://c:2379");
@@ -59,7 +54,6 @@ public final class FakeWatchServer extends TestCalls {
   int maxTokenRenewals = TokenRefusal.MAX_TOKEN_RENEWALS;
   public final Set<Endpoint> down = new HashSet<>(); // end every stream
   public final Set<Endpoint> silent = new HashSet<>(); // answer nothing
-  public CallSettings settings = CallSettings.DEFAULT;
   public boolean isConnected = true;
   public boolean choosesIds; // as a proxy does
   public boolean answersProgressEarly; // before the changes up to it, as etcd did once
@@ -87,18 +81,12 @@ public final class FakeWatchServer extends TestCalls {
   public Function<WatchCreateRequest, String> refusal = request -> "";
 
   private final FakeTime time;
-  private final Scheduler scheduler;
   private final WatchManager manager;
-  private final Map<Class<?>, Object> shared = new HashMap<>();
-  private final List<Runnable> forUsers = new ArrayList<>();
-  private Set<Endpoint> avoided = Set.of();
-  private List<Endpoint> endpoints = List.of(A, B, C);
 
   public FakeWatchServer(FakeTime time) {
+    super(new ExecutorScheduler(time, time::nanoTime, () -> 0), List.of(A, B, C));
     this.time = time;
-    this.scheduler = new ExecutorScheduler(time, time::nanoTime, () -> 0);
-    this.manager = new WatchManager(this);
-    shared.put(WatchManager.class, manager);
+    this.manager = shared(WatchManager.class, () -> new WatchManager(this));
   }
 
   public static EtcdException failure(Code code) {
@@ -128,24 +116,14 @@ public final class FakeWatchServer extends TestCalls {
   }
 
   /** Exchanges the endpoints of the client; streams to others leave. */
+  @Override
   public void endpoints(List<Endpoint> only) {
-    endpoints = List.copyOf(only);
+    super.endpoints(only);
     for (FakeWatchStream fakeWatchStream : open()) {
-      if (!endpoints.contains(fakeWatchStream.endpoint)) {
+      if (!only.contains(fakeWatchStream.endpoint)) {
         fakeWatchStream.end(failure(Code.UNAVAILABLE));
       }
     }
-  }
-
-  /** Runs what was handed to the connection's executor, the last first, as many threads might. */
-  public void runUsers() {
-    while (!forUsers.isEmpty()) {
-      forUsers.remove(forUsers.size() - 1).run();
-    }
-  }
-
-  public boolean hasUserTasks() {
-    return !forUsers.isEmpty();
   }
 
   private final class Watching {
@@ -396,12 +374,8 @@ public final class FakeWatchServer extends TestCalls {
   @Override
   @SuppressWarnings("unchecked") // only watches are streams here
   public <Q, R> RpcStream<Q> open(Rpc<Q, R> rpc, Executor executor, StreamListener<R> listener) {
-    List<Endpoint> ring = new ArrayList<>(endpoints);
-    if (!avoided.containsAll(ring)) {
-      ring.removeAll(avoided);
-    }
     FakeWatchStream fakeWatchStream =
-        new FakeWatchStream(ring.get(0), executor, (StreamListener<WatchResponse>) listener);
+        new FakeWatchStream(nextEndpoint(), executor, (StreamListener<WatchResponse>) listener);
     fakeWatchStreams.add(fakeWatchStream);
     time.execute(fakeWatchStream::pump);
     return (RpcStream<Q>) fakeWatchStream;
@@ -436,46 +410,5 @@ public final class FakeWatchServer extends TestCalls {
     RangeResponse answer = store.answer(read, last);
     history().observe(history().latest(), answer.getHeader(), true);
     return readsAnswered.thenApply(now -> result.apply((R) answer));
-  }
-
-  /** Closes the connection. */
-  public void close() throws Exception {
-    for (Object one : List.copyOf(shared.values())) {
-      ((AutoCloseable) one).close();
-    }
-  }
-
-  @Override
-  public Calls avoiding(Set<Endpoint> endpoints) {
-    avoided = Set.copyOf(endpoints);
-    return this;
-  }
-
-  @Override
-  public CallSettings settings() {
-    return settings;
-  }
-
-  @Override
-  public Calls at(Endpoint endpoint) {
-    if (!endpoints.contains(endpoint)) {
-      throw new IllegalArgumentException(endpoint + " is none of " + endpoints);
-    }
-    return this;
-  }
-
-  @Override
-  public <S> S shared(Class<S> type, Supplier<S> make) {
-    return type.cast(shared.computeIfAbsent(type, absent -> make.get()));
-  }
-
-  @Override
-  public Scheduler scheduler() {
-    return scheduler;
-  }
-
-  @Override
-  public Executor executor() {
-    return forUsers::add;
   }
 }

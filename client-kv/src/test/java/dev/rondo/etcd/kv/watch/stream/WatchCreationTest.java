@@ -177,7 +177,7 @@ class WatchCreationTest {
     start(2);
     server.hangs = request -> request.getStartRevision() == 99;
 
-    server.settings = server.settings.with(call -> call.timeout(ofMinutes(10)));
+    server.settings(server.settings().with(call -> call.timeout(ofMinutes(10))));
     var hanging =
         given.start(
             new WatchFixture.RecordingWatchListener(),
@@ -197,7 +197,7 @@ class WatchCreationTest {
 
   @Test
   void aCreationThatHangsDoesNotMakeOthersMorePatient() {
-    server.settings = server.settings.with(call -> call.timeout(ofMinutes(10)));
+    server.settings(server.settings().with(call -> call.timeout(ofMinutes(10))));
     server.hangs = request -> request.getStartRevision() == 99;
     var hanging =
         given.start(

@@ -268,7 +268,7 @@ class WatchManagerTest {
     server.silent.add(A);
     server.isConnected = false;
 
-    server.settings = server.settings.with(call -> call.timeout(ofMinutes(10)));
+    server.settings(server.settings().with(call -> call.timeout(ofMinutes(10))));
     var unused = given.start(recordingWatchListener, options -> {});
     given.advance(ofMinutes(1));
 
@@ -279,7 +279,7 @@ class WatchManagerTest {
   void failsWhenNoServerCreatesItInTime() {
     server.down.addAll(List.of(A, B, FakeWatchServer.C));
 
-    server.settings = server.settings.with(call -> call.timeout(ofSeconds(3)));
+    server.settings(server.settings().with(call -> call.timeout(ofSeconds(3))));
     var watch = given.start(recordingWatchListener, options -> {});
     given.advance(ofSeconds(3));
 
