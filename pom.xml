@@ -90,6 +90,9 @@
     <!-- When the jars with sources and Javadoc are made; "none" in modules that have no sources for users. -->
     <documentation.phase>install</documentation.phase>
 
+    <!-- Set by .ci/lint, which needs no jars with their libraries inside. -->
+    <shade.skip>false</shade.skip>
+
     <!-- When tests run that start clusters or wait for real time: after packaging, so not in mvn test. -->
     <slow.phase>integration-test</slow.phase>
 
@@ -513,6 +516,9 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.2</version>
+          <configuration>
+            <skip>${shade.skip}</skip>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

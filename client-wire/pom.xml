@@ -45,6 +45,7 @@
 
   <properties>
     <documentation.phase>none</documentation.phase>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
     <lint.arguments>-Xlint:none</lint.arguments>
   </properties>
 
@@ -90,13 +91,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration>
-          <doclint>none</doclint>
-        </configuration>
       </plugin>
     </plugins>
   </build>

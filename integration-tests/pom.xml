@@ -16,7 +16,7 @@
 
   <properties>
     <!-- How many JVMs start clusters side by side: in general, and for tests with @QuietMachine. -->
-    <cluster.forks>4</cluster.forks>
+    <cluster.forks>5</cluster.forks>
     <quiet.forks>2</quiet.forks>
   </properties>
 
@@ -160,4 +160,44 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Only for the order of the build: tests here read the shaded jar, and those of the example measure times. -->
+      <id>ci</id>
+      <activation>
+        <property>
+          <name>rondo.ci</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.rondo</groupId>
+          <artifactId>rondo-client-shaded</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>dev.rondo</groupId>
+          <artifactId>rondo-example-etcd-3.4</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

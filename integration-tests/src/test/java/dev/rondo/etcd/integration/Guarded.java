@@ -49,11 +49,6 @@ public final class Guarded implements AutoCloseable {
         "an etcd outside a container");
   }
 
-  /** Returns the {@link #processes}, but in a brief run only the first. */
-  public static List<EtcdBackend> someProcesses() {
-    return Lengths.processes().stream().filter(EtcdBackend::isReal).toList();
-  }
-
   public static Guarded start(EtcdBackend backend) {
     return start(backend.cluster());
   }

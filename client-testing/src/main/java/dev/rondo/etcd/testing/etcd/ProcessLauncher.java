@@ -7,15 +7,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Runs a local executable. */
 final class ProcessLauncher implements Launcher {
+  /** Each is asked once, since that starts a process. */
+  private static final Map<Path, EtcdVersion> VERSIONS = new ConcurrentHashMap<>();
+
   private final Path etcd;
   private final EtcdVersion version;
 
   private ProcessLauncher(Path etcd) {
     this.etcd = etcd;
-    this.version = EtcdVersion.parse(Command.run(etcd.toString(), "--version"));
+    this.version =
+        VERSIONS.computeIfAbsent(
+            etcd, path -> EtcdVersion.parse(Command.run(path.toString(), "--version")));
   }
 
   static boolean isOnPath() {

@@ -323,7 +323,7 @@ class ClassPathTest {
 
   static JavaProgram.ProgramResult run(List<File> classPath, Class<?> program, String... arguments)
       throws Exception {
-    List<String> command = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1", "-cp"));
+    List<String> command = new ArrayList<>(List.of("-cp"));
     command.add(join(classPath) + File.pathSeparator + programs());
     command.add(program.getName());
     command.addAll(List.of(arguments));

@@ -226,7 +226,7 @@ class AuthTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Guarded#someProcesses")
+  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
   void callsWatchesAndLeasesSurviveARotationInEitherOrder(EtcdBackend backend, @TempDir Path folder)
       throws IOException {
     Path user = Files.writeString(folder.resolve("user"), ALICE + "\n");

@@ -114,7 +114,7 @@ class JwtTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Guarded#someProcesses")
+  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
   void callsAndWatchesWaitForTheNextTokenInAFile(EtcdBackend backend, @TempDir Path folder)
       throws IOException {
     var events = new CopyOnWriteArrayList<ConnectionEvent>();
@@ -192,7 +192,7 @@ class JwtTest {
   }
 
   @ParameterizedTest
-  @MethodSource(PROCESSES)
+  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
   void noWriteIsAppliedTwiceThoughTokensExpireAndConnectionsAreCut(EtcdBackend backend) {
     var logins = new Guarded.Logins();
     // the tokens expire so soon that they are rejected before the client renews them

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @QuietMachine
 @Timeout(120)
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
+@MethodSource("dev.rondo.etcd.integration.SingleMember#ofSome")
 class LoneMemberTest {
   private static final Duration BRIEF = Duration.ofSeconds(1);
   private static final Duration DEADLINE = Duration.ofSeconds(20);

@@ -92,7 +92,6 @@ class ReleasedProgramsTest {
     classPath.add(today + "/*");
 
     List<String> command = new ArrayList<>();
-    command.add("-XX:TieredStopAtLevel=1");
     command.add("-cp");
     command.add(String.join(File.pathSeparator, classPath));
     command.add("dev.rondo.etcd.examples." + program);

@@ -66,7 +66,6 @@ class CopiedProcessTest {
     var result =
         JavaProgram.run(
             List.of(
-                "-XX:TieredStopAtLevel=1",
                 "--add-opens=java.base/java.lang=ALL-UNNAMED",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
                 "-cp",

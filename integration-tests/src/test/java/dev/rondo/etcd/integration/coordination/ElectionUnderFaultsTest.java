@@ -90,7 +90,7 @@ class ElectionUnderFaultsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#backends")
+  @MethodSource("dev.rondo.etcd.integration.Lengths#processes")
   void oneLeaderWorksInEachTerm(EtcdBackend backend) throws IOException {
     List<Candidate> candidates = new ArrayList<>();
     try (var cluster = backend.cluster().members(3).start();

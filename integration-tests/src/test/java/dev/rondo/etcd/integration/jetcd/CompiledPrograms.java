@@ -53,10 +53,7 @@ public record CompiledPrograms(Path classes) {
 
   /** Returns the arguments of {@code java} that run a program on {@code jars}. */
   public List<String> command(List<File> jars, String program, List<String> arguments) {
-    return Stream.concat(
-            Stream.of("-XX:TieredStopAtLevel=1", "-cp", classPath(jars), program),
-            arguments.stream())
-        .toList();
+    return Stream.concat(Stream.of("-cp", classPath(jars), program), arguments.stream()).toList();
   }
 
   private String classPath(List<File> jars) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Cuts connections at random while writers are active. */
 @QuietMachine
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
+@MethodSource("dev.rondo.etcd.integration.Lengths#backends")
 @Timeout(300)
 class AtMostOnceTest {
   @Parameter EtcdBackend backend;

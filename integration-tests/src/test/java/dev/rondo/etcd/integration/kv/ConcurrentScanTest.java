@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Scans many keys while other clients write, add and delete keys. */
 @Timeout(120)
 @ParameterizedClass
-@MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
+@MethodSource("dev.rondo.etcd.integration.SingleMember#ofSome")
 class ConcurrentScanTest {
   private static final int MANY = 100_000;
   private static final int KEYS_IN_TXN = 100;

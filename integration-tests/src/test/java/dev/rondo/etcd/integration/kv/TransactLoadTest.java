@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that a burst of transactions slows down, and does not collapse. */
 @Timeout(180)
 @ParameterizedClass
-@MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
+@MethodSource("dev.rondo.etcd.integration.SingleMember#ofSome")
 class TransactLoadTest {
   private static final Duration LONG_WAIT = Duration.ofMinutes(2);
 

@@ -27,7 +27,6 @@ class CopiedSlotsTest extends OneMember {
         JavaProgram.run(
             List.of(
                 "--add-opens=java.base/java.lang=ALL-UNNAMED",
-                "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),
                 SameSeedProgram.class.getName(),

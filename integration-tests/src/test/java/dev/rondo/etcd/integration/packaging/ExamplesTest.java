@@ -43,7 +43,6 @@ class ExamplesTest {
     List<String> arguments =
         new ArrayList<>(
             List.of(
-                "-XX:TieredStopAtLevel=1",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
                 "-cp",
                 folder + File.pathSeparator + System.getProperty("java.class.path"),

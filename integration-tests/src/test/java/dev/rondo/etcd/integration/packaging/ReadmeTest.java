@@ -32,12 +32,7 @@ class ReadmeTest {
       String jars = QuickStartJvm.modules() + "/*"; // it has the same dependencies
       JavaProgram.ProgramResult result =
           JavaProgram.run(
-              List.of(
-                  "-XX:TieredStopAtLevel=1",
-                  "--enable-native-access=ALL-UNNAMED",
-                  "-cp",
-                  jars,
-                  source.toString()));
+              List.of("--enable-native-access=ALL-UNNAMED", "-cp", jars, source.toString()));
 
       assertThat(result.output().lines()).containsExactly("order 17 is paid");
       assertThat(result.code()).isZero();

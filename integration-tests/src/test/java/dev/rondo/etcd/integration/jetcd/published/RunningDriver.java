@@ -32,15 +32,7 @@ final class RunningDriver implements AutoCloseable {
     log = folder.resolve(name + ".log");
     String classPath = folder + File.pathSeparator + join(jars);
     process =
-        JavaProgram.prepare(
-                List.of(
-                    "-XX:TieredStopAtLevel=1",
-                    "-cp",
-                    classPath,
-                    "Driver",
-                    driver,
-                    endpoint,
-                    "/" + name))
+        JavaProgram.prepare(List.of("-cp", classPath, "Driver", driver, endpoint, "/" + name))
             .directory(folder.toFile())
             .redirectError(log.toFile())
             .start();
