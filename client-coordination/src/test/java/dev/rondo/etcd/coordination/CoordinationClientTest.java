@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests what needs no server. The tests of locks are integration tests. */
+/** Tests what needs no server. */
 class CoordinationClientTest {
   private final Connection connection =
       Connection.builder().endpoints("http://127.0.0.1:1").build();

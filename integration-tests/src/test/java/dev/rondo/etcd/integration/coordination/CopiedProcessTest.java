@@ -9,7 +9,6 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.Connection;
-import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.Counter;
 import dev.rondo.etcd.coordination.HeldLock;
@@ -18,8 +17,6 @@ import dev.rondo.etcd.integration.JavaProgram;
 import dev.rondo.etcd.integration.SingleMember;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.testing.CapturedLog;
-import dev.rondo.etcd.testing.RequestCounter;
-import dev.rondo.etcd.wire.LeaseGrpc;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -121,30 +118,6 @@ class CopiedProcessTest {
                     .singleElement()
                     .matches(kv -> kv.key().utf8().contains("of-the-copy")));
     assertThat(own.isHeld()).isFalse();
-  }
-
-  /** A key that is put again keeps its create revision, as one does that a restore brings back. */
-  @Test
-  void aKeyThatWasReleasedLongAgoIsNoSignOfACopy() {
-    var looks = RequestCounter.ofCalls(LeaseGrpc.getLeaseTimeToLiveMethod());
-    try (Etcd etcd =
-        Etcd.builder()
-            .endpoints(given.cluster().endpoints())
-            .grpc(GrpcTuning.builder().interceptor(looks).build())
-            .build()) {
-      Session session = etcd.coordination().session(ofSeconds(4));
-      HeldLock held = etcd.coordination().with(session).lock(name).acquire(PATIENCE);
-      String old = "old-" + given.kv().get(KeyRange.prefix(name)).kvs().get(0).key().utf8();
-      given.kv().put(old, "");
-      held.close();
-      looks.reset();
-      await().until(() -> looks.count() >= 3); // two have ended
-
-      given.kv().put(old, "", put -> put.lease(session.lease()));
-
-      await().until(() -> given.kv().get(old).isEmpty());
-      assertThat(session.isAlive()).isTrue();
-    }
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.rondo.etcd.integration.coordination;
 
-import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,10 +13,8 @@ import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.Election;
 import dev.rondo.etcd.coordination.Leadership;
 import dev.rondo.etcd.coordination.Session;
-import dev.rondo.etcd.integration.Figure;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.kv.Compare;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -62,12 +59,9 @@ class ElectionTest {
 
     first.proclaim("still first");
     assertThat(election.leader().map(ElectionTest::value)).contains("still first");
-    long start = System.nanoTime();
     first.close();
 
     assertThat(second.join().token()).isGreaterThan(first.token());
-    new Figure(given + ", next leader after a resignation", ofMillis(500))
-        .check(Duration.ofNanos(System.nanoTime() - start), Duration.ZERO);
     assertThat(election.leader().map(ElectionTest::value)).contains("second");
     second.join().close();
     await()

@@ -17,7 +17,6 @@ import dev.rondo.etcd.integration.LostResponses;
 import dev.rondo.etcd.integration.SingleMember;
 import dev.rondo.etcd.testing.CapturedLog;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -97,16 +96,6 @@ class RepeatedLeadershipTest {
         });
 
     assertThat(terms).hasSize(2);
-  }
-
-  @Test
-  void waitsLongerAfterEachFailure() {
-    long start = System.nanoTime();
-
-    lead(3, this::writeWithUnknownOutcome);
-
-    assertThat(Duration.ofNanos(System.nanoTime() - start))
-        .isGreaterThan(Duration.ofMillis(100 + 200 + 400));
   }
 
   @Test

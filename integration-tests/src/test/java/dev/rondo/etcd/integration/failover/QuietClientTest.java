@@ -7,7 +7,6 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.Figure;
 import dev.rondo.etcd.integration.QuietMachine;
-import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -33,15 +32,12 @@ class QuietClientTest {
 
   private final EtcdBackend backend;
   private final EtcdCluster cluster;
-  private final EtcdMember first; // the first stream of a client goes to this member
-  private final RecordedEvents heard = new RecordedEvents();
   private Etcd client;
   private Duration control;
 
   QuietClientTest(SharedCluster shared) {
     this.backend = shared.backend();
     this.cluster = shared.cluster();
-    this.first = cluster.member(0);
   }
 
   @BeforeEach
@@ -59,9 +55,8 @@ class QuietClientTest {
   }
 
   @AfterEach
-  void heal() {
+  void close() {
     client.close();
-    first.proxy().heal();
   }
 
   private static Duration timeOf(Runnable action) {
@@ -70,44 +65,15 @@ class QuietClientTest {
     return Duration.ofNanos(System.nanoTime() - start);
   }
 
-  private void check(String what, Duration goal, Duration measured) {
-    new Figure(backend + ", quiet client: " + what, goal).check(measured, control);
-  }
-
   @Test
   void aWatchIsCreatedThoughEveryConnectionWasForgottenOnTheWay() {
     cluster.members().stream().map(EtcdMember::proxy).forEach(TcpProxy::forget);
 
     Duration measured = timeOf(() -> client.kv().watchIterator(RANGE));
 
-    check("a watch over forgotten connections", Duration.ofMillis(3_500), measured);
-  }
-
-  @Test
-  void aWatchIsCreatedElsewhereWhereTheFirstMemberIsSilent() {
-    first.proxy().blackhole();
-
-    Duration measured = timeOf(() -> client.kv().watchIterator(RANGE));
-
-    check("a watch beside an unresponsive member", Duration.ofMillis(1_100), measured);
-  }
-
-  @Test
-  void theNextEventComesThoughTheMemberOfTheWatchFellSilent() {
-    client.kv().watch(RANGE, options -> {}, heard);
-    // only the watch stream
-    await().until(() -> client.connection().endpoints().get(0).inFlight() == 1);
-    first.proxy().blackhole();
-
-    Duration measured =
-        timeOf(
-            () -> {
-              try (Etcd writer = Etcd.builder().endpoints(cluster.member(1).endpoint()).build()) {
-                writer.kv().put("quiet/a", "b");
-              }
-              heard.awaitChanges(1);
-            });
-
-    check("the next event with an unresponsive member", Duration.ofMillis(2_600), measured);
+    new Figure(
+            backend + ", quiet client: a watch over forgotten connections",
+            Duration.ofMillis(3_500))
+        .check(measured, control);
   }
 }

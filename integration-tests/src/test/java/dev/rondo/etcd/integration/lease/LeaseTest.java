@@ -5,7 +5,6 @@ import static java.time.Duration.ofSeconds;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.Bytes;
@@ -14,7 +13,6 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.Connection;
-import dev.rondo.etcd.integration.Figure;
 import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
@@ -25,7 +23,6 @@ import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.lease.LeaseGrant;
 import dev.rondo.etcd.lease.LeaseLoss;
 import dev.rondo.etcd.lease.LeaseState;
-import dev.rondo.etcd.lease.LeaseStatus;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
@@ -37,6 +34,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -192,22 +190,6 @@ class LeaseTest {
 
   @ParameterizedTest
   @MethodSource("backends")
-  void aHolderWhoIsCutOffHearsOfItWhileTheLeaseStillLives(EtcdBackend backend) {
-    try (var cluster = backend.cluster().proxied().start();
-        var connection = connect(cluster);
-        var past = Connection.builder().endpoints(cluster.member(0).directEndpoint()).build()) {
-      var lease = LeaseClient.over(connection).keep(ofSeconds(6));
-      var seenByOthers = new CompletableFuture<List<LeaseId>>();
-      lease.onNearExpiry(ofSeconds(2), () -> seenByOthers.complete(LeaseClient.over(past).list()));
-
-      cluster.member(0).proxy().blackhole();
-
-      assertThat(seenByOthers).succeedsWithin(PATIENCE).asInstanceOf(LIST).contains(lease.id());
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("backends")
   void l4_l11_nothingIsGrantedOrRenewedOnceTheConnectionIsClosed(EtcdBackend backend) {
     try (var cluster = backend.cluster().start()) {
       var connection = connect(cluster);
@@ -226,13 +208,12 @@ class LeaseTest {
     }
   }
 
-  @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#backends")
-  void l5_renewalsGoOnWhateverListenersDo(EtcdBackend backend) throws InterruptedException {
-    try (var cluster = backend.cluster().proxied().start();
+  @Test
+  void l5_renewalsGoOnWhateverListenersDo() throws InterruptedException {
+    try (var cluster = EtcdBackend.any().cluster().proxied().start();
         var connection = connect(cluster)) {
       var leases = LeaseClient.over(connection);
-      var lease = leases.keep(ofSeconds(2));
+      var lease = leases.keep(ofSeconds(9)); // at risk with three seconds left to reconnect
       var blocked = new CountDownLatch(1);
       var release = new CountDownLatch(1);
       lease.onStateChange(
@@ -244,7 +225,7 @@ class LeaseTest {
       blocked.await();
       cluster.member(0).proxy().heal();
 
-      await().during(ofSeconds(4)).until(() -> leases.timeToLive(lease.id()).isPresent());
+      await().during(ofSeconds(10)).until(() -> leases.timeToLive(lease.id()).isPresent());
 
       release.countDown();
       lease.close();
@@ -256,44 +237,6 @@ class LeaseTest {
       latch.await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#backends")
-  void l7_aLeaseWhoseFirstRenewalIsNeverAnsweredIsAtRiskInTime(EtcdBackend backend) {
-    try (var cluster = backend.cluster().proxied().start();
-        var connection = connect(cluster)) {
-      var told = new CopyOnWriteArrayList<LeaseStatus>();
-      var lease = LeaseClient.over(connection).keep(ofSeconds(3));
-      lease.onStateChange(told::add);
-
-      cluster.member(0).proxy().blackhole();
-      await().until(() -> lease.status().state() == LeaseState.EXPIRED_UNCONFIRMED);
-
-      assertThat(told).extracting(LeaseStatus::state).startsWith(LeaseState.AT_RISK);
-      assertThat(told.get(0).remaining()).isBetween(Duration.ZERO, ofSeconds(1));
-      assertThat(lease.status().reason()).as("why it is not renewed").isPresent();
-      assertThat(lease.whenLost()).isNotDone();
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#backends")
-  void aLostLeaseIsToldWithinItsTimeToLive(EtcdBackend backend) {
-    try (var cluster = backend.cluster().start();
-        var connection = connect(cluster)) {
-      var leases = LeaseClient.over(connection);
-      var ttl = ofSeconds(3);
-      var kept = IntStream.range(0, 50).mapToObj(i -> leases.keep(ttl)).toList();
-      var start = System.nanoTime();
-      kept.forEach(lease -> leases.revoke(lease.id()));
-
-      var losses = kept.stream().map(KeptLease::whenLost).toArray(CompletableFuture[]::new);
-      CompletableFuture.allOf(losses).orTimeout(PATIENCE.toSeconds(), SECONDS).join();
-
-      new Figure(backend + ": 50 revoked leases of 3 s reported as lost", ttl.plusSeconds(1))
-          .check(Duration.ofNanos(System.nanoTime() - start), Duration.ZERO);
     }
   }
 

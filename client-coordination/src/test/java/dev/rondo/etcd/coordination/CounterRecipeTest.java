@@ -1,0 +1,43 @@
+package dev.rondo.etcd.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Tests on simulated time that a counter counts each addition once. */
+class CounterRecipeTest extends TwoProcesses {
+  @Test
+  void exactlyOnceAdditionsOfTwoProcessesCountOnceThoughTheLeaderIsKilledBetweenThem() {
+    List<CompletableFuture<Long>> sums = new ArrayList<>();
+    for (CoordinationClient client : List.of(first, second)) {
+      Counter counter = client.with(call -> call.exactlyOnce(true)).counter("a");
+      Stream.generate(() -> counter.addAsync(1)).limit(20).forEach(sums::add);
+    }
+
+    cluster.runUntil("one is counted", () -> sums.stream().anyMatch(CompletableFuture::isDone));
+    cluster.leader().kill();
+
+    assertThat(sums.stream().map(cluster::await))
+        .containsExactlyInAnyOrderElementsOf(LongStream.rangeClosed(1, 40).boxed().toList());
+    assertThat(first.counter("a").get()).isEqualTo(40);
+  }
+
+  @Test
+  void processesThatTakeBlocksGetNoNumberTwice() {
+    Counter one = first.counter("a");
+    Counter other = second.counter("a");
+
+    List<Long> numbers =
+        Stream.generate(() -> List.of(one.next(4), other.next(4)))
+            .limit(10)
+            .flatMap(List::stream)
+            .toList();
+
+    assertThat(numbers).doesNotHaveDuplicates();
+  }
+}

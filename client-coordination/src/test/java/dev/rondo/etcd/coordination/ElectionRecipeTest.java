@@ -1,0 +1,84 @@
+package dev.rondo.etcd.coordination;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.testing.CapturedLog;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Tests on simulated time how soon one leader follows another. */
+class ElectionRecipeTest extends TwoProcesses {
+  private CompletableFuture<Leadership> secondStands() {
+    CompletableFuture<Leadership> campaign = second.election("a").campaignAsync("second", FOREVER);
+    cluster.advance(MOMENT);
+    return campaign;
+  }
+
+  @Test
+  void theNextCandidateLeadsAMomentAfterAResignation() {
+    Leadership leadership = first.election("a").campaign("first", FOREVER);
+    CompletableFuture<Leadership> next = secondStands();
+    assertThat(next).isNotDone();
+
+    Duration took =
+        cluster.time(
+            () -> {
+              leadership.close();
+              cluster.await(next);
+            });
+
+    assertThat(took).isLessThan(MOMENT);
+    assertThat(next.join().token()).isGreaterThan(leadership.token());
+  }
+
+  @Test
+  void theNextCandidateLeadsWithinTheTimeToLiveOfALeaderThatIsCutOff() {
+    List<String> seen = new ArrayList<>();
+    Leadership leadership = first.election("a").campaign("first", FOREVER);
+    second.election("a").observe(leader -> seen.add(leader.orElseThrow().value().utf8()));
+    CompletableFuture<Leadership> next = secondStands();
+
+    cutOffFirst();
+    Duration took = cluster.runUntil("the next one leads", next::isDone);
+    boolean areTwo = leadership.isHeld();
+    cluster.advance(MOMENT);
+
+    assertThat(took).isCloseTo(TTL, ofSeconds(1));
+    assertThat(areTwo).isFalse();
+    assertThat(seen).containsExactly("first", "second");
+  }
+
+  @Test
+  @ExtendWith(CapturedLog.class)
+  void aCandidateWaitsTwiceAsLongAfterEachFailureButNoLongerThanFiveSeconds() {
+    List<Integer> waits = List.of(100, 200, 400, 800, 1_600, 3_200, 5_000, 5_000);
+    List<Duration> terms = new ArrayList<>();
+
+    first
+        .election("a")
+        .leadRepeatedly(
+            "first",
+            leadership -> {
+              terms.add(cluster.now());
+              if (terms.size() <= waits.size()) {
+                throw EtcdException.of(
+                    Code.UNAVAILABLE, WriteOutcome.UNKNOWN, "put", "no response", null);
+              }
+            });
+
+    assertThat(terms).hasSize(waits.size() + 1);
+    for (int i = 0; i < waits.size(); i++) {
+      Duration wait = ofMillis(waits.get(i));
+      assertThat(terms.get(i + 1).minus(terms.get(i))).isBetween(wait, wait.plus(MOMENT));
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package dev.rondo.etcd.coordination;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.SimulatedProcess;
+import dev.rondo.etcd.simulation.network.NetworkLink;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+
+/** Two processes that coordinate through a simulated cluster. The first can have faults. */
+abstract class TwoProcesses {
+  /** Some round trips, each with a commit. */
+  static final Duration MOMENT = ofMillis(100);
+
+  /** Of the session that the recipes of a client share. */
+  static final Duration TTL = ofSeconds(10);
+
+  static final Duration FOREVER = ofMinutes(5);
+
+  final SimulatedCluster cluster = new SimulatedCluster(1);
+  final SimulatedProcess process = cluster.newProcess();
+  final CoordinationClient first =
+      CoordinationClient.over(cluster.connect(process, Connection.builder()));
+  final CoordinationClient second = CoordinationClient.over(cluster.connect());
+  final KvClient kv = KvClient.over(cluster.connect());
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  void cutOffFirst() {
+    process.links().forEach(NetworkLink::block);
+  }
+
+  /** Returns an attempt once it stands in the queue. */
+  CompletableFuture<HeldLock> queueFor(Lock lock) {
+    CompletableFuture<HeldLock> attempt = lock.acquireAsync(FOREVER);
+    cluster.advance(MOMENT);
+    return attempt;
+  }
+}

@@ -1,0 +1,139 @@
+package dev.rondo.etcd.kv;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.kv.watch.WatchEvent;
+import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.SimulatedProcess;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tests on simulated time how soon a client leaves a silent member, and that it leaves no other.
+ */
+class FailoverTimingTest {
+  private static final KeyRange RANGE = KeyRange.prefix("quiet/");
+
+  private final List<ConnectionEvent> events = new ArrayList<>();
+  private final SimulatedCluster cluster = new SimulatedCluster(1);
+  private final SimulatedProcess process = cluster.newProcess();
+  private final Connection connection =
+      cluster.connect(process, Connection.builder().listener(events::add));
+  private final KvClient kv = KvClient.over(connection);
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  /** Reads ten times a second, and returns how long each read took. */
+  private List<Duration> readFor(Duration time) {
+    List<Duration> took = new ArrayList<>();
+    Duration end = cluster.now().plus(time);
+    while (cluster.now().compareTo(end) < 0) {
+      took.add(cluster.time(() -> kv.get("key")));
+      cluster.advance(ofMillis(100));
+    }
+    return took;
+  }
+
+  private List<String> dropped() {
+    return events.stream()
+        .filter(ConnectionEvent.Disconnected.class::isInstance)
+        .map(event -> ((ConnectionEvent.Disconnected) event).endpoint().toString())
+        .distinct()
+        .toList();
+  }
+
+  @Test
+  void aFrozenFollowerDelaysOneReadAndIsTheOnlyEndpointThatIsDropped() {
+    SimulatedMember follower = cluster.followers().get(0);
+
+    follower.freeze();
+    List<Duration> took = readFor(ofSeconds(30));
+
+    assertThat(took)
+        .filteredOn(read -> read.toMillis() > 50)
+        .singleElement()
+        .satisfies(read -> assertThat(read).isBetween(ofMillis(100), ofMillis(550)));
+    assertThat(dropped()).containsExactly(follower.endpoint());
+  }
+
+  @Test
+  void aMemberThatIsIsolatedFromItsPeersIsNotDropped() {
+    cluster.followers().get(0).isolate();
+
+    List<Duration> took = readFor(ofSeconds(30));
+
+    assertThat(Collections.max(took)).isLessThan(ofMillis(1_200));
+    assertThat(dropped()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {50, 150, 700, 5_000})
+  void aPauseOfTheClientDropsNoEndpoint(int millis) {
+    CompletableFuture<?> read = kv.async().get("key");
+
+    process.pause();
+    cluster.advance(ofMillis(millis));
+    process.resume();
+    cluster.await(read);
+    readFor(ofSeconds(5));
+
+    assertThat(dropped()).isEmpty();
+  }
+
+  @Test
+  void aMemberIsUsedAgainSoonHoweverLongItWasDown() {
+    SimulatedMember follower = cluster.followers().get(0);
+    follower.kill();
+    cluster.advance(ofMinutes(10));
+    events.clear();
+
+    follower.heal();
+    Duration took =
+        cluster.runUntil(
+            "it is connected",
+            () -> events.stream().anyMatch(ConnectionEvent.Connected.class::isInstance));
+
+    assertThat(took).isLessThan(ofSeconds(1));
+  }
+
+  @Test
+  void aWatchIsCreatedElsewhereWhereTheFirstMemberIsSilent() {
+    process.links().get(0).block();
+
+    Duration took = cluster.time(() -> kv.watch(RANGE, batch -> {}));
+
+    assertThat(took).isBetween(ofMillis(100), ofMillis(1_100));
+  }
+
+  @Test
+  void theNextEventComesThoughTheMemberOfAQuietWatchFellSilent() {
+    KvClient writer = KvClient.over(cluster.connect());
+    List<WatchEvent> heard = new ArrayList<>();
+    kv.watch(RANGE, batch -> heard.addAll(batch.events()));
+
+    cluster.members().stream()
+        .filter(member -> !member.watchedKeys().isEmpty())
+        .forEach(member -> process.link(member).block());
+    writer.put("quiet/a", "b");
+    Duration took = cluster.runUntil("the event has come", () -> !heard.isEmpty());
+
+    assertThat(took).isBetween(ofMillis(100), ofMillis(2_600));
+  }
+}

@@ -1,0 +1,123 @@
+package dev.rondo.etcd.lease;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.SimulatedProcess;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.simulation.network.NetworkLink;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests on simulated time when a holder hears what has become of its lease. */
+class LeaseTimingTest {
+  /** The longest round trip, with the time that a listener takes to be called. */
+  private static final Duration ROUND_TRIP = ofMillis(20);
+
+  private static final Duration TTL = ofSeconds(6);
+
+  private final SimulatedCluster cluster = new SimulatedCluster(1);
+  private final SimulatedProcess process = cluster.newProcess();
+  private final LeaseClient leases =
+      LeaseClient.over(cluster.connect(process, Connection.builder()));
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void l7_withoutARenewalALeaseIsAtRiskAfterTwoThirdsOfItsTimeAndUnconfirmedAfterAll() {
+    Duration start = cluster.now();
+    KeptLease lease = leases.keep(TTL);
+    Map<LeaseState, Duration> told = new LinkedHashMap<>();
+    lease.onStateChange(status -> told.put(status.state(), cluster.now().minus(start)));
+
+    process.links().forEach(NetworkLink::block);
+    cluster.advance(ofMinutes(1));
+
+    assertThat(told.keySet()).containsExactly(LeaseState.AT_RISK, LeaseState.EXPIRED_UNCONFIRMED);
+    assertThat(told.get(LeaseState.AT_RISK)).isCloseTo(ofSeconds(4), ROUND_TRIP);
+    assertThat(told.get(LeaseState.EXPIRED_UNCONFIRMED)).isCloseTo(TTL, ROUND_TRIP);
+    assertThat(lease.status().reason()).as("why it is not renewed").isPresent();
+    assertThat(lease.whenLost()).isNotDone();
+  }
+
+  @Test
+  void aHolderWhoIsCutOffHearsOfItAsLongBeforeTheEndAsItHasAsked() {
+    KeptLease lease = leases.keep(TTL);
+    CompletableFuture<Void> warned = new CompletableFuture<>();
+    lease.onNearExpiry(ofSeconds(2), () -> warned.complete(null));
+
+    process.links().forEach(NetworkLink::block);
+    Duration untilWarned = cluster.runUntil("the holder is warned", warned::isDone);
+    Duration left =
+        cluster.runUntil("the lease is gone", () -> cluster.consensus().leaseIds().isEmpty());
+
+    assertThat(untilWarned).isCloseTo(ofSeconds(4), ROUND_TRIP);
+    assertThat(left).isGreaterThanOrEqualTo(ofSeconds(2));
+  }
+
+  @Test
+  void leasesThatOthersRevokeAreLostWithTheirNextRenewal() {
+    LeaseClient others = LeaseClient.over(cluster.connect());
+    List<KeptLease> kept = Stream.generate(() -> leases.keep(TTL)).limit(50).toList();
+
+    kept.forEach(lease -> others.revoke(lease.id()));
+    Duration took =
+        cluster.runUntil(
+            "all are lost", () -> kept.stream().allMatch(lease -> lease.whenLost().isDone()));
+
+    assertThat(took).as("before they would be at risk").isLessThan(ofSeconds(4));
+  }
+
+  /** What can go wrong with one member, or with the way to it. */
+  enum MemberMishap {
+    KILLED,
+    FROZEN,
+    ISOLATED,
+    UNREACHABLE
+  }
+
+  static Stream<Arguments> mishaps() {
+    return Stream.of(MemberMishap.values())
+        .flatMap(mishap -> IntStream.range(0, 3).mapToObj(member -> Arguments.of(mishap, member)));
+  }
+
+  @ParameterizedTest(name = "member {1} is {0}")
+  @MethodSource("mishaps")
+  void noLeaseIsAtRiskWhicheverMemberFails(MemberMishap mishap, int index) {
+    List<LeaseState> changes = new ArrayList<>();
+    for (int i = 0; i < 30; i++) { // the fault meets them at all times between two renewals
+      leases.keep(ofSeconds(30)).onStateChange(status -> changes.add(status.state()));
+      cluster.advance(ofMillis(500));
+    }
+
+    SimulatedMember member = cluster.members().get(index);
+    switch (mishap) {
+      case KILLED -> member.kill();
+      case FROZEN -> member.freeze();
+      case ISOLATED -> member.isolate();
+      case UNREACHABLE -> process.link(member).block();
+    }
+    cluster.advance(ofMinutes(1));
+
+    assertThat(changes).isEmpty();
+    assertThat(cluster.consensus().leaseIds()).hasSize(30);
+  }
+}
