@@ -22,6 +22,7 @@ import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.ScriptedCall;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.SystemTexts;
 import dev.rondo.etcd.wire.AuthGrpc;
 import dev.rondo.etcd.wire.AuthenticateRequest;
 import dev.rondo.etcd.wire.AuthenticateResponse;
@@ -326,7 +327,7 @@ class LoggedInCallsTest {
     assertThat(failure.code()).isEqualTo(Code.UNAVAILABLE);
     assertThat(failure)
         .hasMessageStartingWith("get: no endpoint could be reached within PT0.3S")
-        .hasMessageContaining("Connection refused");
+        .hasMessageContaining(SystemTexts.CONNECTION_REFUSED);
   }
 
   @Test

@@ -16,6 +16,7 @@ import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.DnsRecords;
 import dev.rondo.etcd.testing.DnsServer;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.SystemTexts;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
@@ -69,7 +70,10 @@ class OutageTest {
           .isInstanceOfSatisfying(
               EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.UNAVAILABLE))
           .hasMessageStartingWith(
-              "get: no endpoint could be reached: " + server.endpoint() + ": Connection refused");
+              "get: no endpoint could be reached: "
+                  + server.endpoint()
+                  + ": "
+                  + SystemTexts.CONNECTION_REFUSED);
       server.restart();
       get(connection, call -> {});
     }
@@ -91,7 +95,11 @@ class OutageTest {
         .hasSize(2)
         .first()
         .asString()
-        .contains("no endpoint can be reached: " + server.endpoint() + ": Connection refused");
+        .contains(
+            "no endpoint can be reached: "
+                + server.endpoint()
+                + ": "
+                + SystemTexts.CONNECTION_REFUSED);
   }
 
   @Test

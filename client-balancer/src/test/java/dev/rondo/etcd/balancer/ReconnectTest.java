@@ -17,7 +17,9 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.testing.HostileServer;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.SystemTexts;
 import dev.rondo.etcd.testing.TcpProxy;
+import dev.rondo.etcd.testing.Timed;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
@@ -107,7 +109,7 @@ class ReconnectTest {
         Connection connection = connect("http://127.0.0.1:" + bridge.port())) {
       for (int i = 0; i < 2; i++) {
         bridge.refuse();
-        await().until(() -> reason(connection).startsWith("Connection refused"));
+        await().until(() -> reason(connection).startsWith(SystemTexts.CONNECTION_REFUSED));
         bridge.heal();
         await().until(() -> reason(connection).contains("it may expect https"));
       }
@@ -116,7 +118,7 @@ class ReconnectTest {
       bridge.retarget("127.0.0.1", server.port());
       connection.awaitReady(Duration.ofSeconds(10));
       bridge.refuse();
-      await().until(() -> reason(connection).startsWith("Connection refused"));
+      await().until(() -> reason(connection).startsWith(SystemTexts.CONNECTION_REFUSED));
 
       await().until(() -> events.size() >= 4);
       assertThat(events)
@@ -191,15 +193,23 @@ class ReconnectTest {
 
   @Test
   void buildingNeverWaits() {
-    long start = System.nanoTime();
-    try (Connection connection = connect("http://192.0.2.1:2379", "http://127.0.0.1:1")) {
-      long built = System.nanoTime() - start;
+    try (HostileServer silent = HostileServer.silent();
+        ScriptedServer stopped = ScriptedServer.start()) {
+      stopped.stop();
+      long start = System.nanoTime();
+      try (Connection connection = connect(silent.endpoint(), stopped.endpoint())) {
+        Duration built = Duration.ofNanos(System.nanoTime() - start);
 
-      assertThat(Duration.ofNanos(built)).isLessThan(Duration.ofSeconds(2));
-      assertThatThrownBy(() -> connection.awaitReady(Duration.ofMillis(200)))
-          .isInstanceOf(EtcdException.class)
-          .hasMessageContaining("http://192.0.2.1:2379: ")
-          .hasMessageContaining("http://127.0.0.1:1: Connection refused");
+        Timed.check(() -> assertThat(built).isLessThan(Duration.ofSeconds(2)));
+        await()
+            .untilAsserted(
+                () ->
+                    assertThatThrownBy(() -> connection.awaitReady(Duration.ofMillis(200)))
+                        .isInstanceOf(EtcdException.class)
+                        .hasMessageContaining(silent.endpoint() + ": ")
+                        .hasMessageContaining(
+                            stopped.endpoint() + ": " + SystemTexts.CONNECTION_REFUSED));
+      }
     }
   }
 

@@ -20,6 +20,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.SystemTexts;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
 import dev.rondo.etcd.wire.LeaseGrantResponse;
@@ -424,7 +425,7 @@ class RetryTest {
     assertThatThrownBy(() -> put(Calls.over(connection).at(second)))
         .isInstanceOfSatisfying(
             EtcdException.class, e -> assertThat(e.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED))
-        .hasMessageContaining("Connection refused")
+        .hasMessageContaining(SystemTexts.CONNECTION_REFUSED)
         .hasMessageContaining("endpoint " + second);
   }
 
@@ -483,7 +484,8 @@ class RetryTest {
     assertThat(thrown.code()).isEqualTo(Code.UNAVAILABLE);
     assertThat(thrown.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
     for (ScriptedServer server : servers) {
-      assertThat(thrown).hasMessageContaining(server.endpoint() + ": Connection refused");
+      assertThat(thrown)
+          .hasMessageContaining(server.endpoint() + ": " + SystemTexts.CONNECTION_REFUSED);
     }
   }
 

@@ -93,6 +93,7 @@ public final class Command {
       try {
         var builder = new ProcessBuilder(command).redirectError(complaints.toFile());
         builder.environment().put("ETCDCTL_API", "3");
+        builder.environment().put("LANGUAGE", "en"); // its output is read
         var process = builder.start();
         try {
           destroyLate(process);

@@ -61,6 +61,8 @@ public final class DnsServer implements AutoCloseable {
       Files.writeString(log, Files.exists(log) ? Files.readString(log).replace(READY, "") : "");
       process =
           new ProcessBuilder(
+                  "env",
+                  "LANGUAGE=en", // its log is read
                   dnsmasq(),
                   "--keep-in-foreground",
                   "--conf-file=" + config,

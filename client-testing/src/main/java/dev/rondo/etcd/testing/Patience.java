@@ -11,7 +11,7 @@ import org.junit.platform.launcher.LauncherSessionListener;
  */
 public final class Patience {
   /**
-   * Enough for a busy machine, and well below the minute after which locks expire and idle
+   * Enough for a busy machine, and well below the minute after which unused slots expire and idle
    * connections are probed: those must not pass for what a test waits for.
    */
   public static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.SystemTexts;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -57,7 +58,7 @@ class CompanionClusterBuilderTest {
 
       assertThatThrownBy(
               () -> builder.member(0, member -> member.listen("127.0.0.1", port)).start())
-          .hasMessage("cannot listen on 127.0.0.1:" + port + ": Address already in use");
+          .hasMessage("cannot listen on 127.0.0.1:" + port + ": " + SystemTexts.ADDRESS_IN_USE);
     }
   }
 

@@ -67,7 +67,7 @@ class HostileClientsTest {
     try {
       socket.getOutputStream().write(garbage);
     } catch (SocketException e) {
-      assertThat(e).hasMessageMatching("(?i)connection reset.*|broken pipe.*");
+      assertThat(socket.isClosed()).as("the server has hung up, not this test: %s", e).isFalse();
     }
 
     awaitEnd(socket);

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.testing.ServerLoops;
+import dev.rondo.etcd.testing.SystemTexts;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.PutResponse;
@@ -239,8 +240,8 @@ class MemberServerTest {
       assertThatThrownBy(() -> new MemberServer(taken, Optional.empty(), loops, Runnable::run))
           .isInstanceOf(IllegalStateException.class)
           .hasMessage(
-              "cannot listen on localhost:%d: Address already in use"
-                  .formatted(other.getLocalPort()));
+              "cannot listen on localhost:%d: %s"
+                  .formatted(other.getLocalPort(), SystemTexts.ADDRESS_IN_USE));
     } finally {
       loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).sync();
     }

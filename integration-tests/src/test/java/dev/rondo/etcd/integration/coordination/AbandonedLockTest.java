@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests locks whose holder or contender gives up, or is cut off. */
 class AbandonedLockTest {
-  /** Longer than a test waits, and shorter than the lease of a lock. */
+  /** Longer than a test waits, so that its end cannot pass for what the test waits for. */
   private static final Duration LONG = ofSeconds(50);
 
   private static Code code(Runnable call) {

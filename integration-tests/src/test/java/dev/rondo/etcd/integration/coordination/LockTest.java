@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass
 @MethodSource("dev.rondo.etcd.integration.SharedCluster#ofThree")
 class LockTest {
-  /** Longer than a test waits, and shorter than the lease of a lock. */
+  /** Longer than a test waits, so that its end cannot pass for what the test waits for. */
   private static final Duration LONG = ofSeconds(50);
 
   @Parameter SharedCluster given;

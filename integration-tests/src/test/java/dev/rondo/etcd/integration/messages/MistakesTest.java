@@ -17,6 +17,7 @@ import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.testing.CertificateFiles;
+import dev.rondo.etcd.testing.SystemTexts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -391,7 +392,12 @@ class MistakesTest {
           assertThat(String.valueOf(thrown))
               .as(name)
               .hasLineCount(1)
-              .contains(texts)
+              .contains(
+                  Stream.of(texts)
+                      .map(
+                          text ->
+                              text.replace("Connection refused", SystemTexts.CONNECTION_REFUSED))
+                      .toList())
               .doesNotContain(Guarded.ALICE_PASSWORD, Guarded.ROOT_PASSWORD, "paid");
           if (thrown instanceof EtcdException) {
             assertThat(texts[0]).matches(TroubleshootingPage::explains, "on the page");

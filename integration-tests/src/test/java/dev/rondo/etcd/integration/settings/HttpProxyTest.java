@@ -17,6 +17,7 @@ import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.Polling;
 import dev.rondo.etcd.testing.Ports;
+import dev.rondo.etcd.testing.SystemTexts;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.io.IOException;
@@ -144,7 +145,7 @@ class HttpProxyTest {
     return Stream.of(
         arguments(proxied(plain).httpProxy(proxy), "status 407; check user and password"),
         arguments(proxied(plain).httpProxy("bo:sesame@" + proxy), "check user and password"),
-        arguments(proxied(plain).httpProxy(closed), "Connection refused"),
+        arguments(proxied(plain).httpProxy(closed), SystemTexts.CONNECTION_REFUSED),
         arguments(proxied(proxy), "status 403; the proxy must allow CONNECT to port " + proxyPort),
         arguments(proxied(closed), "can reach the endpoint"),
         arguments(proxied(secure), "unable to find valid certification path"),
