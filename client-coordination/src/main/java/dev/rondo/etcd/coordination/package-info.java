@@ -4,6 +4,10 @@
  *
  * <p>Locks, semaphores and elections are queues of keys, which {@code Contender} joins and waits
  * in.
+ *
+ * <p>{@code QueueRole} says for which older keys it waits, {@code QueueKey} removes its key
+ * whatever happens, and {@code LeftoverKeys} finds those of a restore or a copy. {@code Delivery}
+ * hands results to the application, or releases them if that has given up.
  */
 @NullMarked
 package dev.rondo.etcd.coordination;

@@ -93,10 +93,10 @@ final class Application {
   /** Repeats {@code step}, with a pause after it has run its argument, while the workloads run. */
   void repeat(Consumer<Runnable> step) {
     actors++;
-    repeat(step, loop.millis(500, 5_000).toMillis());
+    repeat(step, (double) loop.millis(500, 5_000).toMillis());
   }
 
-  private void repeat(Consumer<Runnable> step, long longestPause) {
+  private void repeat(Consumer<Runnable> step, double longestPause) {
     process.after(
         loop.millis(1, longestPause),
         () -> {

@@ -88,7 +88,7 @@ final class FaultDraw {
   void schedule(Duration length) {
     Application image = twin;
     if (image != null) {
-      lane.after(loop.millis(1, length.toMillis()), image.process::resume);
+      lane.after(loop.millis(1, (double) length.toMillis()), image.process::resume);
     }
     List<Runnable> kinds =
         List.of(

@@ -17,8 +17,18 @@ import org.jspecify.annotations.Nullable;
  * The future that the caller of a unary call holds. If the caller cancels or completes it, the
  * attempt in flight is cancelled.
  *
- * <p>The first attempt is made directly, so that most calls do not pay for retries. A {@link
- * RetrySequence} takes over only if that attempt fails.
+ * <p>The path of a call is this file, from top to bottom:
+ *
+ * <ol>
+ *   <li>{@link #start} counts it as in flight, unless the connection is closing.
+ *   <li>{@link #attempt} waits for a token if one is needed ({@link AuthenticatedSender}), and
+ *       sends the request ({@link AttemptSender}) to the endpoint that the picker chooses.
+ *   <li>{@link #ended} gets the response, or an {@link AttemptFailure}.
+ *   <li>{@link #retryOrEnd} lets a {@link RetrySequence} make further attempts, if the {@link
+ *       RetryRules} allow them. So most calls do not pay for retries.
+ *   <li>{@link #lastAttemptEnded} converts the response, or has {@link CallFailure} describe what
+ *       went wrong.
+ * </ol>
  */
 final class UnaryCall<Q, R, T> extends OperationFuture<T> implements AttemptCallback<R> {
   private final GrpcCalls calls;

@@ -6,6 +6,22 @@
  * dev.rondo.etcd.balancer.channel.EndpointBalancer} has an {@link
  * dev.rondo.etcd.balancer.channel.EndpointConnector} for each endpoint, which keeps it connected,
  * and publishes a new picker whenever one of them changes.
+ *
+ * <ul>
+ *   <li>Why was an endpoint dropped? Its {@code ConnectorPhase} changes in {@code
+ *       EndpointConnector}, for a {@code ConnectFailure}. {@code FailureKind} has the advice, which
+ *       {@code MistakesTest} prints.
+ *   <li>Which cluster is used? {@code ClusterAdmission}, {@code ClusterVote}, {@code KnownCluster};
+ *       see {@code docs/decisions/choosing-the-cluster.md}.
+ *   <li>Which member leads? {@code LeaderTracker}, {@code LeaderProber}; see {@code
+ *       docs/decisions/leader-first.md}.
+ *   <li>A new setting of the connection goes from {@code ConnectionBuilder} into {@code
+ *       ConnectionSettings}. {@code EndpointText}, {@code Endpoints} and {@code FileText} read
+ *       settings as people write them.
+ *   <li>What carries the calls? A {@code Transport}, through {@code HttpProxy} and {@code
+ *       ProxyHandshake} if there is a proxy. {@code ChannelKeeper} replaces a channel that gRPC has
+ *       given up.
+ * </ul>
  */
 @NullMarked
 package dev.rondo.etcd.balancer.channel;

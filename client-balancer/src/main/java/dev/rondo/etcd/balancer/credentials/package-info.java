@@ -3,6 +3,9 @@
  * credentials that all endpoints share. Not for users.
  *
  * <p>Start with {@link dev.rondo.etcd.balancer.credentials.CredentialBundle}.
+ *
+ * <p>{@code CertificateFile} and {@code IdentityFiles} read files as people write them; see {@code
+ * docs/decisions/settings-as-written.md}.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.credentials;

@@ -3,6 +3,9 @@
  * for users.
  *
  * <p>Start with {@link dev.rondo.etcd.balancer.discovery.Discovery}.
+ *
+ * <p>It asks {@code SrvLookup} and {@code MemberLookup}; see {@code
+ * docs/decisions/finding-endpoints.md}.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.discovery;

@@ -1,7 +1,5 @@
 package dev.rondo.etcd.balancer.probe;
 
-import dev.rondo.etcd.balancer.transport.AttemptStream;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
@@ -13,6 +11,7 @@ import dev.rondo.etcd.balancer.liveness.PendingWrite;
 import dev.rondo.etcd.balancer.liveness.RequestThroughput;
 import dev.rondo.etcd.balancer.liveness.SlowReadThreshold;
 import dev.rondo.etcd.balancer.liveness.TickClock;
+import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.NettyView;

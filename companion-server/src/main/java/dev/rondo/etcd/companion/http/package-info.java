@@ -5,6 +5,8 @@
  * <p>Start at {@link dev.rondo.etcd.companion.http.HttpApi}. {@code Http1Connection} and {@code
  * Http2Streams} read requests and write responses; nothing else depends on the version of HTTP. A
  * {@code GatewayCall} passes a request to the same services and interceptors that gRPC calls.
+ *
+ * <p>{@code GatewayPaths} has the paths of the gateway.
  */
 @NullMarked
 package dev.rondo.etcd.companion.http;

@@ -42,13 +42,13 @@ public final class Lane extends AbstractExecutorService implements ScheduledExec
 
   /** Runs {@code task} after this time, unless the lane is shut down by then. */
   public void after(Duration delay, Runnable task) {
-    loop.add(this, delay.toNanos(), task);
+    var unused = loop.add(this, delay.toNanos(), task);
   }
 
   /** Runs {@code arrival} after this time, but not before what was sent earlier. */
   public void send(Duration latency, Runnable arrival) {
     lastArrival = Math.max(lastArrival, loop.now() + latency.toNanos());
-    loop.add(this, lastArrival - loop.now(), arrival);
+    var unused = loop.add(this, lastArrival - loop.now(), arrival);
   }
 
   void run(LaneTask task) {
@@ -67,7 +67,7 @@ public final class Lane extends AbstractExecutorService implements ScheduledExec
   }
 
   void catchUpAfter(Duration delay) {
-    loop.add(this, delay.toNanos(), LaneTask.CATCH_UP);
+    var unused = loop.add(this, delay.toNanos(), LaneTask.CATCH_UP);
   }
 
   private void catchUp() {
