@@ -1,12 +1,13 @@
 package dev.rondo.etcd.seeds;
 
+import com.google.errorprone.annotations.FormatMethod;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.member.StoreHistory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -39,7 +40,7 @@ final class SeededRun {
   final List<Application> applications = new ArrayList<>();
   private final long seed;
   private final FaultDraw faults;
-  private final SortedSet<String> reached = new TreeSet<>();
+  private final Set<String> reached = new TreeSet<>();
   private boolean isWorking = true;
 
   SeededRun(long seed) {
@@ -135,6 +136,7 @@ final class SeededRun {
   }
 
   /** Fails the run unless {@code holds}. */
+  @FormatMethod
   void check(boolean holds, String format, @Nullable Object... arguments) {
     if (!holds) {
       loop.fail(new AssertionError(format.formatted(arguments)));
@@ -150,7 +152,7 @@ final class SeededRun {
     return Stream.of(kinds).anyMatch(reached::contains);
   }
 
-  SortedSet<String> reached() {
+  Set<String> reached() {
     return reached;
   }
 }

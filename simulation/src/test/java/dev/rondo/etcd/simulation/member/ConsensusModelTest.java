@@ -84,6 +84,7 @@ class ConsensusModelTest {
     leader.freeze();
     assertThat(cluster.await(call(follower, PUT)).isOk()).isFalse();
 
+    cluster.advance(Duration.ofMillis(50)); // between two heartbeats
     leader.heal();
     cluster.advance(Duration.ofSeconds(1));
     return cluster.history().current().get("key").isPresent();

@@ -16,10 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches of a stream that were created at a past revision. Their messages are held back until
- * the member's version or a {@link HistoryCheck} shows that no changes are missing. One check is
- * for all watches that were created before it began. Accessed only by tasks of the {@link
- * WatchManager}.
+ * The watches of a stream that were created at a past revision, or by a member that is behind.
+ * Their messages are held back until the {@link RestoreCheck} has no doubt, and the member's
+ * version or a {@link HistoryCheck} shows that no changes are missing. One check is for all watches
+ * that were created before it began. Accessed only by tasks of the {@link WatchManager}.
  */
 final class CatchingUp {
   /**
@@ -77,8 +77,12 @@ final class CatchingUp {
     boolean isDue = pause == null || !held.isEmpty();
     if (isDue && !isChecking && !unchecked.isEmpty()) {
       isChecking = true;
-      manager.tasks().execute(() -> stream.withFixes(this::check));
+      manager.tasks().execute(() -> stream.withFixes(this::checkWhenCertain));
     }
+  }
+
+  private void checkWhenCertain(WatchFixes fixes) {
+    manager.restoreCheck().whenCertain(() -> check(fixes));
   }
 
   private void check(WatchFixes fixes) {

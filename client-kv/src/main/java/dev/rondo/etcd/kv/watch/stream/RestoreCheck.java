@@ -1,22 +1,29 @@
 package dev.rondo.etcd.kv.watch.stream;
 
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Detects a restore from a backup for watches that receive no changes. After a restore, revisions
- * start again from a lower one, and etcd silently lets a watch wait for a future revision. A member
- * that lags behind looks the same. So this class reads through a quorum, and the {@link
- * RestoreDetector} evaluates the response. Accessed only by tasks of the {@link WatchManager}.
+ * Detects a restore from a backup when watches are created. After a restore, revisions start again
+ * from a lower one, and etcd silently lets a watch wait for a future revision. A member that lags
+ * behind looks the same. So this class reads through a quorum, and the {@link RestoreDetector}
+ * evaluates the response. Accessed only by tasks of the {@link WatchManager}.
  */
 final class RestoreCheck {
   private static final Duration AFTER_FAILURE = Duration.ofSeconds(1);
 
   private final WatchManager manager;
   private final Set<ResumableWatch> unchecked = new LinkedHashSet<>(); // one reads for all
+  private final Set<ResumableWatch> doubted = new LinkedHashSet<>(); // their member is behind
+  private final List<Runnable> waiting = new ArrayList<>(); // until there is no doubt
   private boolean isReading; // or waits until it may read again
 
   RestoreCheck(WatchManager manager) {
@@ -29,6 +36,9 @@ final class RestoreCheck {
     long had = watch.next() - 1;
     boolean isBehind = header.revision().value() < had && had <= seen.revision();
     boolean isTermConfirmed = header.raftTerm() == seen.term();
+    if (isBehind || (header.raftTerm() != 0 && header.raftTerm() < seen.term())) {
+      doubted.add(watch);
+    }
     if (isBehind || !isTermConfirmed) {
       unchecked.add(watch);
       if (!isReading) {
@@ -37,29 +47,60 @@ final class RestoreCheck {
     }
   }
 
+  /** Returns whether the member of this watch may serve a restored store. Its changes must wait. */
+  boolean doubts(ResumableWatch watch) {
+    return doubted.contains(watch);
+  }
+
+  /**
+   * Runs {@code then} once there is no doubt. If the store was replaced, watches know it by then.
+   */
+  void whenCertain(Runnable then) {
+    waiting.add(then);
+    releaseIfCertain();
+  }
+
+  private void releaseIfCertain() {
+    if (doubted.isEmpty()) {
+      List<Runnable> released = List.copyOf(waiting);
+      waiting.clear();
+      released.forEach(Runnable::run);
+    }
+  }
+
   /** Reads from the range of the first watch, with its permissions. */
   private void read() {
     unchecked.removeIf(ResumableWatch::isOver);
+    doubted.retainAll(unchecked);
     isReading = !unchecked.isEmpty();
     if (isReading) {
       ResumableWatch first = unchecked.iterator().next();
+      List<ResumableWatch> covered = List.copyOf(doubted); // later ones may see a later store
       var unused =
           first
               .reader()
               .readAnyKey(first.range())
               .whenComplete(
                   (done, failure) ->
-                      manager.tasks().execute(() -> finished(first, failure == null)));
+                      manager.tasks().execute(() -> finished(first, covered, failure)));
     }
+    releaseIfCertain();
   }
 
-  private void finished(ResumableWatch first, boolean isAnswered) {
-    if (isAnswered) {
-      unchecked.clear();
-      isReading = false;
-    } else {
-      manager.tasks().after(AFTER_FAILURE, () -> readAfter(first));
+  private void finished(
+      ResumableWatch first, List<ResumableWatch> covered, @Nullable Throwable failure) {
+    if (failure == null) {
+      covered.forEach(doubted::remove);
+      unchecked.retainAll(doubted);
+      read();
+      return;
     }
+    if (!(failure instanceof EtcdException known
+        && known.code().category() == Code.Category.RETRY_LATER)) {
+      doubted.remove(first); // it would wait forever
+      releaseIfCertain();
+    }
+    manager.tasks().after(AFTER_FAILURE, () -> readAfter(first));
   }
 
   /** Lets the other watches read first, because this one alone may have no permission. */

@@ -365,7 +365,8 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     Revision at = header.revision();
     placement.moveTo(new Created(watch, id, at, new RevisionAssembler(watch, at, this::malformed)));
     watch.created(this, placement, header);
-    if (!placement.hasLeft() && watch.next() <= at.value()) {
+    if (!placement.hasLeft()
+        && (watch.next() <= at.value() || manager.restoreCheck().doubts(watch))) {
       catchingUp.add(placement);
     }
   }
