@@ -6,6 +6,7 @@ import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.NettyView;
+import dev.rondo.etcd.balancer.transport.ProxyHandshake;
 import io.grpc.Attributes;
 import io.grpc.ConnectivityStateInfo;
 import io.grpc.EquivalentAddressGroup;

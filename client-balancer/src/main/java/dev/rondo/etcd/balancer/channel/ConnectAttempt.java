@@ -5,6 +5,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.balancer.transport.FailureReason;
+import dev.rondo.etcd.balancer.transport.HttpProxy;
 import io.grpc.Status;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.channel;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.transport.FailureReason;
+import dev.rondo.etcd.balancer.transport.HttpProxy;
 import io.grpc.Status;
 
 /**

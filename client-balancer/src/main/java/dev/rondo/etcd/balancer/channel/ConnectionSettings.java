@@ -8,6 +8,7 @@ import dev.rondo.etcd.balancer.internal.Environment;
 import dev.rondo.etcd.balancer.internal.WriteSettings;
 import dev.rondo.etcd.balancer.liveness.LivenessSettings;
 import dev.rondo.etcd.balancer.login.UserCredentials;
+import dev.rondo.etcd.balancer.transport.HttpProxy;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -18,9 +18,8 @@
  *   <li>A new setting of the connection goes from {@code ConnectionBuilder} into {@code
  *       ConnectionSettings}. {@code EndpointText}, {@code Endpoints} and {@code FileText} read
  *       settings as people write them.
- *   <li>What carries the calls? A {@code Transport}, through {@code HttpProxy} and {@code
- *       ProxyHandshake} if there is a proxy. {@code ChannelKeeper} replaces a channel that gRPC has
- *       given up.
+ *   <li>What carries the calls? A {@code Transport}. {@code ChannelKeeper} replaces a channel that
+ *       gRPC has given up.
  * </ul>
  */
 @NullMarked

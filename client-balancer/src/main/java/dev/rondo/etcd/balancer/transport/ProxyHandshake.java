@@ -1,9 +1,8 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.transport;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.transport.NegotiationHook;
 import io.grpc.Attributes;
 import io.grpc.ChannelCredentials;
 import io.grpc.Status;
@@ -21,9 +20,10 @@ import java.util.regex.Pattern;
  * Asks an HTTP proxy for a tunnel, and then leaves the pipeline. Until then gRPC does not learn
  * that the socket is connected, so TLS and HTTP/2 start inside the tunnel.
  */
-final class ProxyHandshake extends ByteToMessageDecoder {
+public final class ProxyHandshake extends ByteToMessageDecoder {
   /** The attribute of an address that names the endpoint behind it. */
-  static final Attributes.Key<Endpoint> TARGET = Attributes.Key.create("dev.rondo.etcd.target");
+  public static final Attributes.Key<Endpoint> TARGET =
+      Attributes.Key.create("dev.rondo.etcd.target");
 
   private static final int MAX_HEADER_BYTES = 16_384;
   private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.[01] (\\d{3})");
@@ -40,7 +40,7 @@ final class ProxyHandshake extends ByteToMessageDecoder {
   }
 
   /** Returns the same credentials, for connections that start with this handshake. */
-  static ChannelCredentials before(ChannelCredentials credentials, HttpProxy proxy) {
+  public static ChannelCredentials before(ChannelCredentials credentials, HttpProxy proxy) {
     return NegotiationHook.add(
         credentials,
         (grpc, next) ->

@@ -1,9 +1,8 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.transport.FailureReason;
 import io.grpc.Status;
 import java.net.URI;
 import java.net.URLDecoder;
@@ -54,7 +53,7 @@ public final class HttpProxy {
     return "Proxy-Authorization: Basic " + encoded + "\r\n";
   }
 
-  Endpoint address() {
+  public Endpoint address() {
     return address;
   }
 
@@ -66,7 +65,7 @@ public final class HttpProxy {
   }
 
   /** Adds this proxy to the description of a failure of the network. */
-  Status explain(Status failure) {
+  public Status explain(Status failure) {
     if (failure.getCode() != Status.Code.UNAVAILABLE) {
       return failure;
     }

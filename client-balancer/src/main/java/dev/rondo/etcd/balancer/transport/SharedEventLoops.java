@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.transport;
 
 import dev.rondo.etcd.balancer.dns.EventLoops;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * If an application server has closed the class loader of the application by then, they cannot load
  * the classes for it, and stay forever.
  */
-final class SharedEventLoops implements AutoCloseable {
+public final class SharedEventLoops implements AutoCloseable {
   // both guarded by the class
   private static @Nullable SharedEventLoops current;
   private static int users;
@@ -73,7 +73,7 @@ final class SharedEventLoops implements AutoCloseable {
   }
 
   /** Returns the event loops for a connection, which has to close them once. */
-  static synchronized SharedEventLoops open() {
+  public static synchronized SharedEventLoops open() {
     SharedEventLoops loops = current == null ? new SharedEventLoops() : current;
     current = loops;
     users++;
@@ -81,7 +81,7 @@ final class SharedEventLoops implements AutoCloseable {
   }
 
   /** Has a channel use these event loops. */
-  void addTo(NettyChannelBuilder builder) {
+  public void addTo(NettyChannelBuilder builder) {
     builder.eventLoopGroup(loops).channelType(channelType, InetSocketAddress.class);
   }
 

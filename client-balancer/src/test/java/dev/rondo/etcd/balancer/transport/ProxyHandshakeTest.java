@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.transport;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
