@@ -33,6 +33,7 @@ final class ExactlyOnceWrite {
   private final TxnRequest txn; // with the slots cut out
   private final SlotPool pool;
   private final int maxSize;
+  private final int epoch; // of the store
 
   /** Names this write in its marks. The hash tells writes apart even if the generator does not. */
   private final long id;
@@ -45,6 +46,7 @@ final class ExactlyOnceWrite {
     this.gap = new SlotGap(sender.calls().writeSettings().slots());
     this.txn = gap.cut(original);
     this.pool = SlotPool.of(sender.calls());
+    this.epoch = sender.calls().history().latest().epoch();
     this.maxSize = sender.calls().writeSettings().maxTxnOps();
     // Of the bytes, because the hash code of a message differs from one process to the next.
     this.id = sender.calls().scheduler().uniqueId() ^ original.toByteString().hashCode();
@@ -242,7 +244,7 @@ final class ExactlyOnceWrite {
     caller.then(
         NestedOperations.invalidate(caller, branch)
             .thenCompose(
-                done -> new ResponseRecovery(caller.calls(), operation, txn, mark).start()),
+                done -> new ResponseRecovery(caller.calls(), operation, txn, mark, epoch).start()),
         response -> caller.succeed(() -> gap.join(original, response)),
         caller::fail);
   }

@@ -41,8 +41,15 @@ final class ResponseRecovery {
   private final List<RequestOp> branch;
   private final ResponseHeader header;
   private final long revision;
+  private final int epoch;
 
-  ResponseRecovery(Calls calls, String operation, TxnRequest txn, SlotReading mark) {
+  /**
+   * Creates a recovery.
+   *
+   * @param epoch that of the store when the write began
+   */
+  ResponseRecovery(Calls calls, String operation, TxnRequest txn, SlotReading mark, int epoch) {
+    this.epoch = epoch;
     this.calls = calls;
     this.operation = operation;
     this.succeeded = mark.state() == WriteSlot.SlotState.THEN;
@@ -149,7 +156,16 @@ final class ResponseRecovery {
               throw lost(
                   failure instanceof EtcdException known ? known.reason() : failure.toString(),
                   failure);
-            });
+            })
+        .thenApply(this::requireSameStore);
+  }
+
+  /** A restored store may have reached the same revisions again, with other keys. */
+  private RangeResponse requireSameStore(RangeResponse response) {
+    if (calls.history().latest().epoch() != epoch) {
+      throw lost("the store was restored from a backup meanwhile", null);
+    }
+    return response;
   }
 
   /** As in etcd, results have the new revision from the first operation on that changed a key. */
