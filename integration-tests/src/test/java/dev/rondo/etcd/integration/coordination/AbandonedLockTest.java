@@ -17,6 +17,7 @@ import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Session;
 import dev.rondo.etcd.integration.JavaProgram;
+import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.RequestCounter;
@@ -96,8 +97,9 @@ class AbandonedLockTest {
     }
   }
 
+  @QuietMachine // a JVM that has just started must keep a lease of three seconds
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#backends")
+  @MethodSource("dev.rondo.etcd.integration.Lengths#processes")
   void aFrozenProcessSeesAtOnceThatItHasLostTheLock(EtcdBackend backend) throws IOException {
     try (var cluster = backend.cluster().members(3).start();
         var etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {

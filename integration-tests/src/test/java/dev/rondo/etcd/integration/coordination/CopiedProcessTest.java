@@ -23,7 +23,6 @@ import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -137,13 +136,14 @@ class CopiedProcessTest {
 
   /** Returns the session as a copy of the process has it: the same lease, and the same numbers. */
   private Session copyOf(Session session) throws ReflectiveOperationException {
+    Field loop = accessible(Session.class.getDeclaredField("tasks"));
     Constructor<Session> constructor =
         Session.class.getDeclaredConstructor(
-            Connection.class, KeptLease.class, Duration.class, ScheduledExecutorService.class);
+            Connection.class, KeptLease.class, Duration.class, loop.getType());
     constructor.setAccessible(true);
     Object tasks;
     try (Session ofTheCopy = copy.coordination().session(PATIENCE)) {
-      tasks = accessible(Session.class.getDeclaredField("tasks")).get(ofTheCopy);
+      tasks = loop.get(ofTheCopy);
     }
     Session copied =
         constructor.newInstance(

@@ -268,6 +268,8 @@ class LockTest {
       assertThat(code(() -> etcd.coordination().semaphore("lock/s", 3).acquire(LONG)))
           .isEqualTo(Code.FAILED_PRECONDITION);
     }
+    await("who was refused leaves the queue")
+        .until(() -> etcd.kv().get(KeyRange.prefix("lock/")).count() == 0);
   }
 
   @Test

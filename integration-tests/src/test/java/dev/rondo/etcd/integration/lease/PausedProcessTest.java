@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.integration.JavaProgram;
+import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Stops a JVM for longer than its leases live. */
 @Timeout(120)
+@QuietMachine // a JVM that has just started must keep leases of three seconds
 class PausedProcessTest {
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
