@@ -15,6 +15,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -50,6 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests TLS handshakes with an SSL context from the user and with our own. */
 @Timeout(60)
+@Slow
 class HandshakeTest {
   private static final Duration BRIEF = Duration.ofSeconds(1);
   private static final Certificates CERTIFICATES = Certificates.create();

@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.testing.DnsRecords;
 import dev.rondo.etcd.testing.DnsServer;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
  * {@code src/test/resources/hosts}.
  */
 @Timeout(60)
+@Slow
 class HostNameTest {
   private static final String HOST = "m0.etcd.test";
   private static final Duration FOLLOWED = Duration.ofSeconds(1);

@@ -22,6 +22,7 @@ import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.ScriptedCall;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.SystemTexts;
 import dev.rondo.etcd.wire.AuthGrpc;
 import dev.rondo.etcd.wire.AuthenticateRequest;
@@ -51,6 +52,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the calls of a user with a password, over two servers that require a token. */
 @Timeout(30)
 @ExtendWith(CapturedLog.class)
+@Slow
 class LoggedInCallsTest {
   private final GuardedServers servers = new GuardedServers(2);
   private final List<ConnectionEvent> events = new CopyOnWriteArrayList<>();

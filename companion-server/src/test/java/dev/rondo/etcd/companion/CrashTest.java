@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.companion.data.ForgetfulDisk;
 import dev.rondo.etcd.testing.CapturedLog;
+import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ class CrashTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
+  @CiOnly
   void aKilledProcessLosesNoKeyLeaseOrLock(int members) throws IOException {
     for (int crashes = 0; crashes <= CRASHES; crashes++) {
       try (var process =
@@ -44,6 +46,7 @@ class CrashTest {
   }
 
   @Test
+  @CiOnly
   void aKilledProcessWithoutADataDirectoryLeavesNoFile() throws IOException {
     try (var process =
         new ClusterProcess(home, "members=3", "snapshotEntries=" + SNAPSHOT_ENTRIES)) {
