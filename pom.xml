@@ -597,11 +597,10 @@
           <trimStackTrace>false</trimStackTrace>
           <!-- The same order everywhere, with the longest integration tests first. -->
           <runOrder>alphabetical</runOrder>
-          <argLine>${test.jvm}</argLine>
+          <argLine>${test.jvm} -Drondo.ci=${rondo.ci}</argLine>
           <!-- What tests log, in one place for all modules. -->
           <systemPropertyVariables>
             <rondo.long>${rondo.long}</rondo.long>
-            <rondo.ci>${rondo.ci}</rondo.ci>
             <java.util.logging.config.file>${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties</java.util.logging.config.file>
             <org.slf4j.simpleLogger.defaultLogLevel>warn</org.slf4j.simpleLogger.defaultLogLevel>
             <org.slf4j.simpleLogger.showDateTime>true</org.slf4j.simpleLogger.showDateTime>

@@ -157,7 +157,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- What the JDK knows of hosts, so that no test asks the DNS of the machine. -->
-          <argLine>${test.jvm} -Djdk.net.hosts.file=${project.basedir}/src/test/resources/hosts</argLine>
+          <argLine>${test.jvm} -Drondo.ci=${rondo.ci} -Djdk.net.hosts.file=${project.basedir}/src/test/resources/hosts</argLine>
         </configuration>
       </plugin>
     </plugins>

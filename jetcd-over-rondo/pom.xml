@@ -108,6 +108,7 @@
       </plugin>
       <plugin>
         <!-- Lets Gradle refuse a class path that has jetcd too. -->
+        <!-- Not marked as thread-safe, but no other module runs it: .mvn/jvm.config turns that warning off. -->
         <groupId>org.gradlex</groupId>
         <artifactId>gradle-module-metadata-maven-plugin</artifactId>
         <configuration>

@@ -124,10 +124,8 @@ class CopiedProcessTest {
     Counter counter = original.coordination().counter(name);
     counter.add(1);
     Counter copied = copy.coordination().counter(name);
-    for (String known : List.of("revision", "number")) {
-      Field field = accessible(Counter.class.getDeclaredField(known));
-      field.set(copied, field.get(counter));
-    }
+    Field known = accessible(Counter.class.getDeclaredField("known"));
+    known.set(copied, known.get(counter));
 
     var sums = List.of(counter.addAsync(1), copied.addAsync(1));
 
