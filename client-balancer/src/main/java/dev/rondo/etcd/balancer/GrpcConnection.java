@@ -25,7 +25,6 @@ import dev.rondo.etcd.balancer.internal.BeforeClose;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.CallsSource;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.login.TokenSource;
 import dev.rondo.etcd.balancer.login.UserCredentials;
@@ -37,10 +36,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,8 +68,9 @@ final class GrpcConnection implements Connection, CallsSource, Scheduler.Owner, 
   private final Discovery discovery;
   private final OutageLog outages;
 
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition(); // of endpoints, calls in flight, or close
+  /** Completes at the next change of the endpoints or the calls in flight, or at the close. */
+  private final AtomicReference<CompletableFuture<Void>> changed =
+      new AtomicReference<>(new CompletableFuture<>());
 
   /**
    * Starts a connection.
@@ -245,31 +246,27 @@ final class GrpcConnection implements Connection, CallsSource, Scheduler.Owner, 
   }
 
   private boolean await(Duration timeout, Supplier<Boolean> condition) {
-    long left = Timer.nanos(timeout);
-    lock.lock();
+    long start = scheduler.nanoTime();
     try {
-      while (!condition.get()) {
-        if (left <= 0) {
+      while (true) {
+        Future<?> change = Objects.requireNonNull(changed.get()); // first, so that none is missed
+        if (condition.get()) {
+          return true;
+        }
+        Duration passed = scheduler.since(start);
+        if (passed.compareTo(timeout) >= 0) {
           return false;
         }
-        left = changed.awaitNanos(left);
+        scheduler.await(change, timeout.minus(passed));
       }
-      return true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw EtcdException.of(Code.CANCELLED, WriteOutcome.NOT_APPLIED, "wait", "interrupted", e);
-    } finally {
-      lock.unlock();
     }
   }
 
   private void signal() {
-    lock.lock();
-    try {
-      changed.signalAll();
-    } finally {
-      lock.unlock();
-    }
+    Objects.requireNonNull(changed.getAndSet(new CompletableFuture<>())).complete(null);
   }
 
   @Override

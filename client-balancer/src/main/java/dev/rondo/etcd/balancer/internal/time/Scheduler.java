@@ -109,6 +109,11 @@ public abstract class Scheduler implements Executor {
     }
   }
 
+  /** Returns the executor of {@link #execute}, which rejects tasks after the close. */
+  final Executor untilClosed() {
+    return timers;
+  }
+
   /** Runs {@code task} after this time. */
   public final Timer after(Duration delay, Runnable task) {
     return after(Timer.nanos(delay), Runnable::run, task);

@@ -19,7 +19,7 @@ public final class TaskLoop implements Executor {
    *     have been before the owner was created
    */
   public TaskLoop(Scheduler scheduler, Runnable ifShutDown) {
-    this(scheduler, scheduler, ifShutDown);
+    this(scheduler, scheduler.untilClosed(), ifShutDown);
   }
 
   /** Creates a loop whose tasks start on {@code executor}, and not on the scheduler. */

@@ -67,6 +67,18 @@ class SchedulerTest {
   }
 
   @Test
+  void aTaskThatALoopRunsOnItsCallerAfterTheCloseKeepsTheInterrupt() {
+    TaskLoop loop = new TaskLoop(scheduler, () -> {});
+    scheduler.close();
+
+    Thread.currentThread().interrupt();
+    loop.execute(() -> done.add("task"));
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(done).containsExactly("task");
+  }
+
+  @Test
   void aPauseEndsOnceWhetherItsTimeOrTheCloseComesFirst() {
     scheduler.afterOrAtClose(SECOND, () -> done.add("short"));
     scheduler.afterOrAtClose(SECOND.multipliedBy(2), () -> done.add("long"));
