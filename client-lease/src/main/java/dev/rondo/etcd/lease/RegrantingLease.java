@@ -10,7 +10,6 @@ import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
-import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.lease.RegrantPhase.Kept;
 import dev.rondo.etcd.lease.RegrantPhase.Lost;
 import dev.rondo.etcd.lease.RegrantPhase.Over;
@@ -47,7 +46,6 @@ final class RegrantingLease implements SelfHealingLease {
 
   // Used by tasks only.
   private final Backoff backoff;
-  private @Nullable Timer retry;
   private boolean followsRenewals; // only once there is a listener, because it wakes the executor
 
   /** Creates a handle that does nothing until {@link #start}. */
@@ -131,7 +129,16 @@ final class RegrantingLease implements SelfHealingLease {
     log.debug("lease {} could not be granted again yet", id(), refusal);
     EtcdException failure = refusal instanceof EtcdException known ? known : phase.failure();
     phase = new Lost(phase.lease(), failure);
-    retry = tasks.after(backoff.next(), this::regrant);
+    calls.scheduler().afterOrAtClose(backoff.next(), () -> tasks.execute(this::backoffEnded));
+  }
+
+  /** A lease that is lost learns of the close of its connection in no other way. */
+  private void backoffEnded() {
+    if (calls.scheduler().isClosed()) {
+      end();
+    } else if (phase instanceof Lost) {
+      regrant();
+    }
   }
 
   private void regranted(KeptLeaseHandle granted) {
@@ -283,7 +290,6 @@ final class RegrantingLease implements SelfHealingLease {
       return;
     }
     phase = new Over(phase.lease());
-    Timer.stop(retry);
     bindings.close();
     stateListeners.deliver(status());
   }

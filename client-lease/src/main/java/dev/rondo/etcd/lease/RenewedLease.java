@@ -145,9 +145,16 @@ final class RenewedLease {
     return renewalState.responseTimeout(renewer.now());
   }
 
-  /** Returns whether a response is older than the last one that counted. */
-  private boolean isOutdated(long sentAt) {
-    return isConfirmed() && sentAt - renewalState.confirmedAt() < 0;
+  /**
+   * Returns whether a response is older than the last one that counted. A renewal that is due is
+   * then sent, because it may have waited for that response.
+   */
+  private boolean dropIfOutdated(long sentAt) {
+    boolean isOutdated = isConfirmed() && sentAt - renewalState.confirmedAt() < 0;
+    if (isOutdated && renewal.isDue() && !renewalState.isOver()) {
+      renewal.renew();
+    }
+    return isOutdated;
   }
 
   /**
@@ -155,7 +162,7 @@ final class RenewedLease {
    * changes nothing if a later renewal was confirmed before.
    */
   void renewed(LeaseGrant grant, long sentAt, String endpoint) {
-    if (isOutdated(sentAt)) {
+    if (dropIfOutdated(sentAt)) {
       return;
     }
     renewalState = renewalState.renewed(sentAt, grant);
@@ -171,7 +178,7 @@ final class RenewedLease {
    * @return false if that was before the lease was granted again under the same id
    */
   boolean lost(String endpoint, long sentAt) {
-    if (isOutdated(sentAt)) {
+    if (dropIfOutdated(sentAt)) {
       return false;
     }
     LeaseLoss.Reason reason =

@@ -442,4 +442,21 @@ class RenewedLeaseTest {
 
     assertThat(heard).containsExactlyInAnyOrder(LeaseState.LOST, "stop", LeaseLoss.Reason.REVOKED);
   }
+
+  @Test
+  void isRenewedAfterANewGrantThoughARenewalFromBeforeItWasUnanswered() {
+    KeptLeaseHandle first = given.keep(LEASE);
+    given.keep(RenewerFixture.OTHER, TTL.multipliedBy(100)); // keeps the stream open
+    server.silence();
+    given.advance(RenewerFixture.DUE.plus(RenewerFixture.TICK));
+    KeptLeaseHandle second = given.keep(LEASE);
+    first.release();
+    given.advance(RenewerFixture.DUE.plus(RenewerFixture.TICK));
+
+    server.silent.clear();
+    server.stream().answer(LEASE, TTL.toSeconds());
+    given.advance(TTL);
+
+    assertThat(second.status().state()).isEqualTo(LeaseState.ACTIVE);
+  }
 }
