@@ -39,8 +39,7 @@ public final class CoordinationClient {
 
   /** Returns a client that uses {@code connection}. The caller closes the connection. */
   public static CoordinationClient over(Connection connection) {
-    Scheduler scheduler = Scheduler.of(connection);
-    TaskLoop tasks = new TaskLoop(scheduler, scheduler.callbacks(), () -> {});
+    TaskLoop tasks = TaskLoop.onPool(Scheduler.of(connection));
     KvClient kv = KvClient.over(connection);
     LeaseClient leases = LeaseClient.over(connection);
     Recipes recipes =

@@ -13,6 +13,7 @@ final class LeaderTracker {
   private volatile long leaderId; // 0 while no member has reported a leader in this term
   private boolean isLost; // the leader was disconnected from this client
   private boolean isQuorumConfirmed; // a quorum has responded since, so the leader is alive
+  private boolean mayBeRestarted; // a member was disconnected since the last reset
   private boolean mayBeRestored; // from a backup, which may reset the term
   private volatile long probedTerm; // written by many threads; a race only costs a probe
 
@@ -52,7 +53,8 @@ final class LeaderTracker {
    * changed.
    */
   boolean reportReceived(MemberReport report) {
-    if ((mayBeRestored && report.term() <= term) || namesSecondLeader(report)) {
+    if ((mayBeRestored && report.term() <= term) || (mayBeRestarted && namesSecondLeader(report))) {
+      mayBeRestarted = false; // or members that keep disagreeing would be probed without a pause
       reset();
     }
     mayBeRestored = false;
@@ -77,6 +79,7 @@ final class LeaderTracker {
 
   /** Handles the disconnect of a member. */
   void memberDisconnected(@Nullable MemberReport member) {
+    mayBeRestarted = true;
     if (member != null && isLeader(member)) {
       isLost = true;
       isQuorumConfirmed = false;

@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 public final class TaskLoop implements Executor {
   private final Scheduler scheduler;
   private final SerialExecutor tasks;
+  private final Executor timers;
   private final Runnable ifShutDown;
 
   /**
@@ -19,13 +20,21 @@ public final class TaskLoop implements Executor {
    *     have been before the owner was created
    */
   public TaskLoop(Scheduler scheduler, Runnable ifShutDown) {
-    this(scheduler, scheduler.untilClosed(), ifShutDown);
+    this(scheduler, scheduler.untilClosed(), true, ifShutDown);
   }
 
-  /** Creates a loop whose tasks start on {@code executor}, and not on the scheduler. */
-  public TaskLoop(Scheduler scheduler, Executor executor, Runnable ifShutDown) {
+  /**
+   * Returns a loop whose tasks and timers run on the scheduler's pool, and delay no other timer.
+   */
+  public static TaskLoop onPool(Scheduler scheduler) {
+    return new TaskLoop(scheduler, scheduler.callbacks(), false, () -> {});
+  }
+
+  private TaskLoop(
+      Scheduler scheduler, Executor executor, boolean isOnTimerThread, Runnable ifShutDown) {
     this.scheduler = scheduler;
     this.tasks = new SerialExecutor(executor);
+    this.timers = isOnTimerThread ? tasks::executeInline : tasks;
     this.ifShutDown = ifShutDown;
   }
 
@@ -49,7 +58,7 @@ public final class TaskLoop implements Executor {
     if (scheduler.isClosed()) {
       ifShutDown.run();
     }
-    return scheduler.after(nanos, tasks::executeInline, task);
+    return scheduler.after(nanos, timers, task);
   }
 
   /** Returns the scheduler, for its clock and its random numbers. */
