@@ -188,6 +188,15 @@ final class Application {
         ending.failure());
   }
 
+  /** Checks that a call has not failed without a fault, unless it had hardly any time. */
+  void checkCalm(Ending<?> ending, Duration timeout) {
+    boolean isExplained = !run.isCalm() || timeout.toMillis() < 100;
+    run.check(
+        isExplained || !(ending.failure() instanceof EtcdException),
+        "a call has failed without a fault: %s",
+        ending.failure());
+  }
+
   boolean isExactlyOnce() {
     return isExactlyOnce;
   }
@@ -197,8 +206,8 @@ final class Application {
     process.pause();
   }
 
-  boolean isIdle() {
-    return actors == 0 && inFlight == 0;
+  boolean isBusy() {
+    return actors > 0 || inFlight > 0;
   }
 
   /** Writes and reads, with time enough for an election and for connecting again. */
@@ -221,7 +230,12 @@ final class Application {
     return isClosed;
   }
 
-  boolean isDisconnected() {
-    return process.links().stream().allMatch(link -> link.connections() == 0);
+  boolean isConnected() {
+    return process.links().stream().anyMatch(link -> link.connections() > 0);
+  }
+
+  @Override
+  public String toString() {
+    return process.toString();
   }
 }

@@ -138,13 +138,13 @@ final class CacheFollowers implements SeededWorkload {
   }
 
   @Override
-  public boolean isUpToDate() {
+  public List<?> outdated() {
     List<KeyValue> stored = run.history.current().range(DATA);
     return open.stream()
-        .allMatch(
-            each ->
-                each.application().isClosed()
-                    || stored.equals(List.copyOf(each.cache().snapshot().map().values())));
+        .filter(each -> !each.application().isClosed())
+        .filter(each -> !stored.equals(List.copyOf(each.cache().snapshot().map().values())))
+        .map(each -> "a cache of " + each.application().process + " at " + each.cache().revision())
+        .toList();
   }
 
   @Override

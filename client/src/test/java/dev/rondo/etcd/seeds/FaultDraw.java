@@ -23,6 +23,7 @@ final class FaultDraw {
   private final Lane lane;
   private final Queue<Runnable> due = new ArrayDeque<>(); // that wait for a call
   private @Nullable Application twin;
+  private boolean isCalm = true;
 
   FaultDraw(SeededRun run) {
     this.run = run;
@@ -40,7 +41,7 @@ final class FaultDraw {
       application.etcd.kv().get("term"); // a client knows the term after two calls
       application.etcd.kv().get("term");
       if (application.isExactlyOnce() && loop.chance(0.5)) { // only then is a proxy harmless
-        run.reach("proxy");
+        strike("proxy");
         application.process.proxy().repeat(loop.oneOf(List.of(0.05, 0.3, 0.8)));
       }
     }
@@ -57,7 +58,7 @@ final class FaultDraw {
    * the same ids on the same store. The first then waits as an image does, and draws other ids.
    */
   private void startTwins() {
-    run.reach("twin");
+    strike("twin");
     long ids = loop.random().nextLong();
     ConsensusModel.Backup empty = consensus.backup();
     Application image = warmUp(ids);
@@ -112,7 +113,7 @@ final class FaultDraw {
       lane.after(backup, () -> backUp(momentWithin(length.minus(backup))));
     }
     if (loop.chance(0.1)) {
-      run.reach("close");
+      strike("close");
       Application closing = loop.oneOf(run.applications);
       closing.process.after(momentWithin(length), closing::close);
     }
@@ -136,7 +137,7 @@ final class FaultDraw {
   }
 
   private void atMember(String kind, Consumer<SimulatedMember> fault) {
-    run.reach(kind);
+    strike(kind);
     SimulatedMember any = loop.oneOf(consensus.members());
     SimulatedMember member = loop.chance(0.4) ? consensus.leader().orElse(any) : any;
     fault.accept(member);
@@ -144,7 +145,7 @@ final class FaultDraw {
   }
 
   private void atLinks(String kind, Consumer<NetworkLink> fault) {
-    run.reach(kind);
+    strike(kind);
     List<NetworkLink> all = loop.oneOf(run.applications).process.links();
     List<NetworkLink> links = loop.chance(0.5) ? all : List.of(loop.oneOf(all));
     links.forEach(fault);
@@ -152,7 +153,7 @@ final class FaultDraw {
   }
 
   private void pause() {
-    run.reach("pause");
+    strike("pause");
     Application application = loop.oneOf(run.applications);
     application.pause();
     healLater(application.process::resume);
@@ -161,13 +162,13 @@ final class FaultDraw {
   private void transferLeadership() {
     SimulatedMember next = loop.oneOf(consensus.members());
     if (consensus.isInQuorum(next)) {
-      run.reach("transfer");
+      strike("transfer");
       consensus.elect(next);
     }
   }
 
   private void compact() {
-    run.reach("compaction");
+    strike("compaction");
     long last = run.history.current().revision();
     consensus.compact(loop.chance(0.5) ? last : 1 + loop.random().nextLong(last));
   }
@@ -180,7 +181,7 @@ final class FaultDraw {
             .map(kv -> kv.key().utf8())
             .toList();
     if (!leased.isEmpty()) {
-      run.reach("clean-up");
+      strike("clean-up");
       if (loop.chance(0.5)) {
         consensus.delete(loop.oneOf(leased));
       } else {
@@ -195,9 +196,19 @@ final class FaultDraw {
   }
 
   private void restore(ConsensusModel.Backup backup) {
-    run.reach("restore");
+    strike("restore");
     consensus.restore(backup);
     lane.after(loop.millis(10, 2_000), () -> consensus.members().forEach(SimulatedMember::heal));
+  }
+
+  private void strike(String kind) {
+    isCalm = false;
+    run.reach(kind);
+  }
+
+  /** Returns whether there has been no fault yet. */
+  boolean isCalm() {
+    return isCalm;
   }
 
   /** Ends all faults. */

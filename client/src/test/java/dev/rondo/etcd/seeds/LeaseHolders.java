@@ -6,6 +6,7 @@ import dev.rondo.etcd.lease.SelfHealingLease;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Leases that are kept alive. One that is said to be alive exists, a bound key comes back, and a
@@ -67,6 +68,7 @@ final class LeaseHolders implements SeededWorkload {
             || run.hasReachedAny("clean-up"),
         "lease %s is gone, but said to be alive",
         lease.id());
+    run.check(isAlive || !run.isCalm(), "lease %s is lost without a fault", lease.id());
     if (isAlive && looks > 0 && run.isWorking()) {
       application.process.after(
           run.loop.millis(10, 300), () -> look(application, kept, looks - 1, next));
@@ -101,21 +103,39 @@ final class LeaseHolders implements SeededWorkload {
             ending -> {
               if (ending.isSuccess()) {
                 registrations.add(registration);
+                registration.application().repeat(next -> bindBriefly(registration, next));
               }
             });
   }
 
+  private void bindBriefly(Registration registration, Runnable next) {
+    Application application = registration.application();
+    Bytes key = Bytes.utf8(registration.key() + "/brief");
+    application.call(
+        "bind " + key.utf8(),
+        null,
+        () -> registration.lease().bindAsync(key, key),
+        bound ->
+            application.call(
+                "unbind",
+                null,
+                () -> registration.lease().unbindAsync(key),
+                unbound -> next.run()));
+  }
+
   @Override
-  public boolean isUpToDate() {
+  public List<?> outdated() {
     return registrations.stream()
         .filter(registration -> !registration.application().isClosed())
-        .allMatch(
+        .filter(
             registration ->
                 run.history
                     .current()
                     .get(registration.key())
                     .filter(kv -> kv.lease().equals(registration.lease().id()))
-                    .isPresent());
+                    .isEmpty())
+        .map(Registration::key)
+        .toList();
   }
 
   @Override
@@ -124,9 +144,10 @@ final class LeaseHolders implements SeededWorkload {
   }
 
   @Override
-  public boolean hasLeftNothing() {
-    return run.history.current().range(KEYS).isEmpty()
-        && run.cluster.consensus().leaseTtls().stream()
-            .noneMatch(ttl -> ttl.toSeconds() >= MIN_TTL && ttl.toSeconds() <= MAX_TTL);
+  public List<?> leftovers() {
+    Stream<Duration> leases =
+        run.cluster.consensus().leaseTtls().stream()
+            .filter(ttl -> ttl.toSeconds() >= MIN_TTL && ttl.toSeconds() <= MAX_TTL);
+    return Stream.concat(run.history.current().range(KEYS).stream(), leases).toList();
   }
 }

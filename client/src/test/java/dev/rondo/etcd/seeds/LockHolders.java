@@ -3,10 +3,13 @@ package dev.rondo.etcd.seeds;
 import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.HeldLock;
+import dev.rondo.etcd.simulation.loop.Lane;
 import dev.rondo.etcd.simulation.member.Epoch;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 
@@ -19,6 +22,8 @@ final class LockHolders implements SeededWorkload {
   static final String KEYS = NAME + "/";
   private static final String GUARDED = DATA + "guarded";
 
+  private static final Duration HAND_OVER = Duration.ofMillis(200);
+
   private interface Contention {
     CompletableFuture<? extends HeldLock> start(Duration timeout);
   }
@@ -27,15 +32,24 @@ final class LockHolders implements SeededWorkload {
 
   private final SeededRun run;
   private final int permits;
+  private final Lane checks;
+  private final Set<Long> served = new HashSet<>(); // tokens
   private final List<Holder> holders = new ArrayList<>();
 
   LockHolders(SeededRun run) {
     this.run = run;
+    this.checks = new Lane(run.loop, "checks", () -> false);
     this.permits = run.loop.chance(0.3) ? 2 : 1;
     run.history.onCommit(this::committed);
   }
 
   private void committed(Epoch.Entry entry) {
+    if (run.isCalm()
+        && entry.changes().stream().anyMatch(change -> change.key().startsWith(KEYS))) {
+      List<Long> front =
+          queue(run.history.current(), entry.revision()).stream().limit(permits).toList();
+      checks.after(HAND_OVER, () -> front.forEach(this::checkServed));
+    }
     for (Epoch.KeyChange change : entry.changes()) {
       if (change.key().equals(GUARDED)) {
         long token = change.kv().orElseThrow().value(Codec.int64());
@@ -46,6 +60,13 @@ final class LockHolders implements SeededWorkload {
         run.check(holds, "token %s has written without the lock", token);
       }
     }
+  }
+
+  private void checkServed(long token) {
+    Epoch store = run.history.current();
+    boolean waits = queue(store, store.revision()).contains(token) && !served.contains(token);
+    run.check(
+        !waits || !run.isCalm(), "token %s is at the front, and does not get the lock", token);
   }
 
   /** Returns the tokens of the contenders at a revision, the oldest first. */
@@ -96,6 +117,7 @@ final class LockHolders implements SeededWorkload {
 
   private void hold(Application application, Holder holder, Runnable next) {
     holders.add(holder);
+    served.add(holder.lock().token());
     checkAlone(holder);
     application.process.after(
         run.loop.millis(0.1, 2_000),
@@ -120,7 +142,9 @@ final class LockHolders implements SeededWorkload {
 
   private void write(Application application, Holder holder, Runnable next) {
     HeldLock held = holder.lock();
-    if (held.isHeld()) {
+    if (isUnaware(held) && run.loop.chance(0.5)) {
+      awaitLoss(application, holder, next);
+    } else if (held.isHeld()) {
       application.call(
           "guarded put",
           null,
@@ -132,13 +156,32 @@ final class LockHolders implements SeededWorkload {
     }
   }
 
+  private boolean isUnaware(HeldLock held) {
+    Epoch store = run.history.current();
+    return held.isHeld() && !queue(store, store.revision()).contains(held.token());
+  }
+
+  /** A holder that is never told keeps its application from becoming idle. */
+  private void awaitLoss(Application application, Holder holder, Runnable next) {
+    if (isUnaware(holder.lock())) {
+      run.loop.note(
+          application.process,
+          "does not know yet that token",
+          holder.lock().token(),
+          "has lost its key");
+      application.process.after(Duration.ofSeconds(1), () -> awaitLoss(application, holder, next));
+    } else {
+      next.run();
+    }
+  }
+
   private void release(Application application, Holder holder, Runnable next) {
     holders.remove(holder);
     application.call("unlock", null, holder.lock()::closeAsync, ending -> next.run());
   }
 
   @Override
-  public boolean hasLeftNothing() {
-    return run.history.current().range(KEYS).isEmpty();
+  public List<?> leftovers() {
+    return run.history.current().range(KEYS);
   }
 }

@@ -59,6 +59,7 @@ final class Registers implements SeededWorkload {
         timeout,
         () -> application.kv(timeout).getWithHeader(key),
         ending -> {
+          application.checkCalm(ending, timeout);
           application.checkPersisted(ending, timeout);
           if (ending.isSuccess()) {
             checkRead(ending, key, ending.value().header(), ending.value().kv());
@@ -89,6 +90,7 @@ final class Registers implements SeededWorkload {
         timeout,
         () -> application.kv(timeout).put(key, value, put -> put.prevKv()),
         ending -> {
+          application.checkCalm(ending, timeout);
           if (application.isExactlyOnce()) {
             application.checkPersisted(ending, timeout);
           }

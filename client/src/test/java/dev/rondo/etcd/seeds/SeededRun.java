@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +22,7 @@ final class SeededRun {
   /** Longer than any timeout, and than the lease of a slot. */
   private static final Duration RECOVERY = Duration.ofSeconds(90);
 
+  private static final String FAULTS_END = "the faults end";
   private static final int EVENTS_IN_MESSAGE = Integer.getInteger("rondo.events", 60);
 
   private static final List<Function<SeededRun, SeededWorkload>> WORKLOADS =
@@ -41,6 +42,7 @@ final class SeededRun {
   private final long seed;
   private final FaultDraw faults;
   private final Set<String> reached = new TreeSet<>();
+  private boolean isStuck;
   private boolean isWorking = true;
 
   SeededRun(long seed) {
@@ -64,12 +66,23 @@ final class SeededRun {
     } catch (RuntimeException | AssertionError e) {
       String message =
           "seed %s: %s%n%nThe last events:%n%s%n%nTo replay it:%n  mvn -pl client -am test -Dtest=SeedsTest -Dsurefire.failIfNoSpecifiedTests=false -Drondo.seed=%1$s"
-              .formatted(
-                  seed, e.getMessage(), String.join("\n", loop.trace().last(EVENTS_IN_MESSAGE)));
+              .formatted(seed, e.getMessage(), String.join("\n", lastEvents()));
       throw new AssertionError(message, e);
     } finally {
       LogInTrace.stop();
     }
+  }
+
+  /**
+   * Leaves out the probes. What is stuck has its cause before the wait for it, and not at its end.
+   */
+  private List<String> lastEvents() {
+    List<String> events =
+        loop.trace().lines().stream()
+            .takeWhile(line -> !isStuck || !line.endsWith(FAULTS_END))
+            .filter(line -> !line.contains(" Status#"))
+            .toList();
+    return events.subList(Math.max(0, events.size() - EVENTS_IN_MESSAGE), events.size());
   }
 
   private void live() {
@@ -80,25 +93,21 @@ final class SeededRun {
     Duration length = loop.millis(2_000, 12_000);
     faults.schedule(length);
     cluster.advance(length);
+    loop.note(FAULTS_END);
     faults.end();
     isWorking = false;
 
-    await("all calls end", () -> applications.stream().allMatch(Application::isIdle));
+    awaitNone("busy", () -> applications.stream().filter(Application::isBusy).toList());
     applications.forEach(Application::checkRecovered);
-    workloads.forEach(
-        workload -> await(workload.getClass().getSimpleName() + " catch up", workload::isUpToDate));
+    workloads.forEach(workload -> awaitNone("outdated", workload::outdated));
 
     workloads.forEach(SeededWorkload::close);
-    await("no watch is left", this::hasNoWatchOfData);
-    workloads.forEach(
-        workload ->
-            await(
-                workload.getClass().getSimpleName() + " leave nothing", workload::hasLeftNothing));
+    awaitNone("watched", this::watchedData);
+    workloads.forEach(workload -> awaitNone("stored", workload::leftovers));
 
     applications.forEach(Application::close);
-    await(
-        "no connection is left", () -> applications.stream().allMatch(Application::isDisconnected));
-    await("no lease is left", () -> cluster.consensus().leaseIds().isEmpty());
+    awaitNone("connected", () -> applications.stream().filter(Application::isConnected).toList());
+    awaitNone("leased", cluster.consensus()::leaseIds);
   }
 
   /** Each seed has only some of the workloads, so that they do not always disturb each other. */
@@ -111,19 +120,28 @@ final class SeededRun {
   }
 
   /** A lock may watch for a late key of its own for as long as its session lives. */
-  private boolean hasNoWatchOfData() {
+  private List<String> watchedData() {
     return cluster.members().stream()
         .flatMap(member -> member.watchedKeys().stream())
-        .allMatch(key -> key.startsWith(LockHolders.KEYS));
+        .filter(key -> !key.startsWith(LockHolders.KEYS))
+        .toList();
   }
 
-  private void await(String what, BooleanSupplier condition) {
-    loop.note("expected:", what);
+  private void awaitNone(String state, Supplier<List<?>> remaining) {
     long end = loop.now() + RECOVERY.toNanos();
-    while (!condition.getAsBoolean()) {
-      check(loop.now() < end, "not true %s after the last fault: %s", RECOVERY, what);
+    for (List<?> left = remaining.get(); !left.isEmpty(); left = remaining.get()) {
+      if (loop.now() >= end) {
+        isStuck = true;
+        throw new AssertionError(
+            "still %s %s after the last fault: %s".formatted(state, RECOVERY, left));
+      }
       cluster.advance(Duration.ofMillis(100));
     }
+  }
+
+  /** Returns whether nothing has happened yet that a client could blame. */
+  boolean isCalm() {
+    return faults.isCalm();
   }
 
   void callBegins() {

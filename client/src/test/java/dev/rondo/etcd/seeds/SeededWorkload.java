@@ -1,5 +1,7 @@
 package dev.rondo.etcd.seeds;
 
+import java.util.List;
+
 /** What applications do with one feature, and the checks of all that they get from it. */
 interface SeededWorkload {
   /** The prefix of the keys that workloads write, watch and cache. */
@@ -8,16 +10,16 @@ interface SeededWorkload {
   /** Has an application take part. */
   void start(Application application);
 
-  /** Returns whether all that is open shows the last state of the store. */
-  default boolean isUpToDate() {
-    return true;
+  /** Describes what is open, but does not show the last state of the store. */
+  default List<?> outdated() {
+    return List.of();
   }
 
   /** Closes all that is open, but not the clients. */
   default void close() {}
 
-  /** Returns whether the store has nothing left of what was closed. */
-  default boolean hasLeftNothing() {
-    return true;
+  /** Returns what the store still has of what was closed. */
+  default List<?> leftovers() {
+    return List.of();
   }
 }

@@ -13,9 +13,11 @@ class SeedsTest {
   private static final String USUAL = Boolean.getBoolean("rondo.ci") ? "1..1000" : "1..200";
 
   private static LongStream seeds() {
-    Long one = Long.getLong("rondo.seed");
-    if (one != null) {
-      return LongStream.of(one);
+    String one = System.getProperty("rondo.seed");
+    if (one != null && !one.matches("\\d{1,18}")) {
+      throw new IllegalArgumentException("rondo.seed must be a number such as 7, was " + one);
+    } else if (one != null) {
+      return LongStream.of(Long.parseLong(one));
     }
     String range = System.getProperty("rondo.seeds", USUAL);
     Matcher bounds = Pattern.compile("(\\d{1,18})\\.\\.(\\d{1,18})").matcher(range);

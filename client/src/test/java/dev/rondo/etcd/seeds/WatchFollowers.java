@@ -71,9 +71,11 @@ final class WatchFollowers implements SeededWorkload {
   }
 
   @Override
-  public boolean isUpToDate() {
+  public List<?> outdated() {
     return open.stream()
-        .allMatch(each -> each.application().isClosed() || each.seen().isUpToDate());
+        .filter(each -> !each.application().isClosed() && !each.seen().isUpToDate())
+        .map(each -> "a watch of " + each.application().process + " at " + each.watch().revision())
+        .toList();
   }
 
   @Override

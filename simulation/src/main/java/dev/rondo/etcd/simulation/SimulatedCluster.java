@@ -88,7 +88,10 @@ public final class SimulatedCluster implements AutoCloseable {
     return connect(newProcess(), Connection.builder());
   }
 
-  /** Returns a connection that has reached all members, and is closed with this cluster. */
+  /**
+   * Returns a connection that has reached all members, and is closed with this cluster. While one
+   * is down, use {@link SimulatedProcess#connect}.
+   */
   public Connection connect(SimulatedProcess process, ConnectionBuilder<Connection> builder) {
     Connection connection = process.connect(builder);
     connections.add(connection);
@@ -115,7 +118,11 @@ public final class SimulatedCluster implements AutoCloseable {
     return time(
         () -> {
           if (!loop.runUntil(condition, PATIENCE)) {
-            throw new AssertionError("never true: " + what);
+            throw new AssertionError(
+                "never true: "
+                    + what
+                    + "\nThe last events:\n"
+                    + String.join("\n", loop.trace().last(20)));
           }
         });
   }

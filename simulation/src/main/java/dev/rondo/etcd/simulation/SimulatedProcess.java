@@ -8,7 +8,9 @@ import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.loop.Lane;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.simulation.network.CallOrder;
 import dev.rondo.etcd.simulation.network.NetworkLink;
+import dev.rondo.etcd.simulation.network.OrderlyChannel;
 import dev.rondo.etcd.simulation.network.RetryingProxy;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -31,6 +33,7 @@ public final class SimulatedProcess {
   private final EventLoop loop;
   private final String name;
   private final Map<String, NetworkLink> links = new LinkedHashMap<>(); // by endpoint
+  private final CallOrder order = new CallOrder();
   private final RetryingProxy proxy;
   private final Lane application;
   private SplittableRandom entropy;
@@ -43,7 +46,7 @@ public final class SimulatedProcess {
     this.proxy = new RetryingProxy(loop, members);
     this.application = new Lane(loop, name, this::isPaused);
     for (SimulatedMember member : members) {
-      NetworkLink link = new NetworkLink(loop, name, this::isPaused, member);
+      NetworkLink link = new NetworkLink(loop, name, this::isPaused, order, member);
       link.setProxy(proxy);
       links.put(member.endpoint(), link);
     }
@@ -132,8 +135,7 @@ public final class SimulatedProcess {
     @Override
     public ManagedChannelBuilder<?> newChannel(String target) {
       var builder = InProcessChannelBuilder.forTarget(target).scheduledExecutorService(io);
-      return new OrderlyChannel.Builder(
-          builder, () -> links.values().forEach(NetworkLink::closeAll));
+      return new OrderlyChannel.Builder(builder, order);
     }
 
     @Override

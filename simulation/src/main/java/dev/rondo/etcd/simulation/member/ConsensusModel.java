@@ -195,7 +195,10 @@ public final class ConsensusModel {
     return new Backup(log.size());
   }
 
-  /** Kills all members, and gives them the store of a backup. The cluster keeps its id. */
+  /**
+   * Kills all members, and gives them the store of a backup, with which they start once they are
+   * healed. The cluster keeps its id.
+   */
   public void restore(Backup backup) {
     rewind(backup);
     term = RESTORED_TERM - 1;

@@ -19,6 +19,7 @@ public final class NetworkLink {
   final EventLoop loop;
   final SimulatedMember member;
   final BooleanSupplier isClientPaused;
+  final CallOrder order;
   private final String name;
   private final Set<SimulatedSocket> sockets = new LinkedHashSet<>();
   private @Nullable RetryingProxy proxy;
@@ -27,8 +28,13 @@ public final class NetworkLink {
 
   /** Creates a link without faults. */
   public NetworkLink(
-      EventLoop loop, String client, BooleanSupplier isClientPaused, SimulatedMember member) {
+      EventLoop loop,
+      String client,
+      BooleanSupplier isClientPaused,
+      CallOrder order,
+      SimulatedMember member) {
     this.loop = loop;
+    this.order = order;
     this.member = member;
     this.isClientPaused = isClientPaused;
     this.name = client + "-" + member;
@@ -74,11 +80,6 @@ public final class NetworkLink {
       faultRate = 0;
       loop.wake();
     }
-  }
-
-  /** Ends all connections for the client now, in a fixed order, as its own close does. */
-  public void closeAll() {
-    List.copyOf(sockets).forEach(socket -> socket.close("Channel shutdownNow invoked"));
   }
 
   /** Returns the number of connections that the client has not closed. */

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.simulation;
+package dev.rondo.etcd.simulation.network;
 
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -9,19 +9,16 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.TimeUnit;
 
-/**
- * An in-process channel whose calls end in a fixed order when it is shut down. gRPC itself goes
- * through its subchannels and streams in the order of their identity hash codes.
- */
-final class OrderlyChannel extends ManagedChannel {
+/** An in-process channel whose calls end in a {@link CallOrder}, also when it is shut down. */
+public final class OrderlyChannel extends ManagedChannel {
   /** Builds such a channel. */
-  static final class Builder extends ForwardingChannelBuilder2<Builder> {
+  public static final class Builder extends ForwardingChannelBuilder2<Builder> {
     private final ManagedChannelBuilder<?> builder;
-    private final Runnable closeSockets;
+    private final CallOrder order;
 
-    Builder(ManagedChannelBuilder<?> builder, Runnable closeSockets) {
+    public Builder(ManagedChannelBuilder<?> builder, CallOrder order) {
       this.builder = builder;
-      this.closeSockets = closeSockets;
+      this.order = order;
     }
 
     @Override
@@ -31,23 +28,22 @@ final class OrderlyChannel extends ManagedChannel {
 
     @Override
     public ManagedChannel build() {
-      return new OrderlyChannel(builder.build(), closeSockets);
+      return new OrderlyChannel(builder.intercept(order).build(), order);
     }
   }
 
   private final ManagedChannel channel;
-  private final Runnable closeSockets;
+  private final CallOrder order;
 
-  private OrderlyChannel(ManagedChannel channel, Runnable closeSockets) {
+  private OrderlyChannel(ManagedChannel channel, CallOrder order) {
     this.channel = channel;
-    this.closeSockets = closeSockets;
+    this.order = order;
   }
 
   @Override
   public ManagedChannel shutdownNow() {
-    channel.shutdown();
-    closeSockets.run();
-    return channel.shutdownNow();
+    order.during(channel::shutdownNow);
+    return this;
   }
 
   @Override

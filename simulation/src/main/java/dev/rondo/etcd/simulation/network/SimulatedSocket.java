@@ -49,6 +49,9 @@ final class SimulatedSocket extends HandlerRegistry {
           .flatMap(service -> service.getMethods().stream())
           .collect(Collectors.toMap(MethodDescriptor::getFullMethodName, method -> method));
 
+  /** Not drawn from the seed, because gRPC ends the calls of a connection in no fixed order. */
+  private static final Duration ABORT_LATENCY = Duration.ofMillis(1);
+
   private final NetworkLink link;
   private final EventLoop loop;
   private final Lane toMember;
@@ -115,15 +118,14 @@ final class SimulatedSocket extends HandlerRegistry {
       }
       List.copyOf(open).forEach(Exchange::abort);
       isCut = true;
-      toClient.send(latency(), () -> close("Connection reset"));
+      toClient.send(latency(), this::reset);
     }
   }
 
-  /** Ends the connection for the client. gRPC would end the calls in no fixed order. */
-  void close(String reason) {
-    server.shutdown();
-    List.copyOf(open)
-        .forEach(exchange -> exchange.close(Status.UNAVAILABLE.withDescription(reason)));
+  /** Ends the connection for the client. Its calls get no trailers, as they would from a server. */
+  private void reset() {
+    loop.note(link, "is reset");
+    link.order.during(server::shutdownNow);
   }
 
   private Duration latency() {
@@ -186,7 +188,9 @@ final class SimulatedSocket extends HandlerRegistry {
 
     @Override
     public void onCancel() {
-      loop.note(link, name, "is cancelled");
+      if (!link.order.isHolding()) {
+        loop.note(link, name, "is cancelled");
+      }
       open.remove(this);
       abort();
     }
@@ -228,7 +232,7 @@ final class SimulatedSocket extends HandlerRegistry {
       toClient(() -> close(status));
     }
 
-    void close(Status status) {
+    private void close(Status status) {
       if (open.remove(this)) {
         if (!status.isOk()) {
           loop.note(link, name, "<", status.getCode(), status.getDescription());
@@ -242,7 +246,7 @@ final class SimulatedSocket extends HandlerRegistry {
     void abort() {
       if (!call.getMethodDescriptor().getType().clientSendsOneMessage()) {
         toMember.send(
-            latency(),
+            ABORT_LATENCY,
             () -> {
               if (receiver != null) {
                 receiver.ended();
