@@ -3,6 +3,7 @@ package dev.rondo.etcd.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.simulation.SimulatedCluster;
@@ -51,6 +52,30 @@ class RestoredWatchTest {
           .last()
           .isInstanceOfSatisfying(
               WatchEvent.Resynced.class, page -> assertThat(page.kvs()).hasSize(2));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  void aWatchAtALaggingMemberDoesNotWaitBecauseOfItsShortTimeout(long seed) {
+    try (SimulatedCluster cluster = new SimulatedCluster(seed)) {
+      SimulatedProcess process = cluster.newProcess();
+      KvClient kv = KvClient.over(cluster.connect(process, Connection.builder()));
+      kv.watch(KeyRange.key("other"), batch -> {}); // opens the stream that all share
+      cluster.advance(Duration.ofSeconds(1));
+      cluster.followers().forEach(member -> member.lag(Duration.ofMillis(100)));
+      Revision next = kv.put("key", "first").header().revision().next();
+      List<WatchEvent> seen = new ArrayList<>();
+
+      kv.with(call -> call.timeout(Duration.ofMillis(10)))
+          .watch(
+              KeyRange.key("key"),
+              watch -> watch.startRevision(next),
+              batch -> seen.addAll(batch.events()));
+      kv.put("key", "second");
+
+      assertThat(cluster.runUntil("it is seen", () -> !seen.isEmpty()))
+          .isLessThan(Duration.ofMillis(300));
     }
   }
 }

@@ -1,9 +1,14 @@
 package dev.rondo.etcd.kv.watch.stream;
 
+import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.ResponseHeader;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
+import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.kv.range.RangeReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -68,7 +73,7 @@ final class RestoreCheck {
     }
   }
 
-  /** Reads from the range of the first watch, with its permissions. */
+  /** Reads a key of the first watch, which the user may read if that watch is allowed. */
   private void read() {
     unchecked.removeIf(ResumableWatch::isOver);
     doubted.retainAll(unchecked);
@@ -77,14 +82,19 @@ final class RestoreCheck {
       ResumableWatch first = unchecked.iterator().next();
       List<ResumableWatch> covered = List.copyOf(doubted); // later ones may see a later store
       var unused =
-          first
-              .reader()
-              .readAnyKey(first.range())
+          reader()
+              .readAnyKey(first.firstKey())
               .whenComplete(
                   (done, failure) ->
                       manager.tasks().execute(() -> finished(first, covered, failure)));
     }
     releaseIfCertain();
+  }
+
+  /** The timeout of a watch is for its creation, and may be far too short for a read. */
+  private RangeReader reader() {
+    Calls calls = manager.calls().with(CallSettings.DEFAULT).background();
+    return new RangeReader(calls, Namespace.ROOT, Rpcs.Watch.STREAM.operation());
   }
 
   private void finished(

@@ -1,0 +1,24 @@
+package dev.rondo.etcd.balancer.channel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.balancer.probe.MemberReport;
+import org.junit.jupiter.api.Test;
+
+class LeaderTrackerTest {
+  private static final MemberReport FIRST_LEADS = new MemberReport(1, 1, 2, 1, false);
+  private static final MemberReport SECOND_LEADS = new MemberReport(1, 2, 2, 2, false);
+
+  @Test
+  void aSecondLeaderOfOneTermIsBelievedOnlyOnceAfterADisconnect() {
+    LeaderTracker tracker = new LeaderTracker();
+    tracker.reportReceived(FIRST_LEADS);
+    assertThat(tracker.reportReceived(SECOND_LEADS)).isFalse();
+
+    tracker.memberDisconnected(null);
+
+    assertThat(tracker.reportReceived(SECOND_LEADS)).isTrue();
+    assertThat(tracker.reportReceived(FIRST_LEADS)).isFalse();
+    assertThat(tracker.leaderId()).isEqualTo(2);
+  }
+}
