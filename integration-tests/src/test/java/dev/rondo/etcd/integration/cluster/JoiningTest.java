@@ -10,6 +10,7 @@ import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionMember;
+import dev.rondo.etcd.companion.Timings;
 import dev.rondo.etcd.integration.WireMember;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
 import dev.rondo.etcd.wire.MemberPromoteRequest;
@@ -144,7 +145,7 @@ class JoiningTest {
 
   @Test
   void aLearnerNeverLeads() {
-    try (var cluster = three()) {
+    try (var cluster = CompanionCluster.builder().members(3).start()) {
       var learner = cluster.addLearner();
       try (var wire = WireMember.of(cluster.leader())) {
         var refused =
@@ -170,8 +171,14 @@ class JoiningTest {
     }
   }
 
+  /** Returns a cluster that keeps its leader while the load leaves it no processor for seconds. */
   private static CompanionCluster three() {
-    return CompanionCluster.builder().members(3).snapshotEntries(SNAPSHOT_ENTRIES).start();
+    return CompanionCluster.builder()
+        .members(3)
+        .snapshotEntries(SNAPSHOT_ENTRIES)
+        .timings(new Timings(Duration.ofSeconds(10), Timings.CI.heartbeat()))
+        .strictReconfiguration(false) // or a change would wait for several election timeouts
+        .start();
   }
 
   private static CompanionMember follower(CompanionCluster cluster) {

@@ -65,7 +65,13 @@ class AbandonedFuturesTest {
 
   @BeforeAll
   static void start() {
-    cluster = EtcdBackend.real().stream().findFirst().orElseGet(EtcdBackend::any).cluster().start();
+    cluster =
+        EtcdBackend.all().stream()
+            .filter(EtcdBackend::isReal)
+            .findFirst()
+            .orElseGet(EtcdBackend::any)
+            .cluster()
+            .start();
     observer = Etcd.builder().endpoints(cluster.endpoints()).build();
   }
 
