@@ -28,6 +28,8 @@ final class RestoreCheck {
   private final WatchManager manager;
   private final Set<ResumableWatch> unchecked = new LinkedHashSet<>(); // one reads for all
   private final Set<ResumableWatch> doubted = new LinkedHashSet<>(); // their member is behind
+  // Their member has a lower term, and the read in flight may be answered by the store before it.
+  private final Set<ResumableWatch> awaitingNextRead = new LinkedHashSet<>();
   private final List<Runnable> waiting = new ArrayList<>(); // until there is no doubt
   private boolean isReading; // or waits until it may read again
 
@@ -41,8 +43,12 @@ final class RestoreCheck {
     long had = watch.next() - 1;
     boolean isBehind = header.revision().value() < had && had <= seen.revision();
     boolean isTermConfirmed = header.raftTerm() == seen.term();
-    if (isBehind || (header.raftTerm() != 0 && header.raftTerm() < seen.term())) {
+    boolean isTermLower = header.raftTerm() != 0 && header.raftTerm() < seen.term();
+    if (isBehind || isTermLower) {
       doubted.add(watch);
+    }
+    if (isTermLower) {
+      awaitingNextRead.add(watch);
     }
     if (isBehind || !isTermConfirmed) {
       unchecked.add(watch);
@@ -77,16 +83,15 @@ final class RestoreCheck {
   private void read() {
     unchecked.removeIf(ResumableWatch::isOver);
     doubted.retainAll(unchecked);
+    awaitingNextRead.clear();
     isReading = !unchecked.isEmpty();
     if (isReading) {
       ResumableWatch first = unchecked.iterator().next();
-      List<ResumableWatch> covered = List.copyOf(doubted); // later ones may see a later store
       var unused =
           reader()
               .readAnyKey(first.firstKey())
               .whenComplete(
-                  (done, failure) ->
-                      manager.tasks().execute(() -> finished(first, covered, failure)));
+                  (done, failure) -> manager.tasks().execute(() -> finished(first, failure)));
     }
     releaseIfCertain();
   }
@@ -97,10 +102,9 @@ final class RestoreCheck {
     return new RangeReader(calls, Namespace.ROOT, Rpcs.Watch.STREAM.operation());
   }
 
-  private void finished(
-      ResumableWatch first, List<ResumableWatch> covered, @Nullable Throwable failure) {
+  private void finished(ResumableWatch first, @Nullable Throwable failure) {
     if (failure == null) {
-      covered.forEach(doubted::remove);
+      doubted.retainAll(awaitingNextRead);
       unchecked.retainAll(doubted);
       read();
       return;
