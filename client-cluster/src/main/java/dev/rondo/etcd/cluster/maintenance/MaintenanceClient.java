@@ -125,7 +125,8 @@ public class MaintenanceClient {
 
   /**
    * Writes a backup of a member to a file, which {@code etcdctl} and {@code etcdutl} can restore.
-   * This works without a leader.
+   * This works without a leader. The backup has only what that member has applied, so it may lack
+   * writes that other members have acknowledged; {@link Snapshot#revision} says where it ends.
    *
    * <p>The client writes to a temporary file in the same directory, whose name begins with that of
    * {@code file} and ends with {@code .part}. When the backup is complete, its digest is verified

@@ -282,6 +282,14 @@ public final class EtcdCluster implements AutoCloseable {
     probe.logIn(members(), user, password);
   }
 
+  /** Writes a snapshot that has every acknowledged write, and returns {@code file}. */
+  public Path backUp(Path file) {
+    EtcdMember member = awaitLeader();
+    member.etcdctl("get", "any"); // returns when the member has applied all that is committed
+    member.etcdctl("snapshot", "save", file.toString());
+    return file;
+  }
+
   /**
    * Restores all members from a snapshot, as operators do: ends them, replaces their data, and
    * starts them with the same addresses. The IDs of the cluster and of its members stay the same,

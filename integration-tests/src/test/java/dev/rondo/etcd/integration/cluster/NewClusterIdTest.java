@@ -10,7 +10,6 @@ import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.ClusterChanged;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.Disconnected;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.integration.AllConnected;
@@ -49,8 +48,7 @@ class NewClusterIdTest {
   /** Writes keys, takes a snapshot, and writes again. */
   private Path backup(EtcdCluster cluster, Etcd client) {
     client.kv().put("key", "old");
-    Path file = folder.resolve("backup.db");
-    client.maintenance().snapshot(Endpoint.parse(cluster.member(0).endpoint()), file);
+    Path file = cluster.backUp(folder.resolve("backup.db"));
     client.kv().put("key", "new");
     client.kv().put("gone", "new");
     return file;

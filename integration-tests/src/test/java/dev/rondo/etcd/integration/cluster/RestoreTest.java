@@ -8,7 +8,6 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.kv.PutResult;
@@ -65,9 +64,7 @@ class RestoreTest {
   private Path backup() {
     client.kv().put("k1", "old");
     client.kv().put("k2", "old");
-    Path file = folder.resolve("backup.db");
-    client.maintenance().snapshot(Endpoint.parse(cluster.member(0).endpoint()), file);
-    return file;
+    return cluster.backUp(folder.resolve("backup.db"));
   }
 
   private Revision changeAll() {

@@ -2,6 +2,7 @@ package dev.rondo.etcd.integration.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
@@ -108,6 +109,24 @@ class SnapshotTest {
             .snapshotTool()
             .run(List.of("snapshot", "status", file.toString(), "--write-out=fields"));
     return Revision.of(Long.parseLong(status.replaceFirst("(?s).*\"Revision\" : (\\d+).*", "$1")));
+  }
+
+  @Test
+  void aSnapshotLacksWhatItsMemberHasNotApplied() {
+    assumeTrue(backend.isPartitionable(), "needs an etcd outside a container");
+    try (EtcdCluster etcd = backend.cluster().members(3).partitionable().start();
+        Etcd client = Etcd.builder().endpoints(etcd.endpoints()).build()) {
+      EtcdMember behind = etcd.followers().get(0);
+      behind.isolate();
+      etcd.leader().etcdctl("put", "a", "b");
+
+      Snapshot snapshot =
+          client
+              .maintenance()
+              .snapshot(Endpoint.parse(behind.endpoint()), folder.resolve("backup.db"));
+
+      assertThat(snapshot.revision()).isEqualTo(Revision.of(1));
+    }
   }
 
   @Test

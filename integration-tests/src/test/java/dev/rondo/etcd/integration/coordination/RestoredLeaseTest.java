@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Session;
@@ -53,9 +52,7 @@ class RestoredLeaseTest {
   }
 
   private Path backup() {
-    Path file = folder.resolve("backup.db");
-    etcd.maintenance().snapshot(Endpoint.parse(cluster.member(0).endpoint()), file);
-    return file;
+    return cluster.backUp(folder.resolve("backup.db"));
   }
 
   private void restore(Path backup) {

@@ -195,8 +195,7 @@ class SurroundingsHistoryTest {
     run(before.clients(kvs), 2, () -> {});
     direct.put("key-0", "in the backup");
     RandomHistory history = new RandomHistory(direct, random);
-    Path backup = folder.resolve("backup");
-    cluster.leader().etcdctl("snapshot", "save", backup.toString());
+    Path backup = cluster.backUp(folder.resolve("backup"));
     run(before.clients(kvs), 4, () -> {});
     direct.delete(KeyRange.prefix("key-"));
 

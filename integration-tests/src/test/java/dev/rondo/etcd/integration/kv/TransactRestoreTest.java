@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
@@ -47,8 +46,7 @@ class TransactRestoreTest {
           List.of(
               kv.namespace("plain/"), kv.namespace("once/").with(call -> call.exactlyOnce(true)));
       clients.forEach(TransactRestoreTest::fill);
-      Path backup = folder.resolve("backup");
-      etcd.maintenance().snapshot(Endpoint.parse(cluster.endpoints().get(0)), backup);
+      Path backup = cluster.backUp(folder.resolve("backup"));
       clients.forEach(TransactRestoreTest::freeSeats);
       List<KeyCache> caches = clients.stream().map(each -> each.cache(KeyRange.all())).toList();
       cluster.member(0).kill();

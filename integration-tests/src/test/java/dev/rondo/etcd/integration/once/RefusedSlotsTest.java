@@ -8,7 +8,6 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -87,9 +86,8 @@ class RefusedSlotsTest {
   void writesGoOnAfterARestore(EtcdBackend backend, @TempDir Path folder) {
     try (EtcdCluster cluster = backend.cluster().start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).exactlyOnce().build()) {
-      Path backup = folder.resolve("backup");
       etcd.kv().put("key", "saved");
-      etcd.maintenance().snapshot(Endpoint.parse(cluster.endpoints().get(0)), backup);
+      Path backup = cluster.backUp(folder.resolve("backup"));
       etcd.kv().put("key", "undone");
       cluster.restore(backup);
       assertThat(etcd.kv().get("key").orElseThrow().version()).isOne();

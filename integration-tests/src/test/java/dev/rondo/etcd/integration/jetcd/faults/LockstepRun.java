@@ -85,7 +85,7 @@ final class LockstepRun implements AutoCloseable {
    * its last revision before it has reconnected.
    */
   private void backUp(Path file) {
-    cluster.awaitLeader().etcdctl("snapshot", "save", file.toString());
+    cluster.backUp(file);
     try (Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       AsyncKvClient kv = etcd.kv().with(call -> call.idempotent(true)).async();
       Stream.generate(() -> kv.put("filler", ""))
