@@ -162,7 +162,8 @@ public final class SimulatedProcess {
     }
 
     @Override
-    public void await(Future<?> future, Duration timeout) {
+    public void await(Future<?> future, Duration timeout) throws InterruptedException {
+      super.await(future, timeout);
       block(future::isDone, timeout);
     }
   }

@@ -54,9 +54,6 @@ public final class Blocking {
       throws InterruptedException, ExecutionException, TimeoutException {
     Scheduler scheduler = future instanceof Awaited awaited ? awaited.scheduler() : null;
     while (scheduler != null && !future.isDone()) {
-      if (Thread.interrupted()) { // a wait on simulated time does not look at that
-        throw new InterruptedException();
-      }
       long left = ((Awaited) future).nanosLeft();
       scheduler.await(future, left > 0 ? Duration.ofNanos(left) : GRACE);
       // A chained call may have started meanwhile.

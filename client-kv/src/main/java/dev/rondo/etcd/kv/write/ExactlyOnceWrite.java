@@ -9,10 +9,15 @@ import dev.rondo.etcd.kv.write.WriteSlot.SlotState;
 import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 
 /**
  * One exactly-once write: it gets a slot, sends its transaction, and finds out what became of it.
@@ -35,7 +40,7 @@ final class ExactlyOnceWrite {
   private final int maxSize;
   private final int epoch; // of the store
 
-  /** Names this write in its marks. The hash tells writes apart even if the generator does not. */
+  /** Names this write in its marks. The checksum tells writes apart if the generator does not. */
   private final long id;
 
   ExactlyOnceWrite(WriteSender sender, TxnRequest original, WriteOperation<?> caller) {
@@ -48,8 +53,18 @@ final class ExactlyOnceWrite {
     this.pool = SlotPool.of(sender.calls());
     this.epoch = sender.calls().history().latest().epoch();
     this.maxSize = sender.calls().writeSettings().maxTxnOps();
-    // Of the bytes, because the hash code of a message differs from one process to the next.
-    this.id = sender.calls().scheduler().uniqueId() ^ original.toByteString().hashCode();
+    this.id = sender.calls().scheduler().uniqueId() ^ checksum(original);
+  }
+
+  /** Unlike the hash code of a message, this is the same in every process. */
+  private static long checksum(TxnRequest txn) {
+    var bytes = new CheckedOutputStream(OutputStream.nullOutputStream(), new CRC32C());
+    try {
+      txn.writeTo(bytes);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes.getChecksum().getValue();
   }
 
   void start() {

@@ -236,7 +236,8 @@ final class SlotPool implements BeforeClose {
       wasInterrupted = true;
     }
     if (!revoked.isDone() || revoked.isCompletedExceptionally()) {
-      log.debug("the slots stay until their lease expires");
+      Throwable failure = revoked.handle((done, why) -> why).getNow(null);
+      log.debug("the slots stay until their lease expires", failure);
     }
     if (wasInterrupted) {
       Thread.currentThread().interrupt();

@@ -63,5 +63,9 @@ public class ExecutorScheduler extends Scheduler {
 
   /** Returns at once, because the time does not pass while a thread waits. */
   @Override
-  public void await(Future<?> future, Duration timeout) {}
+  public void await(Future<?> future, Duration timeout) throws InterruptedException {
+    if (!future.isDone() && Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+  }
 }

@@ -1,12 +1,10 @@
 package dev.rondo.etcd.kv.watch.stream;
 
-import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.kv.range.RangeReader;
@@ -30,8 +28,7 @@ final class HistoryCheck {
    * @param key any key of the store that the user may read
    */
   HistoryCheck(Calls calls, KeyRange key) {
-    this.reader =
-        new RangeReader(calls.with(CallSettings.DEFAULT).background(), Namespace.ROOT, OPERATION);
+    this.reader = WatchManager.reader(calls);
     this.key = key;
   }
 

@@ -1,14 +1,9 @@
 package dev.rondo.etcd.kv.watch.stream;
 
-import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.ResponseHeader;
-import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
-import dev.rondo.etcd.balancer.internal.Rpcs;
-import dev.rondo.etcd.kv.range.RangeReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -88,18 +83,12 @@ final class RestoreCheck {
     if (isReading) {
       ResumableWatch first = unchecked.iterator().next();
       var unused =
-          reader()
+          WatchManager.reader(manager.calls())
               .readAnyKey(first.firstKey())
               .whenComplete(
                   (done, failure) -> manager.tasks().execute(() -> finished(first, failure)));
     }
     releaseIfCertain();
-  }
-
-  /** The timeout of a watch is for its creation, and may be far too short for a read. */
-  private RangeReader reader() {
-    Calls calls = manager.calls().with(CallSettings.DEFAULT).background();
-    return new RangeReader(calls, Namespace.ROOT, Rpcs.Watch.STREAM.operation());
   }
 
   private void finished(ResumableWatch first, @Nullable Throwable failure) {

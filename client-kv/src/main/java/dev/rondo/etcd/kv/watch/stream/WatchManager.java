@@ -1,13 +1,17 @@
 package dev.rondo.etcd.kv.watch.stream;
 
+import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamReopener;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.kv.range.RangeReader;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -54,6 +58,17 @@ final class WatchManager implements AutoCloseable {
 
   static WatchManager over(Calls calls) {
     return new WatchManager(calls);
+  }
+
+  /**
+   * Returns a reader for checks that watches need. It has the default timeout: that of a watch is
+   * for its creation, and may be far too short for a read.
+   */
+  static RangeReader reader(Calls calls) {
+    return new RangeReader(
+        calls.with(CallSettings.DEFAULT).background(),
+        Namespace.ROOT,
+        Rpcs.Watch.STREAM.operation());
   }
 
   TaskLoop tasks() {
