@@ -101,6 +101,7 @@ class JetcdClientTest {
     try (Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       Client client = RondoJetcd.over(etcd, bytes("old/"));
       Recorder<WatchResponse> seen = watch(client, KEY);
+      client.getKVClient().get(KEY).join(); // unlike the calls of etcd, it waits for the watch
       etcd.kv().put("old/key", "value");
       assertThat(seen.next().getEvents().get(0).getKeyValue().getKey()).isEqualTo(KEY);
 
