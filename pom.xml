@@ -99,9 +99,9 @@
     <!-- Whether tests run that look at jars, load the machine or measure times; see the profile "ci". -->
     <rondo.ci>false</rondo.ci>
 
-    <!-- How many JVMs run the tests of a module, and its slow tests, which wait most of the time. -->
-    <test.forks>2</test.forks>
-    <slow.forks>4</slow.forks>
+    <!-- How many JVMs run the tests of a module, and its slow tests. Each takes seconds to warm up, so only large modules set more. -->
+    <test.forks>1</test.forks>
+    <slow.forks>1</slow.forks>
 
     <!-- For the JVMs of tests, which end before the optimizing compiler pays off. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jvm>

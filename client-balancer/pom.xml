@@ -14,6 +14,11 @@
   <name>Rondo client balancer</name>
   <description>Endpoints, resolver, balancer, credentials and retry: the connection under all clients.</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+    <slow.forks>4</slow.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>

@@ -14,6 +14,10 @@
   <name>Rondo client kv</name>
   <description>Reads, writes, transactions and watches.</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>

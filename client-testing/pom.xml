@@ -16,6 +16,8 @@
 
   <properties>
     <documentation.phase>none</documentation.phase>
+    <test.forks>2</test.forks>
+    <slow.forks>2</slow.forks>
   </properties>
 
   <dependencies>

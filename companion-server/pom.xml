@@ -14,6 +14,10 @@
   <name>Rondo companion server</name>
   <description>An etcd-compatible cluster inside a JVM, for tests, development and demos.</description>
 
+  <properties>
+    <slow.forks>4</slow.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>

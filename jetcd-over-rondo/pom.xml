@@ -15,6 +15,10 @@
   <name>jetcd's API over Rondo</name>
   <description>Takes the place of jetcd-core, so that programs written for jetcd run on Rondo unchanged.</description>
 
+  <properties>
+    <slow.forks>2</slow.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>

@@ -14,6 +14,10 @@
   <name>Rondo example: etcd 3.4</name>
   <description>The features of the etcd 3.4 release, with and without each of them.</description>
 
+  <properties>
+    <slow.forks>2</slow.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>

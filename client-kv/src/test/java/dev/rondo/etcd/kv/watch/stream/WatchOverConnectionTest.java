@@ -21,6 +21,7 @@ import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.kv.watch.WatchState;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeResponse;
 import io.grpc.Status;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Watches over real sockets and threads. */
 @Timeout(60)
+@Slow
 class WatchOverConnectionTest {
   private final WatchServers given = new WatchServers();
   private final List<WatchEvent> heard = new CopyOnWriteArrayList<>();
