@@ -1,7 +1,6 @@
 package dev.rondo.etcd.kv;
 
 import static java.time.Duration.ofMillis;
-import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -97,11 +96,12 @@ class FailoverTimingTest {
     assertThat(dropped()).isEmpty();
   }
 
-  @Test
-  void aMemberIsUsedAgainSoonHoweverLongItWasDown() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 5, 60, 600, 601, 602})
+  void aMemberIsUsedAgainSoonHoweverLongItWasDown(int seconds) {
     SimulatedMember follower = cluster.followers().get(0);
     follower.kill();
-    cluster.advance(ofMinutes(10));
+    cluster.advance(ofSeconds(seconds));
     events.clear();
 
     follower.heal();
@@ -110,7 +110,7 @@ class FailoverTimingTest {
             "it is connected",
             () -> events.stream().anyMatch(ConnectionEvent.Connected.class::isInstance));
 
-    assertThat(took).isLessThan(ofSeconds(1));
+    assertThat(took).isLessThan(ofMillis(600));
   }
 
   @Test
@@ -122,11 +122,13 @@ class FailoverTimingTest {
     assertThat(took).isBetween(ofMillis(100), ofMillis(1_100));
   }
 
-  @Test
-  void theNextEventComesThoughTheMemberOfAQuietWatchFellSilent() {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 500, 5_000, 5_500, 6_000, 6_500, 7_000})
+  void theNextEventComesThoughTheMemberOfAQuietWatchFellSilent(int quietMillis) {
     KvClient writer = KvClient.over(cluster.connect());
     List<WatchEvent> heard = new ArrayList<>();
     kv.watch(RANGE, batch -> heard.addAll(batch.events()));
+    cluster.advance(ofMillis(quietMillis));
 
     cluster.members().stream()
         .filter(member -> !member.watchedKeys().isEmpty())
