@@ -208,10 +208,12 @@ final class ExactlyOnceWrite {
     }
   }
 
-  /** No attempt takes effect from now on. The past of the slot says whether one has. */
+  /** No attempt takes effect in a slot that stays lost. Its past says whether one has. */
   private void slotLost(WriteSlot slot, EtcdException last) {
     caller.then(
-        new SlotHistory(slot, caller::calls).search(),
+        slot.lease()
+            .revokeIfRestored(caller.calls())
+            .thenCompose(revoked -> new SlotHistory(slot, caller::calls).search()),
         found -> searched(slot, found, last),
         failure -> {
           pool.release(pool.replaceLost(slot));

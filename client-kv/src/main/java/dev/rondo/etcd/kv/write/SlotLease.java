@@ -21,10 +21,12 @@ final class SlotLease {
   static final Duration TTL = Duration.ofMinutes(1);
 
   private final long id;
+  private final int epoch; // of the store for which it was made
   private volatile boolean isGranted;
 
-  SlotLease(long id) {
+  SlotLease(long id, int epoch) {
     this.id = id;
+    this.epoch = epoch;
   }
 
   long id() {
@@ -45,13 +47,7 @@ final class SlotLease {
             Rpcs.Lease.GRANT,
             LeaseGrantRequest.newBuilder().setID(id).setTTL(TTL.toSeconds()).build(),
             answer -> true);
-    return grant
-        .exceptionallyCompose(
-            failure ->
-                failure instanceof EtcdException known && known.code() == Code.LEASE_EXIST
-                    ? CompletableFuture.completedFuture(true)
-                    : grant)
-        .thenRun(() -> isGranted = true);
+    return allowing(Code.LEASE_EXIST, grant).thenRun(() -> isGranted = true);
   }
 
   /** Renews the lease if it was granted, and runs {@code ifGone} if it no longer exists. */
@@ -73,11 +69,30 @@ final class SlotLease {
     }
   }
 
+  /**
+   * Revokes the lease if the store was replaced since. Revisions repeat then, so a late copy of an
+   * older write could move a lost slot to the very revision that its last write compares.
+   */
+  CompletableFuture<?> revokeIfRestored(Calls calls) {
+    if (calls.history().latest().epoch() == epoch) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return allowing(Code.LEASE_NOT_FOUND, revoke(calls));
+  }
+
+  private static CompletableFuture<Boolean> allowing(Code code, CompletableFuture<Boolean> call) {
+    return call.exceptionallyCompose(
+        failure ->
+            failure instanceof EtcdException known && known.code() == code
+                ? CompletableFuture.completedFuture(true)
+                : call);
+  }
+
   /** Revokes the lease if it was granted. */
-  CompletableFuture<?> revoke(Calls calls) {
+  CompletableFuture<Boolean> revoke(Calls calls) {
     return isGranted
         ? calls.call(
             Rpcs.Lease.REVOKE, LeaseRevokeRequest.newBuilder().setID(id).build(), answer -> true)
-        : CompletableFuture.completedFuture(null);
+        : CompletableFuture.completedFuture(false);
   }
 }

@@ -115,7 +115,9 @@ final class SlotPool implements BeforeClose {
         leases(LeaseFate.KEEP::equals).stream()
             .filter(kept -> use(kept).made < MAX_SLOTS_PER_LEASE)
             .findFirst()
-            .orElseGet(() -> new SlotLease(calls.scheduler().uniqueId()));
+            .orElseGet(
+                () ->
+                    new SlotLease(calls.scheduler().uniqueId(), calls.history().latest().epoch()));
     int number = leases.computeIfAbsent(lease, absent -> new LeaseUse()).made++;
     Bytes name = Bytes.utf8(Long.toHexString(lease.id()) + "-" + number);
     return new WriteSlot(
