@@ -7,18 +7,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares what callers are told about their writes with what the store has committed. A write
  * takes effect at most once, never if its caller was told so, and during its call if that succeeds.
- * Effects that a restore has undone do not count against it.
+ * Effects that a restore has undone do not count against it. A restore also undoes what made a
+ * refusal final, so a proxy's late copy of a refused write may take effect in the restored store.
  */
 final class WriteLedger {
   /** One write, which its effect names. */
   final class Write {
     private final String name;
     private final List<Epoch.Entry> effects = new ArrayList<>();
-    private boolean isDenied;
+    private @Nullable Epoch deniedIn;
 
     private Write(String name) {
       this.name = name;
@@ -26,7 +28,7 @@ final class WriteLedger {
 
     /** The caller was told that the write was not applied. */
     void denied() {
-      isDenied = true;
+      deniedIn = run.history.current();
       check();
     }
 
@@ -67,7 +69,7 @@ final class WriteLedger {
       List<Epoch.Entry> lasting = effects.stream().filter(run.history.current()::has).toList();
       run.check(lasting.size() <= 1, "write %s was applied twice: %s", name, lasting);
       run.check(
-          !isDenied || lasting.isEmpty(),
+          !run.history.current().equals(deniedIn) || lasting.isEmpty(),
           "write %s was said not to be applied, but was: %s",
           name,
           lasting);
