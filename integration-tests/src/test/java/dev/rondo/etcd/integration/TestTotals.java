@@ -12,8 +12,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilder;
 import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.parsers.ParserConfigurationException;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
+import org.xml.sax.SAXException;
 
 /**
  * Counts the tests of all modules, and says what the skipped ones need: the last lines of {@code
@@ -30,16 +32,25 @@ public final class TestTotals {
   private TestTotals() {}
 
   /** Expects the root directory of the project. */
-  public static void main(String[] arguments) throws Exception {
-    TestTotals totals = new TestTotals();
+  public static void main(String[] arguments) throws ParserConfigurationException {
+    Path root = Path.of(arguments[0]);
     DocumentBuilder parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
-    for (Path report : reports(Path.of(arguments[0]))) {
-      totals.add(parser.parse(report.toFile()).getElementsByTagName("testcase"));
-    }
-    // Maven prints its own summary after this program, and nobody would scroll up for this one.
-    String text = totals.text();
+    // Maven may test other modules after this program, and then prints its own summary.
     Runtime.getRuntime()
-        .addShutdownHook(new Thread(lastingGroup(), () -> System.out.println(text), "totals"));
+        .addShutdownHook(new Thread(lastingGroup(), () -> print(root, parser), "totals"));
+  }
+
+  private static void print(Path root, DocumentBuilder parser) {
+    TestTotals totals = new TestTotals();
+    try {
+      for (Path report : reports(root)) {
+        totals.add(parser.parse(report.toFile()).getElementsByTagName("testcase"));
+      }
+    } catch (IOException | SAXException e) {
+      System.out.println("cannot read the reports of the tests: " + e);
+      Runtime.getRuntime().halt(1); // the only way for a hook to set the exit code
+    }
+    System.out.println(totals.text());
   }
 
   /** Maven destroys the group of the current thread when this program ends. */
