@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.member.ConsensusModel;
-import dev.rondo.etcd.simulation.member.SimulatedMember;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class RestoredCounterTest {
@@ -17,9 +15,7 @@ class RestoredCounterTest {
       ConsensusModel.Backup empty = cluster.consensus().backup();
       ours.add(1);
 
-      cluster.consensus().restore(empty);
-      cluster.members().forEach(SimulatedMember::heal);
-      cluster.advance(Duration.ofSeconds(5));
+      cluster.restore(empty);
       theirs.add(100);
 
       assertThat(ours.add(1)).isEqualTo(101);

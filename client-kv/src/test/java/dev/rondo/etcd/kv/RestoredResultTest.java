@@ -7,7 +7,6 @@ import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.ConsensusModel;
-import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.NetworkLink;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -36,9 +35,7 @@ class RestoredResultTest {
               cluster.loop().trace().last(5).stream()
                   .anyMatch(line -> line.endsWith("> key: \"key\" revision: " + first)));
       process.pause();
-      cluster.consensus().restore(empty);
-      cluster.members().forEach(SimulatedMember::heal);
-      cluster.advance(Duration.ofSeconds(5));
+      cluster.restore(empty);
       theirs.put("key", "of the restored store");
       theirs.put("key", "of the restored store");
       process.resume();

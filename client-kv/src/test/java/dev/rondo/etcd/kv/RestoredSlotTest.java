@@ -1,39 +1,38 @@
 package dev.rondo.etcd.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.ConsensusModel;
-import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.simulation.network.NetworkLink;
 import dev.rondo.etcd.testing.RequestCounter;
+import dev.rondo.etcd.wire.LeaseRevokeRequest;
 import dev.rondo.etcd.wire.TxnRequest;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests copies of exactly-once writes that a proxy delivers to a restored store. */
 class RestoredSlotTest {
   private final SimulatedCluster cluster = new SimulatedCluster(1);
-  private final List<TxnRequest> sent = new ArrayList<>();
+  private final RequestCounter sent =
+      RequestCounter.ofMessages(
+          message -> message instanceof TxnRequest || message instanceof LeaseRevokeRequest);
+  private final SimulatedProcess process = cluster.newProcess();
   private final KvClient kv =
       KvClient.over(
           cluster.connect(
-              cluster.newProcess(), Connection.builder().exactlyOnce().grpc(recording())));
+              process,
+              Connection.builder()
+                  .exactlyOnce()
+                  .grpc(GrpcTuning.builder().interceptor(sent).build())));
   private final Connection other = cluster.connect();
-
-  private GrpcTuning recording() {
-    return GrpcTuning.builder()
-        .interceptor(
-            RequestCounter.ofMessages(
-                message -> message instanceof TxnRequest txn && sent.add(txn)))
-        .build();
-  }
 
   @AfterEach
   void close() {
@@ -42,9 +41,9 @@ class RestoredSlotTest {
 
   /** Writes the key, and returns the first request of that write. */
   private TxnRequest put(String key) {
-    sent.clear();
+    sent.reset();
     kv.put(key, "");
-    return sent.get(0);
+    return (TxnRequest) sent.messages().get(0);
   }
 
   private void deliver(TxnRequest copy) {
@@ -64,9 +63,7 @@ class RestoredSlotTest {
       put("undone as well");
     }
     long compared = revision();
-    cluster.consensus().restore(backup);
-    cluster.members().forEach(SimulatedMember::heal);
-    cluster.advance(Duration.ofSeconds(5));
+    cluster.restore(backup);
 
     TxnRequest inOldSlot = put("once");
     while (revision() < compared - 1) {
@@ -76,5 +73,27 @@ class RestoredSlotTest {
     deliver(inOldSlot);
 
     assertThat(kv.get("once").orElseThrow().version()).isOne();
+  }
+
+  @Test
+  void aWriteMayStillBeAppliedIfTheLeaseOfItsLostSlotCannotBeRevoked() {
+    put("in the backup");
+    ConsensusModel.Backup backup = cluster.consensus().backup();
+    for (int i = 0; i < 10; i++) {
+      put("undone");
+    }
+    cluster.restore(backup);
+
+    var put = kv.async().put("key", "");
+    cluster.runUntil(
+        "the lease is to be revoked",
+        () -> sent.messages().stream().anyMatch(LeaseRevokeRequest.class::isInstance));
+    process.links().forEach(NetworkLink::block);
+
+    assertThatThrownBy(() -> cluster.await(put))
+        .cause()
+        .isInstanceOfSatisfying(
+            OutcomeUnknownException.class,
+            unknown -> assertThat(unknown.mayStillBeApplied()).isTrue());
   }
 }

@@ -9,7 +9,6 @@ import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.ConsensusModel;
-import dev.rondo.etcd.simulation.member.SimulatedMember;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,9 +35,7 @@ class RestoredWatchTest {
       seen.clear();
 
       process.pause();
-      cluster.consensus().restore(empty);
-      cluster.members().forEach(SimulatedMember::heal);
-      cluster.advance(Duration.ofSeconds(5));
+      cluster.restore(empty);
       writing.put("key1", "at a revision that the watch has had");
       writing.put("key2", "at its next revision");
       cluster.members().forEach(member -> member.lag(Duration.ofSeconds(1))); // so reads wait

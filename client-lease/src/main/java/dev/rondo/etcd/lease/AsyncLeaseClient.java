@@ -1,5 +1,7 @@
 package dev.rondo.etcd.lease;
 
+import static dev.rondo.etcd.balancer.internal.FailureCodes.hasCode;
+
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
@@ -395,10 +397,6 @@ public class AsyncLeaseClient {
       throw new IllegalArgumentException("id must name a lease, was LeaseId.NONE");
     }
     return id.value();
-  }
-
-  private static boolean hasCode(@Nullable Throwable failure, Code code) {
-    return failure instanceof EtcdException known && known.code() == code;
   }
 
   /** Returns whether a call failed with {@code refusal} although it may have been applied. */

@@ -6,6 +6,9 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.MethodDescriptor;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
@@ -13,6 +16,7 @@ import java.util.function.Predicate;
 public final class RequestCounter implements ClientInterceptor {
   private final Predicate<MethodDescriptor<?, ?>> countsCall;
   private final Predicate<Object> countsMessage;
+  private final Queue<Object> messages = new ConcurrentLinkedQueue<>();
   private final AtomicInteger count = new AtomicInteger();
 
   private RequestCounter(
@@ -41,8 +45,14 @@ public final class RequestCounter implements ClientInterceptor {
     return count.get();
   }
 
+  /** Returns the messages that were counted, in their order. */
+  public List<Object> messages() {
+    return List.copyOf(messages);
+  }
+
   /** Starts again at zero. */
   public void reset() {
+    messages.clear();
     count.set(0);
   }
 
@@ -56,6 +66,7 @@ public final class RequestCounter implements ClientInterceptor {
       @Override
       public void sendMessage(Q message) {
         if (countsMessage.test(message)) {
+          messages.add(message);
           count.incrementAndGet();
         }
         super.sendMessage(message);

@@ -103,6 +103,13 @@ public final class SimulatedCluster implements AutoCloseable {
     return connection;
   }
 
+  /** Replaces the store of all members with the backup, and lets five seconds pass. */
+  public void restore(ConsensusModel.Backup backup) {
+    consensus.restore(backup);
+    members().forEach(SimulatedMember::heal);
+    advance(Duration.ofSeconds(5));
+  }
+
   /** Returns the time since the start. */
   public Duration now() {
     return Duration.ofNanos(loop.now());

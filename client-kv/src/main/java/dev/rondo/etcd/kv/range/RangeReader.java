@@ -1,8 +1,9 @@
 package dev.rondo.etcd.kv.range;
 
+import static dev.rondo.etcd.balancer.internal.FailureCodes.hasCode;
+
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.ResponseHeader;
@@ -97,7 +98,7 @@ public final class RangeReader {
   }
 
   private static boolean isTooLarge(@Nullable Throwable failure) {
-    return failure instanceof EtcdException known && known.code() == Code.RESPONSE_TOO_LARGE;
+    return hasCode(failure, Code.RESPONSE_TOO_LARGE);
   }
 
   /** Returns the size of a key and its value, in bytes. */

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.kv.write;
 
+import static dev.rondo.etcd.balancer.internal.FailureCodes.hasCode;
+
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
@@ -123,12 +125,12 @@ final class ExactlyOnceWrite {
   }
 
   private void createFailed(WriteSlot slot, Throwable failure) {
-    if (has(failure, Code.LEASE_NOT_FOUND)) {
+    if (hasCode(failure, Code.LEASE_NOT_FOUND)) {
       prepare(pool.replaceLost(slot));
       return;
     }
     String about =
-        has(failure, Code.PERMISSION_DENIED)
+        hasCode(failure, Code.PERMISSION_DENIED)
             ? "exactlyOnce writes keys below the slotPrefix: "
             : "";
     notApplied(slot, caller.notApplied(about, failure));
@@ -179,7 +181,7 @@ final class ExactlyOnceWrite {
       slotLost(slot, last);
     } else if (caller.calls().mayHaveDiverged(guarded.request(), last)) {
       pool.discard(slot); // the members may differ, in the slot as well
-      caller.fail(caller.unknown(last));
+      failAsUnknown(last);
     } else if (caller.nanosLeft() <= 0) {
       giveUp(slot, last);
     } else {
@@ -192,7 +194,7 @@ final class ExactlyOnceWrite {
         caller.calls().call(WriteSlot.rpc(operation), slot.closing(), slot::read);
     return marked.exceptionallyCompose(
         failure ->
-            has(failure, Code.NO_SPACE)
+            hasCode(failure, Code.NO_SPACE)
                 ? caller.calls().call(Rpcs.Kv.REPEATABLE_DELETE, slot.deletion(), slot::readDeleted)
                 : marked);
   }
@@ -211,9 +213,17 @@ final class ExactlyOnceWrite {
   /** No attempt takes effect in a slot that stays lost. Its past says whether one has. */
   private void slotLost(WriteSlot slot, EtcdException last) {
     caller.then(
-        slot.lease()
-            .revokeIfRestored(caller.calls())
-            .thenCompose(revoked -> new SlotHistory(slot, caller::calls).search()),
+        slot.lease().revokeIfRestored(caller.calls()),
+        revoked -> search(slot, last),
+        failure -> {
+          pool.discard(slot);
+          failAsUnknown(failure);
+        });
+  }
+
+  private void search(WriteSlot slot, EtcdException last) {
+    caller.then(
+        new SlotHistory(slot, caller::calls).search(),
         found -> searched(slot, found, last),
         failure -> {
           pool.release(pool.replaceLost(slot));
@@ -251,6 +261,10 @@ final class ExactlyOnceWrite {
 
   private void giveUp(WriteSlot slot, Throwable failure) {
     pool.closeAndRelease(slot);
+    failAsUnknown(failure);
+  }
+
+  private void failAsUnknown(Throwable failure) {
     caller.fail(failure instanceof EtcdException last ? caller.unknown(last) : failure);
   }
 
@@ -272,7 +286,7 @@ final class ExactlyOnceWrite {
    */
   private void notApplied(WriteSlot slot, Throwable failure) {
     pool.release(slot);
-    if (has(failure, Code.NO_SPACE) && !hasPut(txn) && !caller.isDone()) {
+    if (hasCode(failure, Code.NO_SPACE) && !hasPut(txn) && !caller.isDone()) {
       pool.warnOfPlainDeletes();
       caller.then(
           caller.send(step -> new WriteSender(step, guards).sendWithoutSpace(operation, original)),
@@ -286,9 +300,5 @@ final class ExactlyOnceWrite {
   private static boolean hasPut(TxnRequest txn) {
     return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
         .anyMatch(op -> op.hasRequestPut() || hasPut(op.getRequestTxn()));
-  }
-
-  private static boolean has(Throwable failure, Code code) {
-    return failure instanceof EtcdException known && known.code() == code;
   }
 }

@@ -1,7 +1,8 @@
 package dev.rondo.etcd.kv.write;
 
+import static dev.rondo.etcd.balancer.internal.FailureCodes.hasCode;
+
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.kv.write.WriteSlot.SlotReading;
@@ -61,7 +62,7 @@ record SlotHistory(WriteSlot slot, Supplier<Calls> calls) {
     CompletableFuture<RangeResponse> read = get(revision);
     return read.handle(
         (response, failure) ->
-            failure instanceof EtcdException known && known.code() == Code.COMPACTED
+            hasCode(failure, Code.COMPACTED)
                 ? Optional.empty()
                 : Optional.of(slot.read(read.join())));
   }

@@ -1,7 +1,8 @@
 package dev.rondo.etcd.kv.write;
 
+import static dev.rondo.etcd.balancer.internal.FailureCodes.hasCode;
+
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
@@ -82,10 +83,7 @@ final class SlotLease {
 
   private static CompletableFuture<Boolean> allowing(Code code, CompletableFuture<Boolean> call) {
     return call.exceptionallyCompose(
-        failure ->
-            failure instanceof EtcdException known && known.code() == code
-                ? CompletableFuture.completedFuture(true)
-                : call);
+        failure -> hasCode(failure, code) ? CompletableFuture.completedFuture(true) : call);
   }
 
   /** Revokes the lease if it was granted. */

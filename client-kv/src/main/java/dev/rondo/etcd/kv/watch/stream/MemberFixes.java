@@ -1,8 +1,9 @@
 package dev.rondo.etcd.kv.watch.stream;
 
+import static dev.rondo.etcd.balancer.internal.FailureCodes.hasCode;
+
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
@@ -68,8 +69,7 @@ final class MemberFixes {
 
   private void received(@Nullable WatchFixes fixes, @Nullable Throwable failure) {
     // Versions that restrict this call to administrators are new enough.
-    boolean isRestricted =
-        failure instanceof EtcdException refused && refused.code() == Code.PERMISSION_DENIED;
+    boolean isRestricted = hasCode(failure, Code.PERMISSION_DENIED);
     known = isRestricted ? WatchFixes.ALL : fixes;
     List<Consumer<WatchFixes>> all = List.copyOf(waiting);
     waiting.clear();
