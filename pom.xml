@@ -103,8 +103,12 @@
     <test.forks>1</test.forks>
     <slow.forks>1</slow.forks>
 
+    <!-- Whether tests that are marked CONCURRENT, because they only wait, do so beside the others of their class. -->
+    <test.concurrent>false</test.concurrent>
+
     <!-- For the JVMs of tests, which end before the optimizing compiler pays off. -->
-    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m</test.jvm>
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m ${test.pages}</test.jvm>
+    <test.pages/>
 
     <!-- Whether faults last their full time; see the profile "long". -->
     <rondo.long>false</rondo.long>
@@ -597,10 +601,22 @@
           <trimStackTrace>false</trimStackTrace>
           <!-- The same order everywhere, with the longest integration tests first. -->
           <runOrder>alphabetical</runOrder>
-          <argLine>${test.jvm} -Drondo.ci=${rondo.ci}</argLine>
-          <!-- What tests log, in one place for all modules. -->
+          <argLine>${test.jvm}</argLine>
+          <properties>
+            <configurationParameters>
+              junit.jupiter.execution.parallel.enabled = ${test.concurrent}
+              junit.jupiter.execution.parallel.config.executor-service = worker_thread_pool
+              junit.jupiter.execution.parallel.config.strategy = fixed
+              junit.jupiter.execution.parallel.config.fixed.parallelism = 6
+            </configurationParameters>
+          </properties>
           <systemPropertyVariables>
+            <!-- Under another name, or Surefire would warn of -Drondo.ci. -->
+            <rondo.isCi>${rondo.ci}</rondo.isCi>
             <rondo.long>${rondo.long}</rondo.long>
+            <!-- Netty passes each private key through a key store in memory, which the JDK encrypts with 10,000 rounds. -->
+            <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
+            <!-- What tests log, in one place for all modules. -->
             <java.util.logging.config.file>${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties</java.util.logging.config.file>
             <org.slf4j.simpleLogger.defaultLogLevel>warn</org.slf4j.simpleLogger.defaultLogLevel>
             <org.slf4j.simpleLogger.showDateTime>true</org.slf4j.simpleLogger.showDateTime>
@@ -834,6 +850,18 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- Saves the JVMs of tests most page faults. Without the log, a kernel that has no huge pages causes no warning. -->
+      <id>linux</id>
+      <activation>
+        <os>
+          <name>Linux</name>
+        </os>
+      </activation>
+      <properties>
+        <test.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off</test.pages>
+      </properties>
     </profile>
     <profile>
       <!-- mvn -Dtest=…: whoever names a test wants it to run. -->

@@ -17,6 +17,7 @@
   <properties>
     <test.forks>2</test.forks>
     <slow.forks>4</slow.forks>
+    <test.concurrent>true</test.concurrent>
   </properties>
 
   <dependencies>
@@ -162,7 +163,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- What the JDK knows of hosts, so that no test asks the DNS of the machine. -->
-          <argLine>${test.jvm} -Drondo.ci=${rondo.ci} -Djdk.net.hosts.file=${project.basedir}/src/test/resources/hosts</argLine>
+          <argLine>${test.jvm} -Djdk.net.hosts.file=${project.basedir}/src/test/resources/hosts</argLine>
         </configuration>
       </plugin>
     </plugins>

@@ -16,6 +16,7 @@
 
   <properties>
     <test.forks>2</test.forks>
+    <test.concurrent>true</test.concurrent>
   </properties>
 
   <dependencies>

@@ -16,8 +16,8 @@
 
   <properties>
     <!-- How many JVMs start clusters side by side: in general, and for tests with @QuietMachine. -->
-    <cluster.forks>5</cluster.forks>
-    <quiet.forks>2</quiet.forks>
+    <cluster.forks>6</cluster.forks>
+    <quiet.forks>3</quiet.forks>
   </properties>
 
   <dependencies>

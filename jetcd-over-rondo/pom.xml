@@ -17,6 +17,7 @@
 
   <properties>
     <slow.forks>2</slow.forks>
+    <test.concurrent>true</test.concurrent>
   </properties>
 
   <dependencies>

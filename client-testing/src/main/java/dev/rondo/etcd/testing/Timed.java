@@ -15,6 +15,6 @@ public final class Timed {
   }
 
   static boolean isChecked() {
-    return !"false".equals(System.getProperty("rondo.ci")); // an IDE does not set it
+    return !"false".equals(System.getProperty("rondo.isCi")); // an IDE does not set it
   }
 }

@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Marks tests that measure times or load the machine. They run after all others, two classes at a
+ * Marks tests that measure times or load the machine. They run after all others, three classes at a
  * time. Maven skips them without {@code -Pci}.
  */
 @Tag("quiet")

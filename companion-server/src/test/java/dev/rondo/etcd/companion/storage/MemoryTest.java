@@ -61,6 +61,7 @@ class MemoryTest {
     var printed =
         Command.run(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),
                 Measurement.class.getName(),

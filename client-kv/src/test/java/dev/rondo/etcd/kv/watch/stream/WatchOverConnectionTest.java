@@ -38,6 +38,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -89,6 +91,7 @@ class WatchOverConnectionTest {
   /** OK is an end in good order. */
   @ParameterizedTest
   @MethodSource("ends")
+  @Execution(ExecutionMode.CONCURRENT)
   void goesOnHoweverTheStreamEnds(Status.Code code, String text) {
     given.gate =
         (call, create) -> {
