@@ -45,6 +45,7 @@ final class Plain {
     replace("took = [0-9.]+[mµn]?s", "took = T");
     replace("\"took\":\"[^\"]*\"", "\"took\":\"T\"");
     replace("remaining\\(\\d+s\\)", "remaining(T)");
+    replace("(\"TTL\" : )\\d+(?=\\s+\"GrantedTTL\")", "$1T");
     // the width of a table depends on its contents
     replace("-+", "-");
     replace("─+", "─");
