@@ -16,7 +16,7 @@
 
   <properties>
     <test.forks>2</test.forks>
-    <slow.forks>4</slow.forks>
+    <slow.forks>6</slow.forks>
     <test.concurrent>true</test.concurrent>
   </properties>
 

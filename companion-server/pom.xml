@@ -16,6 +16,7 @@
 
   <properties>
     <slow.forks>4</slow.forks>
+    <test.concurrent>true</test.concurrent>
   </properties>
 
   <dependencies>

@@ -24,6 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The same engine over the real consensus. */
 @Slow
@@ -43,6 +45,7 @@ class RatisEnginesTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void writesThroughAFollowerAreReadFromEveryMember() {
     try (var cluster = three()) {
       var follower = cluster.follower();
@@ -60,6 +63,7 @@ class RatisEnginesTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void noAcknowledgedWriteIsLostWithTheLeaderNorAppliedTwice() {
     try (var cluster = three()) {
       var leader = cluster.leader();
@@ -91,6 +95,7 @@ class RatisEnginesTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void leasesLiveOnUnderANewLeaderAndThenExpire() {
     try (var cluster = three()) {
       var leader = cluster.leader();
@@ -118,6 +123,7 @@ class RatisEnginesTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aLearnerJoinsBySnapshotIsPromotedAndLeads() {
     try (var cluster = new RatisCluster(20, 1, 2, 3)) {
       var leader = cluster.leader();
@@ -166,6 +172,7 @@ class RatisEnginesTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aRemovedMemberHearsOfItAndTheOthersGoOn() {
     try (var cluster = three()) {
       var leader = cluster.leader();
@@ -185,6 +192,7 @@ class RatisEnginesTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aLeaderThatRemovesItselfLeavesTheOthersWithAnother() {
     try (var cluster = three()) {
       var leader = cluster.leader();
@@ -203,6 +211,7 @@ class RatisEnginesTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aMemberThatWasAwayCatchesUpAndHasTheSameHash() {
     try (var cluster = new RatisCluster(10, 1, 2, 3)) {
       var leader = cluster.leader();
@@ -221,6 +230,7 @@ class RatisEnginesTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void theMinorityNeitherWritesNorReadsLinearizably() {
     try (var cluster = three()) {
       var leader = cluster.leader();

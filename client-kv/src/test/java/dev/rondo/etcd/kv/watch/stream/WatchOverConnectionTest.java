@@ -140,6 +140,7 @@ class WatchOverConnectionTest {
 
   @ParameterizedTest
   @EnumSource
+  @Execution(ExecutionMode.CONCURRENT)
   void goesOnWhateverBecomesOfTheConnection(Break breaking) {
     Watch watch = watch(options -> {});
     given.put("a");
