@@ -15,9 +15,9 @@
   <description>The behaviour of all clients on real clusters, faults included.</description>
 
   <properties>
-    <!-- How many JVMs start clusters side by side: in general, and for tests with @QuietMachine. -->
+    <!-- How many JVMs start clusters side by side: in general, and for tests with @QuietMachine, which only the profile "ci" runs. -->
     <cluster.forks>6</cluster.forks>
-    <quiet.forks>3</quiet.forks>
+    <quiet.forks>1</quiet.forks>
   </properties>
 
   <dependencies>
@@ -163,13 +163,16 @@
 
   <profiles>
     <profile>
-      <!-- Only for the order of the build: tests here read the shaded jar, and those of the example measure times. -->
       <id>ci</id>
       <activation>
         <property>
           <name>rondo.ci</name>
         </property>
       </activation>
+      <properties>
+        <quiet.forks>3</quiet.forks>
+      </properties>
+      <!-- Only for the order of the build: tests here read the shaded jar, and those of the example measure times. -->
       <dependencies>
         <dependency>
           <groupId>dev.rondo</groupId>

@@ -7,8 +7,9 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /**
- * Marks tests of what is packaged, of class paths and in the browser, and tests that depend on the
- * speed of the machine. Maven skips them without {@code -Pci}, unless {@code -Dtest} names them.
+ * Marks tests of what is packaged, of class paths and in the browser, and tests that load the
+ * machine or depend on its speed. Maven skips them without {@code -Pci}, unless {@code -Dtest}
+ * names them.
  */
 @EnabledIf(
     value = "dev.rondo.etcd.testing.Timed#isChecked",

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.error.EtcdError;
+import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.WatchGrpc;
 import io.grpc.CallOptions;
@@ -96,6 +97,7 @@ class WatchServiceTest {
   }
 
   @Test
+  @CiOnly
   void thousandStreamsOfWhichNoneIsReadAreOwedABoundedAmount() {
     var meter = new OutboundMeter();
     var value = "v".repeat(10_000);

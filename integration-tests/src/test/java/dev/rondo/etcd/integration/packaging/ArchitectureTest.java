@@ -29,6 +29,7 @@ import dev.rondo.etcd.companion.program.CompanionMain;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.LeaseClient;
+import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.wire.KVGrpc;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
@@ -51,6 +52,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the dependencies between modules and packages, and the types in public signatures. */
+@CiOnly
 class ArchitectureTest {
   private static final String ROOT = "dev.rondo.etcd";
   private static final String ESCAPE_HATCH = ROOT + ".balancer.grpc";
