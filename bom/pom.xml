@@ -4,20 +4,18 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- No parent: the parent imports this, and users should see nothing but versions. -->
-  <groupId>dev.rondo</groupId>
+  <!-- Not rondo-parent: applications would import its versions of JUnit and the rest too. -->
+  <parent>
+    <groupId>dev.rondo</groupId>
+    <artifactId>rondo-root</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
   <artifactId>rondo-bom</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Rondo BOM</name>
   <description>Versions of the Rondo modules.</description>
-  <licenses>
-    <license>
-      <name>Apache-2.0</name>
-      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
-    </license>
-  </licenses>
 
   <dependencyManagement>
     <dependencies>
@@ -39,6 +37,11 @@
       <dependency>
         <groupId>dev.rondo</groupId>
         <artifactId>rondo-companion-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-testcontainers</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -4,20 +4,18 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- No parent: users would import its versions of JUnit and the rest too. -->
-  <groupId>dev.rondo</groupId>
+  <!-- Not rondo-parent: applications would import its versions of JUnit and the rest too. -->
+  <parent>
+    <groupId>dev.rondo</groupId>
+    <artifactId>rondo-root</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
   <artifactId>rondo-libraries-bom</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Rondo libraries BOM</name>
   <description>Versions of the Rondo modules and of the libraries that they need.</description>
-  <licenses>
-    <license>
-      <name>Apache-2.0</name>
-      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
-    </license>
-  </licenses>
 
   <!-- Those of the parent POM, which LibrariesBomTest checks. For what is left out, see docs/decisions/library-range.md. -->
   <properties>

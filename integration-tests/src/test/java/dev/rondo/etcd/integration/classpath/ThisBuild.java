@@ -45,7 +45,7 @@ final class ThisBuild implements WorkspaceReader {
       return null;
     }
     String name = artifact.getArtifactId().replaceFirst("^rondo-", "");
-    Path folder = name.equals("parent") ? ROOT : ROOT.resolve(name);
+    Path folder = name.equals("root") ? ROOT : ROOT.resolve(name);
     Path file =
         artifact.getExtension().equals("pom")
             ? pom(folder)

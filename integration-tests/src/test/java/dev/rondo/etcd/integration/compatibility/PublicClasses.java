@@ -40,7 +40,8 @@ final class PublicClasses {
    */
   static List<Path> directories(Path project) throws IOException {
     return modules(project).stream()
-        .map(module -> project.resolve(module).resolve("target/classes"))
+        .flatMap(module -> Stream.of(module, "integrations/" + module))
+        .map(folder -> project.resolve(folder).resolve("target/classes"))
         .filter(classes -> Files.isDirectory(classes.resolve("dev")))
         .toList();
   }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @CiOnly
 class ReadmeTest {
   private static final Path README = Path.of("../README.md");
-  private static final Path POM = Path.of("../pom.xml");
+  private static final Path POM = Path.of("../parent/pom.xml");
   private static final String ENDPOINT = "localhost:2379";
 
   @Test
