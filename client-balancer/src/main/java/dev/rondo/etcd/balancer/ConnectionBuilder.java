@@ -273,7 +273,10 @@ public final class ConnectionBuilder<T> {
   private ConnectionBuilder<T> credentials(UserCredentials given) {
     if (userCredentials != null && !userCredentials.name().equals(given.name())) {
       throw new IllegalStateException(
-          "a connection has either a user with a password or a token, was given both");
+          "a connection has either a user with a password or a token, was given both "
+              + userCredentials.builderMethod()
+              + " and "
+              + given.builderMethod());
     }
     userCredentials = given;
     return this;

@@ -155,7 +155,10 @@ class KeyFormsTest {
       char[] wrong = ("wrong " + i).toCharArray();
       assertThatThrownBy(() -> Tls.builder().identity(certificate, key, wrong))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessage("the key in " + key + " cannot be opened with the password that was given")
+          .hasMessage(
+              "the key in "
+                  + key
+                  + " cannot be opened with the password that was given to identity(...)")
           .hasNoCause();
     }
   }
@@ -168,7 +171,9 @@ class KeyFormsTest {
 
     assertThatThrownBy(() -> Tls.builder().identity(certificate, key))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage(key + " holds an encrypted key, which needs a password, but none was given");
+        .hasMessage(
+            key
+                + " holds an encrypted key, which needs a password, but none was given to identity(...)");
     assertThatThrownBy(() -> Tls.builder().identity(certificate, key, "\u00e4".toCharArray()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("the password of " + key + " must be printable ASCII, but is not");
@@ -361,10 +366,11 @@ class KeyFormsTest {
 
     assertThatThrownBy(() -> Tls.builder().keyStore(store, wrong))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage(store + " cannot be opened with the password that was given")
+        .hasMessage(store + " cannot be opened with the password that was given to keyStore(...)")
         .hasNoCause();
     assertThatThrownBy(() -> Tls.builder().trustStore(store, wrong))
-        .hasMessage(store + " cannot be opened with the password that was given");
+        .hasMessage(
+            store + " cannot be opened with the password that was given to trustStore(...)");
     assertThatThrownBy(() -> Tls.builder().trustStore(store, PASSWORD))
         .hasMessage(
             store

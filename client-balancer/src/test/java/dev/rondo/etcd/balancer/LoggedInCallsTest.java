@@ -444,7 +444,9 @@ class LoggedInCallsTest {
   void aUserAndATokenExcludeEachOther() {
     assertThatThrownBy(() -> Connection.builder().user("a", "b").token("c"))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessage("a connection has either a user with a password or a token, was given both");
+        .hasMessage(
+            "a connection has either a user with a password or a token, was given both"
+                + " user(...) and token(...)");
     assertThatThrownBy(() -> Connection.builder().token("c").user("a", "b".toCharArray()))
         .isInstanceOf(IllegalStateException.class);
   }

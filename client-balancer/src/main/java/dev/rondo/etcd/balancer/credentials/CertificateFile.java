@@ -36,12 +36,13 @@ public final class CertificateFile {
     List<X509Certificate> certificates = new ArrayList<>();
     for (PemBlock block : blocks) {
       if (LABELS.contains(block.label())) {
+        block.requireRealLineEnds(file);
         certificates.addAll(decode(file, block.content(), "is damaged"));
       }
     }
     if (certificates.isEmpty()) {
       String found = blocks.isEmpty() ? "none" : "BEGIN " + blocks.get(0).label();
-      throw refused(file, "has " + found, null);
+      throw refused(file, Base64File.matches(content) ? Base64File.REASON : "has " + found, null);
     }
     return certificates;
   }

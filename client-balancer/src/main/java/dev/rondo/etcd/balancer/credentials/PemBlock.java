@@ -15,9 +15,10 @@ import java.util.regex.Pattern;
  * @param content the decoded content
  * @param isOldEncryption whether the block is encrypted in OpenSSL's old format, which has headers
  *     of its own
+ * @param hasEscapedLineEnds whether the block has a backslash and an n in place of line ends
  */
 @SuppressWarnings("ArrayRecordComponent") // blocks are never compared
-record PemBlock(String label, byte[] content, boolean isOldEncryption) {
+record PemBlock(String label, byte[] content, boolean isOldEncryption, boolean hasEscapedLineEnds) {
   /** The third group is missing if the block has no end. */
   private static final Pattern BLOCK =
       Pattern.compile(
@@ -39,9 +40,20 @@ record PemBlock(String label, byte[] content, boolean isOldEncryption) {
             file + " must hold whole PEM blocks, but one has no end (BEGIN " + label + ")");
       }
       String body = matcher.group(2);
-      blocks.add(new PemBlock(label, decoded(body), body.contains("Proc-Type:")));
+      blocks.add(
+          new PemBlock(label, decoded(body), body.contains("Proc-Type:"), body.contains("\\n")));
     }
     return blocks;
+  }
+
+  /** Refuses a block that was copied from JSON or from a variable together with its escapes. */
+  void requireRealLineEnds(Path file) {
+    if (hasEscapedLineEnds) {
+      throw new IllegalArgumentException(
+          file
+              + " must hold PEM with real line ends, but has the two characters \\n in their place"
+              + " (printf '%b' converts them)");
+    }
   }
 
   /** Returns whether {@code content} starts like DER, the binary form that PEM blocks encode. */

@@ -35,6 +35,9 @@ final class PemKey {
    */
   static PemKey read(Path file, byte[] content, @Nullable FilePassword password) {
     for (PemBlock block : PemBlock.all(file, content)) {
+      if (block.label().endsWith("PRIVATE KEY")) {
+        block.requireRealLineEnds(file);
+      }
       if (block.isOldEncryption()) {
         throw new IllegalArgumentException(
             file
@@ -58,11 +61,15 @@ final class PemKey {
         default -> refuseOtherKey(file, block.label());
       }
     }
-    String found =
-        PemBlock.isDer(content)
-            ? "is binary (openssl pkey -inform DER converts DER; keyStore reads PKCS#12)"
-            : "has none";
-    throw new IllegalArgumentException(file + " must hold a private key in PEM form, but " + found);
+    throw new IllegalArgumentException(
+        file + " must hold a private key in PEM form, but " + whyNoKey(content));
+  }
+
+  private static String whyNoKey(byte[] content) {
+    if (PemBlock.isDer(content)) {
+      return "is binary (openssl pkey -inform DER converts DER; keyStore reads PKCS#12)";
+    }
+    return Base64File.matches(content) ? Base64File.REASON : "has none";
   }
 
   private static void refuseOtherKey(Path file, String label) {
@@ -93,7 +100,8 @@ final class PemKey {
   private static PemKey encrypted(Path file, byte[] content, @Nullable FilePassword password) {
     if (password == null) {
       throw new IllegalArgumentException(
-          file + " holds an encrypted key, which needs a password, but none was given");
+          file
+              + " holds an encrypted key, which needs a password, but none was given to identity(...)");
     }
     return new PemKey(password.open(each -> decrypt(file, content, each)), null);
   }
@@ -132,7 +140,9 @@ final class PemKey {
       return info.getKeySpec(cipher).getEncoded();
     } catch (InvalidKeySpecException e) {
       throw new IllegalArgumentException(
-          "the key in " + file + " cannot be opened with the password that was given");
+          "the key in "
+              + file
+              + " cannot be opened with the password that was given to identity(...)");
     }
   }
 }

@@ -20,7 +20,7 @@ public final class Pkcs12 {
 
   /** Returns the certificates that are marked as trusted, at least one. */
   public static List<X509Certificate> trusted(Path file, byte[] content, char[] password) {
-    KeyStore store = load(file, content, password);
+    KeyStore store = load(file, content, password, "trustStore");
     List<X509Certificate> trusted = new ArrayList<>();
     try {
       for (String alias : Collections.list(store.aliases())) {
@@ -42,7 +42,7 @@ public final class Pkcs12 {
 
   /** Returns the only private key with its certificate chain. */
   public static Identity identity(Path file, byte[] content, char[] password) {
-    KeyStore store = load(file, content, password);
+    KeyStore store = load(file, content, password, "keyStore");
     try {
       List<String> keys = new ArrayList<>();
       for (String alias : Collections.list(store.aliases())) {
@@ -56,7 +56,7 @@ public final class Pkcs12 {
       }
       return identity(file, store, keys.get(0), password);
     } catch (UnrecoverableKeyException e) {
-      throw wrongPassword(file);
+      throw wrongPassword(file, "keyStore");
     } catch (GeneralSecurityException e) {
       throw damaged(file);
     }
@@ -76,21 +76,27 @@ public final class Pkcs12 {
     return new Identity(key, Arrays.stream(chain).map(X509Certificate.class::cast).toList());
   }
 
-  private static KeyStore load(Path file, byte[] content, char[] password) {
+  private static KeyStore load(Path file, byte[] content, char[] password, String builderMethod) {
+    if (Base64File.matches(content)) {
+      throw new IllegalArgumentException(
+          file + " must be a PKCS#12 file, but " + Base64File.REASON);
+    }
     try {
       KeyStore store = KeyStore.getInstance("PKCS12");
       store.load(new ByteArrayInputStream(content), password);
       return store;
     } catch (IOException e) {
-      throw e.getCause() instanceof UnrecoverableKeyException ? wrongPassword(file) : damaged(file);
+      throw e.getCause() instanceof UnrecoverableKeyException
+          ? wrongPassword(file, builderMethod)
+          : damaged(file);
     } catch (GeneralSecurityException e) {
       throw damaged(file);
     }
   }
 
-  private static IllegalArgumentException wrongPassword(Path file) {
+  private static IllegalArgumentException wrongPassword(Path file, String builderMethod) {
     return new IllegalArgumentException(
-        file + " cannot be opened with the password that was given");
+        file + " cannot be opened with the password that was given to " + builderMethod + "(...)");
   }
 
   private static IllegalArgumentException damaged(Path file) {

@@ -30,6 +30,10 @@ public record Endpoint(Scheme scheme, String host, int port) {
   private static final Pattern SCHEME = Pattern.compile("\\w+://");
   private static final Pattern ZONE = Pattern.compile("%[\\w.~-]+(?=])");
 
+  /** A host with two adjacent colons or with eight groups, which only an IPv6 address has. */
+  private static final Pattern IPV6_WITHOUT_BRACKETS =
+      Pattern.compile("(?i)\\w+://([0-9a-f:]*::|([0-9a-f]{1,4}:){7})[0-9a-f:.]*(%[^/]*)?(/.*)?");
+
   /** The transport of an endpoint. */
   public enum Scheme {
     /** TCP without TLS. */
@@ -110,6 +114,9 @@ public record Endpoint(Scheme scheme, String host, int port) {
   private static Endpoint host(Scheme scheme, String url) {
     if (SCHEME.matcher(url).results().count() > 1) {
       throw refused("one URL with one scheme", url);
+    }
+    if (IPV6_WITHOUT_BRACKETS.matcher(url).matches()) {
+      throw refused("a URL with the IPv6 address in brackets, such as http://[::1]:2379", url);
     }
     URI uri;
     try {

@@ -50,7 +50,6 @@ public final class Advice {
         switch (code) {
           case USER_EMPTY ->
               "The cluster requires a login: set user(name, password) on the builder";
-          case AUTH_FAILED -> "Correct the name or the password of user(...)";
           case NO_LEADER -> "Check that a majority of the members run and reach each other";
           case REQUEST_TOO_LARGE ->
               "Send less at once, or raise etcd's --max-request-bytes (1.5 MiB by default)";

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.login;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.wire.AuthenticateResponse;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 final class PasswordAuthenticator implements Login.Authenticator {
   private final Calls calls;
   private final Account account;
+  private final String builderMethod;
   private volatile boolean prefersTrimmed;
 
   /**
@@ -24,14 +26,31 @@ final class PasswordAuthenticator implements Login.Authenticator {
    *
    * @param calls calls without a token
    * @param account erased by {@link #close}
+   * @param builderMethod the method that was given the account, which a refusal names
    */
-  PasswordAuthenticator(Calls calls, Account account) {
+  PasswordAuthenticator(Calls calls, Account account, String builderMethod) {
     this.calls = calls.with(calls.settings().with(call -> call.timeout(Login.TIMEOUT)));
     this.account = account;
+    this.builderMethod = builderMethod;
   }
 
   @Override
   public CompletableFuture<String> authenticate() {
+    return sendEachReading()
+        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withAdvice(failure)));
+  }
+
+  private Throwable withAdvice(Throwable failure) {
+    if (!isRefusal(failure)) {
+      return failure;
+    }
+    EtcdException refusal = Login.failure(failure).orElseThrow();
+    String reason = refusal.reason() + ". Correct the name or the password of " + builderMethod;
+    return EtcdException.of(
+        refusal.code(), refusal.outcome(), refusal.operation(), reason, refusal);
+  }
+
+  private CompletableFuture<String> sendEachReading() {
     Account trimmed = account.trimmed();
     if (trimmed == null) {
       return send(account);

@@ -21,12 +21,13 @@ final class RotatingAuthenticator<T> implements Login.Authenticator {
   }
 
   /** Returns an authenticator that logs in with each account once, and then erases it. */
-  static Login.Authenticator ofAccounts(Calls calls, Supplier<Account> accounts) {
+  static Login.Authenticator ofAccounts(
+      Calls calls, Supplier<Account> accounts, String builderMethod) {
     return new RotatingAuthenticator<>(
         calls,
         accounts,
         account -> {
-          var once = new PasswordAuthenticator(calls, account);
+          var once = new PasswordAuthenticator(calls, account, builderMethod);
           return once.authenticate().whenComplete((token, failure) -> once.close());
         });
   }

@@ -12,20 +12,25 @@ import org.jspecify.annotations.Nullable;
  * The credentials of a connection's user. {@code toString} does not show them.
  *
  * @param name how messages call these credentials
+ * @param builderMethod the method that was given these credentials, as messages write it
  * @param source returns the source of tokens for a new connection, from calls without a token and
  *     an action that runs whenever there is a new token
  */
-public record UserCredentials(String name, BiFunction<Calls, Runnable, TokenSource> source) {
+public record UserCredentials(
+    String name, String builderMethod, BiFunction<Calls, Runnable, TokenSource> source) {
   private static final String PASSWORD = "the password";
   private static final String TOKEN = "the token";
+  private static final String USER = "user(...)";
+  private static final String USER_FROM = "userFrom(...)";
 
   /** Returns credentials with a user name and a password. */
   public static UserCredentials password(String user, char[] password) {
     Account account = Account.of(user, password);
     return login(
         PASSWORD,
+        USER,
         LoginRules.FIXED_PASSWORD,
-        calls -> new PasswordAuthenticator(calls, account.copy()));
+        calls -> new PasswordAuthenticator(calls, account.copy(), USER));
   }
 
   /** Returns credentials with a password that is checked now, and read for each login. */
@@ -49,10 +54,11 @@ public record UserCredentials(String name, BiFunction<Calls, Runnable, TokenSour
       Supplier<T> supplier, Function<T, Account> toAccount) {
     return login(
         PASSWORD,
+        USER_FROM,
         LoginRules.ROTATING_PASSWORD,
         calls ->
             RotatingAuthenticator.ofAccounts(
-                calls, () -> toAccount.apply(supplied(supplier.get()))));
+                calls, () -> toAccount.apply(supplied(supplier.get())), USER_FROM));
   }
 
   private static UserCredentials checked(Supplier<Account> files) {
@@ -63,7 +69,8 @@ public record UserCredentials(String name, BiFunction<Calls, Runnable, TokenSour
   /** Returns credentials with a token that was issued elsewhere. */
   public static UserCredentials token(String text) {
     String token = validToken("token", text);
-    return new UserCredentials(TOKEN, (login, onToken) -> new StaticTokenSource(token));
+    return new UserCredentials(
+        TOKEN, "token(...)", (login, onToken) -> new StaticTokenSource(token));
   }
 
   /** Returns credentials with a token that is checked now, and read whenever one is needed. */
@@ -77,6 +84,7 @@ public record UserCredentials(String name, BiFunction<Calls, Runnable, TokenSour
   public static UserCredentials tokenFrom(Supplier<String> supplier) {
     return login(
         TOKEN,
+        "tokenFrom(...)",
         LoginRules.ROTATING_TOKEN,
         calls ->
             RotatingAuthenticator.ofTokens(
@@ -84,9 +92,13 @@ public record UserCredentials(String name, BiFunction<Calls, Runnable, TokenSour
   }
 
   private static UserCredentials login(
-      String name, LoginRules rules, Function<Calls, Login.Authenticator> authenticator) {
+      String name,
+      String builderMethod,
+      LoginRules rules,
+      Function<Calls, Login.Authenticator> authenticator) {
     return new UserCredentials(
         name,
+        builderMethod,
         (calls, onToken) ->
             new Login(authenticator.apply(calls), rules, calls.scheduler(), onToken));
   }

@@ -22,7 +22,10 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -200,6 +203,63 @@ class SavedCertificatesTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"own.pem", "own.der", "own.key", "own.p12"})
+  void aFileThatIsStillInBase64GetsAHint(String name) throws IOException {
+    byte[] content = Files.readAllBytes(file(name));
+    char[] password = "sesame".toCharArray();
+
+    for (Base64.Encoder encoder : List.of(Base64.getEncoder(), Base64.getMimeEncoder())) {
+      Path encoded = Files.writeString(file("encoded"), encoder.encodeToString(content) + "\n");
+      List<ThrowingCallable> uses =
+          List.of(
+              () -> Tls.builder().trust(encoded),
+              () -> Tls.builder().identity(file("own.pem"), encoded),
+              () -> Tls.builder().keyStore(encoded, password));
+      for (ThrowingCallable use : uses) {
+        assertThatThrownBy(use)
+            .hasMessageStartingWith(encoded + " must ")
+            .hasMessageEndingWith(
+                "but is still encoded in Base64, as in a Kubernetes secret (base64 -d decodes it)");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "MISSING", "no certificate here"})
+  void otherTextIsNotTakenForBase64(String text) throws IOException {
+    Path other = Files.writeString(file("text"), text);
+
+    assertThatThrownBy(() -> Tls.builder().trust(other)).hasMessageEndingWith("but has none");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\\n", "\\r\\n"})
+  void escapedLineEndsGetAHint(String escape) throws IOException {
+    Path chain = escaped("own.pem", escape);
+    Path key = escaped("own.key", escape);
+    String hint =
+        " must hold PEM with real line ends, but has the two characters \\n in their place"
+            + " (printf '%b' converts them)";
+
+    assertThatThrownBy(() -> Tls.builder().trust(chain)).hasMessage(chain + hint);
+    assertThatThrownBy(() -> Tls.builder().identity(file("own.pem"), key)).hasMessage(key + hint);
+  }
+
+  @Test
+  void escapedLineEndsDoNotMatterInABlockThatIsNotUsed() throws IOException {
+    escaped("own.key", "\\n");
+
+    Tls tls = Tls.builder().trust(join("joined", "root.pem escaped-own.key")).build();
+
+    assertThat(tls).asString().contains("trust=1 ");
+  }
+
+  private static Path escaped(String name, String escape) throws IOException {
+    return Files.writeString(
+        file("escaped-" + name), String.join(escape, Files.readAllLines(file(name))));
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"sesame\n", "\uFEFFsesame\r\n\r\n"})
   void aPasswordMayBeTheWholeContentsOfAFile(String saved) {
     char[] password = saved.toCharArray();
@@ -213,6 +273,6 @@ class SavedCertificatesTest {
   @ValueSource(strings = {"sesame \n", "\"sesame\"", "SESAME\n"})
   void spacesQuotesAndCaseArePartOfAPassword(String saved) {
     assertThatThrownBy(() -> Tls.builder().keyStore(file("own.p12"), saved.toCharArray()))
-        .hasMessageEndingWith("cannot be opened with the password that was given");
+        .hasMessageEndingWith("cannot be opened with the password that was given to keyStore(...)");
   }
 }

@@ -118,6 +118,19 @@ class RotatingCredentialsTest {
   }
 
   @Test
+  void aWrongPasswordIsReportedWithTheMethodThatWasGivenIt() throws IOException {
+    Path file = Files.writeString(folder.resolve("password"), "hunter2");
+    String advice = "invalid user ID or password. Correct the name or the password of ";
+
+    var fixed = get(connect(Connection.builder().user(USER, "hunter2\n")));
+    var rotating = get(connect(within(2000).userFrom(USER, file)));
+
+    assertFails(fixed, Code.AUTH_FAILED, advice + "user(...) [endpoint http");
+    assertFails(rotating, Code.AUTH_FAILED, advice + "userFrom(...) [endpoint http");
+    assertThat(log.text()).contains(advice + "userFrom(...)");
+  }
+
+  @Test
   void aCallWaitsForAFileThatIsBeingReplaced() throws IOException {
     Path file = Files.writeString(folder.resolve("password"), "old");
     Connection connection = connect(Connection.builder().userFrom(USER, file));

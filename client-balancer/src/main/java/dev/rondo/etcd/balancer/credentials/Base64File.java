@@ -1,0 +1,29 @@
+package dev.rondo.etcd.balancer.credentials;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import dev.rondo.etcd.balancer.internal.FileText;
+import java.util.Base64;
+
+/** Recognizes a file that was copied from a Kubernetes secret and not decoded. */
+final class Base64File {
+  /** Completes a message that says what the file must hold. */
+  static final String REASON =
+      "is still encoded in Base64, as in a Kubernetes secret (base64 -d decodes it)";
+
+  private static final int SHORTEST_KEY = 48; // bytes of an Ed25519 key in DER
+
+  private Base64File() {}
+
+  /** Returns whether {@code content} is a whole PEM, DER or PKCS#12 file in Base64. */
+  static boolean matches(byte[] content) {
+    String text = FileText.strip(new String(content, FileText.charset(content)));
+    try {
+      byte[] decoded = Base64.getDecoder().decode(text.replaceAll("\\s", ""));
+      return new String(decoded, US_ASCII).contains("-----BEGIN ")
+          || (decoded.length >= SHORTEST_KEY && PemBlock.isDer(decoded));
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+  }
+}
