@@ -47,6 +47,11 @@ public final class Bytes implements Comparable<Bytes> {
     return bytes.length == 0 ? EMPTY : new Bytes(bytes.clone());
   }
 
+  /** Returns a copy of {@code array}, like {@link #of(byte...)}. Kotlin needs no {@code *} here. */
+  public static Bytes copyOf(byte[] array) {
+    return of(array);
+  }
+
   /** Returns a copy of the remaining bytes of {@code buffer}, whose position does not change. */
   public static Bytes of(ByteBuffer buffer) {
     byte[] copy = new byte[buffer.remaining()];
@@ -129,6 +134,11 @@ public final class Bytes implements Comparable<Bytes> {
    */
   public <T> T as(Codec<T> codec) {
     return DecodingException.decode(codec, this, null);
+  }
+
+  /** Does the same as {@link #as}, whose name is a keyword in Kotlin. */
+  public <T> T decode(Codec<T> codec) {
+    return as(codec);
   }
 
   /** Returns these bytes in lower-case hexadecimal, two digits for each. */

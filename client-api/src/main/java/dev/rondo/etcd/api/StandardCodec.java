@@ -2,8 +2,8 @@ package dev.rondo.etcd.api;
 
 import java.util.function.Function;
 
-/** The built-in codecs of {@link Codec}. */
-record StandardCodec<T>(Function<T, Bytes> encoder, Function<Bytes, T> decoder)
+/** A codec that consists of two functions, as the built-in ones do. */
+record StandardCodec<T>(Function<? super T, Bytes> encoder, Function<Bytes, ? extends T> decoder)
     implements Codec<T> {
   static final Codec<String> UTF8 = new StandardCodec<>(Bytes::utf8, Bytes::utf8);
   static final Codec<Long> INT64 =

@@ -133,4 +133,14 @@ class BytesTest {
 
     assertThat(access.unwrap(bytes)).isSameAs(array);
   }
+
+  @Test
+  void copyOfIsNotAffectedByLaterChangesOfTheArray() {
+    byte[] array = {1, 2};
+    Bytes bytes = Bytes.copyOf(array);
+
+    array[0] = 9;
+
+    assertThat(bytes.hex()).isEqualTo("0102");
+  }
 }

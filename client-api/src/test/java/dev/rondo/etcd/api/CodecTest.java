@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
 import java.util.concurrent.Callable;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -53,6 +54,18 @@ class CodecTest {
   @Test
   void givesBackText() {
     assertThat(Codec.utf8().encode("héllo €").as(Codec.utf8())).isEqualTo("héllo €");
+  }
+
+  @Test
+  void isMadeOfTwoFunctions() {
+    Codec<URI> address =
+        Codec.of(uri -> Bytes.utf8(uri.toString()), bytes -> URI.create(bytes.utf8()));
+
+    assertThat(address.encode(URI.create("http://a")).utf8()).isEqualTo("http://a");
+    assertThat(Bytes.utf8("http://b").decode(address)).hasHost("b");
+    assertThatThrownBy(() -> kv("k", SECRET).value(address))
+        .isInstanceOf(DecodingException.class)
+        .hasMessageNotContaining(SECRET);
   }
 
   @Test

@@ -157,6 +157,11 @@ public sealed interface Compare {
     /** Holds if the attribute has this relation to {@code other}. */
     Compare is(Relation relation, T other);
 
+    /** Does the same as {@link #is}, whose name is a keyword in Kotlin. */
+    default Compare hasRelation(Relation relation, T other) {
+      return is(relation, other);
+    }
+
     /** Holds if the attribute is equal to {@code other}. */
     default Compare isEqualTo(T other) {
       return is(Relation.EQUAL, other);
@@ -212,6 +217,11 @@ public sealed interface Compare {
   interface VersionSubject {
     /** Holds if the actual version has this relation to {@code version}. */
     Compare is(Relation relation, long version);
+
+    /** Does the same as {@link #is}, whose name is a keyword in Kotlin. */
+    default Compare hasRelation(Relation relation, long version) {
+      return is(relation, version);
+    }
 
     /** Holds if the actual version is equal to {@code version}. */
     default Compare isEqualTo(long version) {

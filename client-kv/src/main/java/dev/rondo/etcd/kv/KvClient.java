@@ -2,6 +2,7 @@ package dev.rondo.etcd.kv;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.CallSettings;
+import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
@@ -169,6 +170,36 @@ public class KvClient {
    */
   public PutResult put(Bytes key, Bytes value, Consumer<PutOptions> options) {
     return Blocking.await(direct.put(key, value, options));
+  }
+
+  /** Writes a key, encoded in UTF-8, with a value in bytes. */
+  public PutResult put(String key, Bytes value) {
+    return put(Bytes.utf8(key), value);
+  }
+
+  /** Writes a key, encoded in UTF-8, with a value that {@code codec} encodes. */
+  public <T> PutResult put(String key, T value, Codec<T> codec) {
+    return put(Bytes.utf8(key), value, codec);
+  }
+
+  /** Writes a key with a value that {@code codec} encodes. */
+  public <T> PutResult put(Bytes key, T value, Codec<T> codec) {
+    return put(key, codec.encode(value));
+  }
+
+  /** Writes a key, encoded in UTF-8, with a value in bytes, and with options. */
+  public PutResult put(String key, Bytes value, Consumer<PutOptions> options) {
+    return put(Bytes.utf8(key), value, options);
+  }
+
+  /** Writes a key, encoded in UTF-8, with a value that {@code codec} encodes, and with options. */
+  public <T> PutResult put(String key, T value, Codec<T> codec, Consumer<PutOptions> options) {
+    return put(Bytes.utf8(key), value, codec, options);
+  }
+
+  /** Writes a key with a value that {@code codec} encodes, and with options. */
+  public <T> PutResult put(Bytes key, T value, Codec<T> codec, Consumer<PutOptions> options) {
+    return put(key, codec.encode(value), options);
   }
 
   /** Deletes one key, encoded in UTF-8. Does not fail if the key does not exist. */

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.kv;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
 import dev.rondo.etcd.wire.PutRequest;
@@ -81,6 +82,36 @@ public final class Op {
     PutRequest chosen = PutOptions.request(options);
     return new Op(
         requests -> RequestOp.newBuilder().setRequestPut(requests.put(key, value, chosen)));
+  }
+
+  /** Writes a key, encoded in UTF-8, with a value in bytes. */
+  public static Op put(String key, Bytes value) {
+    return put(Bytes.utf8(key), value);
+  }
+
+  /** Writes a key, encoded in UTF-8, with a value that {@code codec} encodes. */
+  public static <T> Op put(String key, T value, Codec<T> codec) {
+    return put(Bytes.utf8(key), value, codec);
+  }
+
+  /** Writes a key with a value that {@code codec} encodes. */
+  public static <T> Op put(Bytes key, T value, Codec<T> codec) {
+    return put(key, codec.encode(value));
+  }
+
+  /** Writes a key, encoded in UTF-8, with a value in bytes, and with options. */
+  public static Op put(String key, Bytes value, Consumer<PutOptions> options) {
+    return put(Bytes.utf8(key), value, options);
+  }
+
+  /** Writes a key, encoded in UTF-8, with a value that {@code codec} encodes, and with options. */
+  public static <T> Op put(String key, T value, Codec<T> codec, Consumer<PutOptions> options) {
+    return put(Bytes.utf8(key), value, codec, options);
+  }
+
+  /** Writes a key with a value that {@code codec} encodes, and with options. */
+  public static <T> Op put(Bytes key, T value, Codec<T> codec, Consumer<PutOptions> options) {
+    return put(key, codec.encode(value), options);
   }
 
   /** Deletes one key, encoded in UTF-8. */

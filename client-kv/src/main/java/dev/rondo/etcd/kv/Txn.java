@@ -35,6 +35,11 @@ public record Txn(List<Compare> compares, List<Op> success, List<Op> failure) {
     return new Txn(List.of(compares), List.of(), List.of());
   }
 
+  /** Does the same as {@link #when}, whose name is a keyword in Kotlin. */
+  public static Txn ifAll(Compare... compares) {
+    return when(compares);
+  }
+
   /** Returns a transaction that runs {@code ops} unconditionally. */
   public static Txn of(Op... ops) {
     return new Txn(List.of(), List.of(ops), List.of());

@@ -1,6 +1,8 @@
 package dev.rondo.etcd.kv.cache;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Codec;
+import dev.rondo.etcd.api.DecodingException;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import java.util.Optional;
@@ -28,6 +30,20 @@ public sealed interface CacheChange {
     @Override
     public Revision revision() {
       return kv.modRevision();
+    }
+
+    /** Returns the value that was written. */
+    public Bytes value() {
+      return kv.value();
+    }
+
+    /**
+     * Decodes the value that was written.
+     *
+     * @throws DecodingException if {@code codec} fails; the exception has the key and its revision
+     */
+    public <T> T value(Codec<T> codec) {
+      return kv.value(codec);
     }
   }
 

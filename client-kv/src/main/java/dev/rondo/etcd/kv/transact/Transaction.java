@@ -1,6 +1,7 @@
 package dev.rondo.etcd.kv.transact;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.LeaseId;
@@ -103,6 +104,39 @@ public interface Transaction {
    * @throws IllegalArgumentException if the key is empty, or begins with the prefix of the slots
    */
   void put(Bytes key, Bytes value, LeaseId lease);
+
+  /** Writes a key, encoded in UTF-8, with a value in bytes. */
+  default void put(String key, Bytes value) {
+    put(Bytes.utf8(key), value);
+  }
+
+  /** Writes a key, encoded in UTF-8, with a value that {@code codec} encodes. */
+  default <T> void put(String key, T value, Codec<T> codec) {
+    put(Bytes.utf8(key), value, codec);
+  }
+
+  /** Writes a key with a value that {@code codec} encodes. */
+  default <T> void put(Bytes key, T value, Codec<T> codec) {
+    put(key, codec.encode(value));
+  }
+
+  /** Writes a key, encoded in UTF-8, with a value in bytes, and attaches it to {@code lease}. */
+  default void put(String key, Bytes value, LeaseId lease) {
+    put(Bytes.utf8(key), value, lease);
+  }
+
+  /**
+   * Writes a key, encoded in UTF-8, with a value that {@code codec} encodes, and attaches it to
+   * {@code lease}.
+   */
+  default <T> void put(String key, T value, Codec<T> codec, LeaseId lease) {
+    put(Bytes.utf8(key), value, codec, lease);
+  }
+
+  /** Writes a key with a value that {@code codec} encodes, and attaches it to {@code lease}. */
+  default <T> void put(Bytes key, T value, Codec<T> codec, LeaseId lease) {
+    put(key, codec.encode(value), lease);
+  }
 
   /** Deletes one key, encoded in UTF-8, if it exists. */
   default void delete(String key) {

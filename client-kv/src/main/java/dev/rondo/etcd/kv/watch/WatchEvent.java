@@ -1,6 +1,8 @@
 package dev.rondo.etcd.kv.watch;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Codec;
+import dev.rondo.etcd.api.DecodingException;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.internal.KeyText;
@@ -36,6 +38,20 @@ public interface WatchEvent {
     @Override
     public Revision revision() {
       return kv.modRevision();
+    }
+
+    /** Returns the value that was written. */
+    public Bytes value() {
+      return kv.value();
+    }
+
+    /**
+     * Decodes the value that was written.
+     *
+     * @throws DecodingException if {@code codec} fails; the exception has the key and its revision
+     */
+    public <T> T value(Codec<T> codec) {
+      return kv.value(codec);
     }
 
     /** Returns whether the write created the key. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.MemberId;
@@ -96,6 +97,7 @@ final class Caller implements AutoCloseable {
             Revision.of(1),
             (Consumer<Object>) options -> {},
             code,
+            Codec.<Object>of(value -> Bytes.utf8(value.toString()), bytes -> bytes),
             Txn.of(Op.put(NAME, NAME)),
             (WatchListener) batch -> {},
             Permission.read(KeyRange.key(NAME)),

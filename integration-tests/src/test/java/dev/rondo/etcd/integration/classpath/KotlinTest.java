@@ -1,0 +1,97 @@
+package dev.rondo.etcd.integration.classpath;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.companion.CompanionCluster;
+import dev.rondo.etcd.integration.FullRun;
+import dev.rondo.etcd.integration.JavaProgram;
+import dev.rondo.etcd.integration.JavaProgram.ProgramResult;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compiles the program of the page about Kotlin with Kotlin's compiler, and runs it. */
+@FullRun
+class KotlinTest {
+  private static final Path PAGE = Path.of("../docs/integrations/kotlin.md");
+  private static final Pattern SNIPPET = Pattern.compile("(?s)```kotlin\\R(.*?)```");
+  private static final String COMPILER = "org.jetbrains.kotlin:kotlin-compiler:2.1.21";
+  private static final List<String> LIBRARIES =
+      List.of(
+          "org.jetbrains.kotlin:kotlin-stdlib:2.1.21",
+          "org.jetbrains.kotlinx:kotlinx-coroutines-core-jvm:1.8.0");
+
+  /** The names of the page's table that its program does not use. */
+  private static final String OTHER_NAMES =
+      """
+      fun number(bytes: Bytes): Long = bytes.decode(Codec.int64())
+      fun young(key: String): Compare = Compare.version(key).hasRelation(Compare.Relation.LESS, 3)
+      """;
+
+  @TempDir private Path folder;
+
+  @Test
+  void theProgramOfThePageCompilesWithoutWarningsAndRuns() throws Exception {
+    String program =
+        SNIPPET.matcher(Files.readString(PAGE)).results().findFirst().orElseThrow().group(1);
+    String classPath = resolve(LIBRARIES) + File.pathSeparator + ownClassPath();
+    assertThat(program).doesNotContain("`", "*");
+
+    compile(Files.writeString(folder.resolve("Shop.kt"), program + OTHER_NAMES), classPath);
+    ProgramResult result = run(folder + File.pathSeparator + classPath);
+
+    assertThat(result.code()).as(result.output()).isZero();
+    assertThat(result.output().lines())
+        .containsSubsequence(
+            "shop/state has 4 bytes",
+            "shop/logo has 3 bytes",
+            "shop/owner has 2 bytes",
+            "shop/address has 20 bytes");
+  }
+
+  private void compile(Path source, String classPath) throws Exception {
+    List<String> arguments =
+        List.of(
+            "-cp",
+            resolve(List.of(COMPILER)),
+            "org.jetbrains.kotlin.cli.jvm.K2JVMCompiler",
+            "-no-stdlib",
+            "-no-reflect",
+            "-Werror",
+            "-jvm-target",
+            "17",
+            "-classpath",
+            classPath,
+            "-d",
+            folder.toString(),
+            source.toString());
+    ProgramResult result = JavaProgram.run(Duration.ofMinutes(5), List.of(), arguments);
+    assertThat(result.code()).as(result.output()).isZero();
+  }
+
+  private static ProgramResult run(String classPath) throws Exception {
+    try (CompanionCluster cluster = CompanionCluster.builder().start()) {
+      return JavaProgram.run(List.of("-cp", classPath, "ShopKt", cluster.endpoints().get(0)));
+    }
+  }
+
+  /** Leaves out folders that do not exist, because the compiler warns about them. */
+  private static String ownClassPath() {
+    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+        .filter(entry -> Files.exists(Path.of(entry)))
+        .collect(joining(File.pathSeparator));
+  }
+
+  private static String resolve(List<String> libraries) throws Exception {
+    return MavenProject.of(libraries).classPath().stream()
+        .map(File::toString)
+        .collect(joining(File.pathSeparator));
+  }
+}
