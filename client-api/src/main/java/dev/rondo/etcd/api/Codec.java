@@ -8,9 +8,10 @@ import java.util.function.Function;
  * threads.
  *
  * <pre>{@code
- * Codec<URI> address = Codec.of(uri -> Bytes.utf8(uri.toString()), bytes -> URI.create(bytes.utf8()));
- * kv.put("orders", URI.create("http://10.0.0.7:8080"), address);
- * URI read = kv.get("orders").orElseThrow().value(address);
+ * Codec<Duration> duration =
+ *     Codec.of(value -> Bytes.utf8(value.toString()), bytes -> Duration.parse(bytes.utf8()));
+ * kv.put("timeout", Duration.ofSeconds(3), duration);
+ * Duration read = kv.get("timeout").orElseThrow().value(duration);
  * }</pre>
  *
  * <p>Values are decoded on access. Codecs therefore work with the results of reads and
