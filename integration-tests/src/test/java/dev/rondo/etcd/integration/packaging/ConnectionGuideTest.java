@@ -1,32 +1,46 @@
 package dev.rondo.etcd.integration.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
+import dev.rondo.etcd.balancer.MemberSync;
 import dev.rondo.etcd.balancer.Tls;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.grpc.NettySslContext;
+import dev.rondo.etcd.cluster.auth.Permission;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionTls;
+import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
+import dev.rondo.etcd.testing.Command;
+import dev.rondo.etcd.testing.MissingPrerequisite;
+import dev.rondo.etcd.testing.Ports;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the snippets of the guide about a context of Netty and about replacing TLS. */
+/** Runs the snippets of the guide that need TLS, a proxy, NAT or authentication. */
 @Timeout(60)
 class ConnectionGuideTest {
-  private static final Path PAGE = Path.of("../docs/guide/endpoints-tls-login.md");
-  private static final Path THIS =
-      Path.of("src/test/java", ConnectionGuideTest.class.getName().replace('.', '/') + ".java");
 
   @Test
   void aClientWithoutACertificateConnectsOnceItsTlsIsReplaced() throws IOException {
@@ -43,25 +57,105 @@ class ConnectionGuideTest {
     }
   }
 
-  private static void connect(ConnectionBuilder<Etcd> builder, Path ca, Path certificate, Path key)
+  private static void connect(
+      ConnectionBuilder<Etcd> builder, Path ca, Path certificate, Path privateKey)
       throws IOException {
     SslContext context = GrpcSslContexts.forClient().trustManager(ca.toFile()).build();
     builder.tls(Tls.builder().nettyContext(NettySslContext.of(context)).build());
 
     try (Etcd etcd = builder.build()) {
-      etcd.connection().replaceTls(Tls.builder().trust(ca).identity(certificate, key).build());
+      Tls renewed = Tls.builder().trust(ca).identity(certificate, privateKey).build();
+      etcd.connection().replaceTls(renewed);
 
       etcd.awaitReady(Duration.ofSeconds(20));
       assertThat(etcd.kv().get("orders/17")).isEmpty();
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"A context of Netty", "Replacing TLS at run time"})
-  void theSnippetOfASectionIsPartOfThisTest(String heading) throws IOException {
-    String page = Files.readString(PAGE);
-    String snippet = page.substring(page.indexOf("# " + heading)).split("```(java\\R)?", -1)[1];
+  @Test
+  void aClientUsesTheTranslationsOfAdvertisedUrls() {
+    String advertised = "http://inside.invalid:2379";
+    try (CompanionCluster cluster =
+        CompanionCluster.builder()
+            .member(0, member -> member.advertiseAll(List.of(advertised)))
+            .start()) {
+      List<String> endpoints = cluster.endpoints();
+      String outside = "http://localhost:" + URI.create(endpoints.get(0)).getPort();
+      Map<String, String> translation = Map.of(advertised, outside);
 
-    assertThat(Snippet.lines(Files.readString(THIS))).containsSequence(Snippet.lines(snippet));
+      MemberSync throughNat =
+          MemberSync.builder().mapping(url -> Optional.ofNullable(translation.get(url))).build();
+      Etcd etcd = Etcd.builder().endpoints(endpoints).followMembers(throughNat).build();
+
+      try (etcd) {
+        await()
+            .untilAsserted(
+                () ->
+                    assertThat(etcd.connection().endpoints())
+                        .map(EndpointStatus::endpoint)
+                        .containsExactly(Endpoint.parse(outside)));
+        assertThat(etcd.kv().get("orders/17")).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void aClientConnectsThroughAnHttpProxy(@TempDir Path folder) throws IOException {
+    Path tinyproxy =
+        Command.find("tinyproxy")
+            .orElseThrow(() -> new MissingPrerequisite("tinyproxy (Debian: tinyproxy-bin)"));
+    int port = Ports.take();
+    Path settings =
+        Files.write(folder.resolve("settings"), List.of("Listen 127.0.0.1", "Port " + port));
+    Path log = folder.resolve("log");
+    Process proxy =
+        new ProcessBuilder(tinyproxy.toString(), "-d", "-c", settings.toString())
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    try (CompanionCluster cluster = CompanionCluster.builder().start()) {
+      List<String> endpoints = cluster.endpoints();
+      String proxyUrl = "http://127.0.0.1:" + port;
+
+      Etcd etcd = Etcd.builder().endpoints(endpoints).httpProxy(proxyUrl).build();
+
+      try (etcd) {
+        etcd.awaitReady(Duration.ofSeconds(20));
+        assertThat(etcd.kv().get("orders/17")).isEmpty();
+        assertThat(log)
+            .content()
+            .contains("CONNECT " + URI.create(endpoints.get(0)).getAuthority());
+      }
+    } finally {
+      proxy.destroyForcibly().onExit().join();
+      Ports.release(port);
+    }
+  }
+
+  @Test
+  void aNewUserLogsInAndMayWriteOnlyItsKeys() {
+    char[] password = "sesame".toCharArray();
+    try (Guarded guarded = Guarded.start(EtcdBackend.real().get(0))) {
+      List<String> endpoints = guarded.cluster.endpoints();
+      try (Etcd root = guarded.root()) {
+        addUser(root, password);
+      }
+
+      Etcd etcd = Etcd.builder().endpoints(endpoints).user("shop", password).build();
+
+      try (etcd) {
+        etcd.kv().put("orders/17", "paid");
+        assertThatThrownBy(() -> etcd.kv().put("prices/17", "0"))
+            .isInstanceOfSatisfying(
+                EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.PERMISSION_DENIED));
+      }
+    }
+  }
+
+  private static void addUser(Etcd etcd, char[] password) {
+    etcd.auth().addRole("orders");
+    etcd.auth().grantPermission("orders", Permission.readWrite(KeyRange.prefix("orders/")));
+    etcd.auth().addUser("shop", password);
+    etcd.auth().grantRole("shop", "orders");
   }
 }

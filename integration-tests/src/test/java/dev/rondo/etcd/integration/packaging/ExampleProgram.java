@@ -14,6 +14,8 @@ import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -22,7 +24,7 @@ import java.util.function.Function;
 
 /**
  * The application around the examples of the documentation: has the variables and methods that they
- * use, and runs all of them twice. {@link ExamplesTest} writes the subclass that contains them.
+ * use, and runs all of them twice. {@link DocumentedPage} writes a subclass for each page.
  */
 @SuppressWarnings("resource") // ends with the process
 abstract class ExampleProgram {
@@ -45,6 +47,9 @@ abstract class ExampleProgram {
       return new Order(bytes.utf8());
     }
   }
+
+  /** The examples by where they stand. The subclass adds them. */
+  final Map<String, Example> examples = new LinkedHashMap<>();
 
   final List<String> endpoints;
   final Etcd etcd;
@@ -96,14 +101,23 @@ abstract class ExampleProgram {
     this.revision = kv.put("orders/17", "paid").header().revision();
   }
 
-  /** Returns the examples by where they stand. */
-  abstract Map<String, Example> examples();
-
-  /** Runs all examples twice, and ends the process. */
-  final void run() throws InterruptedException {
+  /**
+   * Runs all examples twice, and ends the process.
+   *
+   * @param arguments the endpoints with commas between them, and then the names of the subclasses
+   */
+  public static void main(String[] arguments) throws Exception {
+    List<String> endpoints = List.of(arguments[0].split(",", -1));
+    List<ExampleProgram> programs = new ArrayList<>();
+    for (String name : List.of(arguments).subList(1, arguments.length)) {
+      Class<? extends ExampleProgram> type = Class.forName(name).asSubclass(ExampleProgram.class);
+      programs.add(type.getDeclaredConstructor(List.class).newInstance(endpoints));
+    }
     for (int i = 0; i < 2; i++) {
-      for (Map.Entry<String, Example> each : examples().entrySet()) {
-        run(each.getKey(), each.getValue());
+      for (ExampleProgram program : programs) {
+        for (Map.Entry<String, Example> each : program.examples.entrySet()) {
+          run(each.getKey(), each.getValue());
+        }
       }
     }
     System.exit(0);
@@ -124,12 +138,12 @@ abstract class ExampleProgram {
   private static void runToItsEnd(String name, Example example) {
     try {
       example.run();
-    } catch (Exception e) {
+    } catch (Exception | AssertionError e) {
       fail(name, e);
     }
   }
 
-  private static void fail(String name, Exception failure) {
+  private static void fail(String name, Throwable failure) {
     System.err.println(name + " fails:");
     failure.printStackTrace();
     System.exit(1);

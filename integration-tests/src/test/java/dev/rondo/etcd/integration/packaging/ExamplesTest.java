@@ -7,6 +7,7 @@ import dev.rondo.etcd.integration.JavaProgram;
 import dev.rondo.etcd.testing.CiOnly;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,23 +15,41 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Compiles all examples of the guide and the Javadoc, and runs them twice, in two processes at the
- * same time: what an example leaves behind must not stop the next one.
+ * Compiles the examples of the manual with the imports of their pages, and those of the Javadoc.
+ * Runs them twice, in two processes at the same time: what an example leaves behind must not stop
+ * the next one. An example of the manual that cannot be run here must be part of another test.
  */
 @CiOnly
 class ExamplesTest {
+  private static final String PAGES = "dev.rondo.etcd.integration.packaging.DocumentedPage#manual";
+
+  /** Has libraries that this module lacks. {@code ObservabilityTest} runs it. */
+  private static final Path INSTRUMENTS =
+      Path.of("../examples/observability/src/main/java")
+          .resolve("dev/rondo/etcd/examples/observability/Instruments.java");
+
+  /** The sources that run the examples that need a setup of their own. */
+  private static final List<Path> RUN_ELSEWHERE =
+      List.of(sourceOf(GuideTest.class), sourceOf(ConnectionGuideTest.class), INSTRUMENTS);
+
   @Test
   void allCanBeRunTwiceAndInTwoProcesses(@TempDir Path folder) throws Exception {
-    List<DocumentedExample> examples = DocumentedExample.all();
-    assertThat(examples).hasSizeGreaterThan(40);
+    String instruments = Files.readString(INSTRUMENTS);
+    List<DocumentedPage> pages =
+        DocumentedPage.all().stream()
+            .map(page -> page.only(example -> !example.isPartOf(instruments)))
+            .toList();
+    assertThat(pages).flatMap(DocumentedPage::examples).hasSizeGreaterThan(60);
     try (CompanionCluster cluster = CompanionCluster.builder().members(3).start()) {
-      DocumentedExample.compile(examples, folder, cluster.endpoints());
+      DocumentedPage.compile(pages, folder, cluster.endpoints());
 
       List<CompletableFuture<JavaProgram.ProgramResult>> programs =
           Stream.of(1, 2)
-              .map(i -> CompletableFuture.supplyAsync(() -> run(folder, cluster.endpoints())))
+              .map(i -> CompletableFuture.supplyAsync(() -> run(pages, folder, cluster)))
               .toList();
 
       assertThat(programs)
@@ -39,15 +58,55 @@ class ExamplesTest {
     }
   }
 
-  private static JavaProgram.ProgramResult run(Path folder, List<String> endpoints) {
+  @ParameterizedTest
+  @MethodSource(PAGES)
+  void anExampleThatIsNotRunHereIsPartOfCodeThatIsRunElsewhere(DocumentedPage page)
+      throws IOException {
+    DocumentedPage uncovered = page.only(each -> each.needsOwnSetup() || each.isMethod());
+    for (Path path : RUN_ELSEWHERE) {
+      String source = Files.readString(path);
+      uncovered = uncovered.only(example -> !example.isPartOf(source));
+    }
+
+    assertThat(uncovered.examples()).as("examples in none of %s", RUN_ELSEWHERE).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource(PAGES)
+  void aPageHasNoWildcardsAndNoUnusedImports(DocumentedPage page) {
+    assertThat(page.imports())
+        .doesNotHaveDuplicates()
+        .noneMatch(line -> line.endsWith("*;"))
+        .allMatch(line -> page.examples().stream().anyMatch(example -> example.uses(line)), "used");
+  }
+
+  @ParameterizedTest
+  @MethodSource(PAGES)
+  void anExampleThatIsNotCompiledHereHasTheImportsOfItsSource(DocumentedPage page)
+      throws IOException {
+    String source = Files.readString(INSTRUMENTS);
+    DocumentedPage quoted = page.only(example -> example.isPartOf(source));
+    DocumentedPage original =
+        new DocumentedPage(page.name(), DocumentedPage.importsIn(source), quoted.examples());
+
+    assertThat(quoted.imports()).hasSameElementsAs(original.only(example -> true).imports());
+  }
+
+  static Path sourceOf(Class<?> test) {
+    return Path.of("src/test/java", test.getName().replace('.', '/') + ".java");
+  }
+
+  private static JavaProgram.ProgramResult run(
+      List<DocumentedPage> pages, Path folder, CompanionCluster cluster) {
     List<String> arguments =
         new ArrayList<>(
             List.of(
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
                 "-cp",
                 folder + File.pathSeparator + System.getProperty("java.class.path"),
-                ExampleProgram.class.getPackageName() + ".Examples"));
-    arguments.addAll(endpoints);
+                ExampleProgram.class.getName(),
+                String.join(",", cluster.endpoints())));
+    pages.forEach(page -> arguments.add(page.className()));
     try {
       return JavaProgram.run(arguments);
     } catch (IOException | InterruptedException e) {

@@ -18,6 +18,7 @@ import dev.rondo.etcd.cluster.Member;
 import dev.rondo.etcd.cluster.MemberAdded;
 import dev.rondo.etcd.cluster.MembershipEvent.Removed;
 import dev.rondo.etcd.companion.CompanionCluster;
+import dev.rondo.etcd.companion.CompanionExtension;
 import dev.rondo.etcd.companion.CompanionTls;
 import dev.rondo.etcd.companion.activity.CallRecording;
 import dev.rondo.etcd.companion.activity.ClusterEventType;
@@ -44,25 +45,31 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs the first snippet of each page of the guide. */
+/**
+ * Runs the first snippet of each page of the guide and checks its result. Also runs the snippets
+ * that start servers or change members.
+ */
 @Timeout(60)
 class GuideTest {
   private static final Path GUIDE = Path.of("..", "docs", "guide");
-  private static final Path THIS =
-      Path.of("src/test/java", GuideTest.class.getName().replace('.', '/') + ".java");
 
   private static CompanionCluster cluster;
   private static List<String> endpoints;
   private static Etcd etcd;
 
   private final List<Object> shown = new CopyOnWriteArrayList<>();
+  private final URI peerUrl = URI.create("http://new.invalid:2380");
+  private CompanionCluster servers; // whose members a test changes
 
   @BeforeAll
   static void start() {
@@ -75,6 +82,13 @@ class GuideTest {
   static void stop() {
     etcd.close();
     cluster.close();
+  }
+
+  @AfterEach
+  void stopServers() {
+    if (servers != null) {
+      servers.close();
+    }
   }
 
   @Test
@@ -103,8 +117,8 @@ class GuideTest {
     }
   }
 
-  private static void connect(List<String> endpoints, Path ca, Path certificate, Path key) {
-    Tls tls = Tls.builder().trust(ca).identity(certificate, key).build();
+  private static void connect(List<String> endpoints, Path ca, Path certificate, Path privateKey) {
+    Tls tls = Tls.builder().trust(ca).identity(certificate, privateKey).build();
     try (Etcd etcd =
         Etcd.builder().endpoints(endpoints).tls(tls).policy(PickPolicy.LEADER_FIRST).build()) {
       etcd.awaitReady(Duration.ofSeconds(10)); // optional: calls wait for a connection
@@ -114,9 +128,9 @@ class GuideTest {
 
   @Test
   void members() {
-    try (CompanionCluster servers = CompanionCluster.builder().start();
-        Etcd etcd = Etcd.builder().endpoints(servers.endpoints()).build()) {
-      Member joined = replaceMember(etcd, servers);
+    servers = CompanionCluster.builder().start();
+    try (Etcd etcd = Etcd.builder().endpoints(servers.endpoints()).build()) {
+      Member joined = replaceMember(etcd);
 
       etcd.connection().replaceEndpoints(joined.clientUrls());
       assertThat(etcd.cluster().list()).containsExactly(joined);
@@ -124,9 +138,8 @@ class GuideTest {
     }
   }
 
-  private Member replaceMember(Etcd etcd, CompanionCluster servers) {
+  private Member replaceMember(Etcd etcd) {
     Member old = etcd.cluster().list().get(0);
-    URI peerUrl = URI.create("http://new.invalid:2380");
     ClusterClient cluster = etcd.cluster();
     Member joined =
         cluster.replace(
@@ -136,13 +149,25 @@ class GuideTest {
             event -> {
               show(event);
               if (event instanceof MemberAdded added) {
-                startServer(added, servers);
+                startServer(added);
               }
             });
     return joined;
   }
 
-  private static void startServer(MemberAdded added, CompanionCluster servers) {
+  @Test
+  void oneMoreMember() {
+    servers = CompanionCluster.builder().start();
+    try (Etcd etcd = Etcd.builder().endpoints(servers.endpoints()).build()) {
+      MemberAdded added = etcd.cluster().addLearner(peerUrl);
+      startServer(added);
+      etcd.cluster().promoteWhenInSync(added.member().id(), Duration.ofMinutes(10), this::show);
+
+      assertThat(etcd.cluster().list()).hasSize(2).noneMatch(Member::isLearner);
+    }
+  }
+
+  private void startServer(MemberAdded added) {
     servers.join(added.member().peerUrls().get(0).toString(), member -> {});
   }
 
@@ -178,7 +203,7 @@ class GuideTest {
   void caches() {
     try (KeyCache orders = etcd.kv().cache(KeyRange.prefix("orders/"))) {
       PutResult put = etcd.kv().put("orders/19", "paid");
-      CacheSnapshot snapshot = orders.awaitRevision(put.header().revision()); // has that write
+      CacheSnapshot snapshot = orders.awaitRevision(put.header().revision()); // includes that put
       show(snapshot.get("orders/19").orElseThrow().value().utf8());
     }
 
@@ -233,6 +258,20 @@ class GuideTest {
       etcd.kv().put("orders/17", "paid");
       cluster.leader().kill();
       assertThat(etcd.kv().get("orders/17")).isPresent();
+    }
+  }
+
+  @Nested
+  class OrdersTest {
+    @RegisterExtension static final CompanionExtension etcd = CompanionExtension.members(3);
+
+    @Test
+    void survivesTheLossOfTheLeader() {
+      try (Etcd client = Etcd.builder().endpoints(etcd.endpoints()).build()) {
+        client.kv().put("orders/17", "paid");
+        etcd.cluster().leader().kill();
+        assertThat(client.kv().get("orders/17")).isPresent();
+      }
     }
   }
 
@@ -320,7 +359,7 @@ class GuideTest {
   @ParameterizedTest
   @MethodSource("pages")
   void theFirstSnippetOfAPageIsPartOfThisTest(Path page) throws IOException {
-    assertThat(Snippet.lines(Files.readString(THIS)))
+    assertThat(Snippet.lines(Files.readString(ExamplesTest.sourceOf(GuideTest.class))))
         .containsSequence(Snippet.firstOf(GUIDE.resolve(page)));
   }
 

@@ -22,12 +22,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
@@ -54,8 +55,10 @@ class LoopingExamplesTest {
           "printAll",
           "kv.async().scan(KeyRange.prefix(\"orders/\")).thenCompose(this::printAll).get();");
 
-  private static List<DocumentedExample> examples;
-  private static Class<? extends ExampleProgram> program;
+  /** The examples, each with the class of its page. */
+  private static final Map<DocumentedExample, Class<? extends ExampleProgram>> EXAMPLES =
+      new LinkedHashMap<>();
+
   private static Path classes;
 
   @RegisterExtension final CapturedLog log = new CapturedLog();
@@ -100,17 +103,16 @@ class LoopingExamplesTest {
 
   @BeforeAll
   static void compile(@TempDir Path folder) throws Exception {
-    examples =
-        Stream.concat(DocumentedExample.all().stream(), Stream.of(PRINT_ALL))
-            .filter(each -> isEndless(each) || OVER_A_RANGE.matcher(each.code()).find())
-            .toList();
-    assertThat(examples).hasSizeGreaterThanOrEqualTo(8);
-    DocumentedExample.compile(examples, folder, List.of());
-    Path compiled = folder.resolve(ExampleProgram.class.getPackageName().replace('.', '/'));
-    program =
-        MethodHandles.lookup()
-            .defineClass(Files.readAllBytes(compiled.resolve("Examples.class")))
-            .asSubclass(ExampleProgram.class);
+    List<DocumentedPage> pages =
+        DocumentedPage.all().stream().map(LoopingExamplesTest::loopsOf).toList();
+    DocumentedPage.compile(pages, folder, List.of());
+    for (DocumentedPage page : pages) {
+      byte[] code =
+          Files.readAllBytes(folder.resolve(page.className().replace('.', '/') + ".class"));
+      var program = MethodHandles.lookup().defineClass(code).asSubclass(ExampleProgram.class);
+      page.examples().forEach(example -> EXAMPLES.put(example, program));
+    }
+    assertThat(EXAMPLES).hasSizeGreaterThanOrEqualTo(8).containsKey(PRINT_ALL);
 
     String source = "../examples/leader/src/main/java/" + CANDIDATE.replace('.', '/') + ".java";
     assertThat(
@@ -118,6 +120,16 @@ class LoopingExamplesTest {
                 .run(null, null, null, "-proc:none", "-d", folder.toString(), source))
         .isZero();
     classes = folder;
+  }
+
+  private static DocumentedPage loopsOf(DocumentedPage page) {
+    List<DocumentedExample> examples = new ArrayList<>(page.examples());
+    if (examples.stream().anyMatch(each -> each.code().contains("printAll"))) {
+      examples.add(PRINT_ALL);
+    }
+    return new DocumentedPage(page.name(), page.imports(), examples)
+        .only(each -> !each.needsOwnSetup())
+        .only(each -> isEndless(each) || OVER_A_RANGE.matcher(each.code()).find());
   }
 
   private static boolean isEndless(DocumentedExample example) {
@@ -133,7 +145,7 @@ class LoopingExamplesTest {
       KvClient kv = etcd.kv().with(call -> call.idempotent(true).timeout(LONG_WAIT));
       putOrders(kv);
       try {
-        for (DocumentedExample example : examples) {
+        for (DocumentedExample example : EXAMPLES.keySet()) {
           if (!example.isMethod()) {
             start(example, cluster.endpoints());
           }
@@ -182,11 +194,12 @@ class LoopingExamplesTest {
     Loop loop = new Loop(example.name(), isEndless(example) ? 4 : 1);
     Runnable step = isEndless(example) ? loop.steps::incrementAndGet : () -> {};
     ExampleProgram application =
-        program
+        EXAMPLES
+            .get(example)
             .getDeclaredConstructor(List.class, String.class, Runnable.class)
             .newInstance(endpoints, example.name(), step);
     clients.add(application.etcd);
-    ExampleProgram.Example code = application.examples().get(example.name());
+    ExampleProgram.Example code = application.examples.get(example.name());
     loop.start(isEndless(example) ? code : () -> repeat(code, loop));
   }
 
