@@ -2,7 +2,6 @@ package dev.rondo.etcd.integration.packaging;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
-import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
@@ -36,18 +35,6 @@ abstract class ExampleProgram {
 
   record Order(String state) {}
 
-  static final class OrderCodec implements Codec<Order> {
-    @Override
-    public Bytes encode(Order order) {
-      return Bytes.utf8(order.state());
-    }
-
-    @Override
-    public Order decode(Bytes bytes) {
-      return new Order(bytes.utf8());
-    }
-  }
-
   /** The examples by where they stand. The subclass adds them. */
   final Map<String, Example> examples = new LinkedHashMap<>();
 
@@ -62,7 +49,6 @@ abstract class ExampleProgram {
   final Revision revision;
   final Revision seen = Revision.of(1);
   final Bytes key = Bytes.utf8("orders/20");
-  final Order order = new Order("paid");
 
   private final Runnable step;
   private final boolean isEndless;

@@ -179,7 +179,7 @@ class GuideTest {
         kv.transact(
             tx -> {
               long next = tx.get("visits").map(found -> found.value(Codec.int64())).orElse(0L) + 1;
-              tx.put("visits", Long.toString(next));
+              tx.put("visits", next, Codec.int64());
               return next;
             });
 
