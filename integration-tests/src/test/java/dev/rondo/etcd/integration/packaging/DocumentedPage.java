@@ -180,12 +180,12 @@ record DocumentedPage(String name, List<String> imports, List<DocumentedExample>
 
         void startServer(dev.rondo.etcd.cluster.MemberAdded added) {}
 
-        %1$s(java.util.List<String> endpoints) {
-          super(endpoints);
+        %1$s(java.util.List<String> endpoints, dev.rondo.etcd.Etcd etcd) {
+          super(endpoints, etcd);
         }
 
-        %1$s(java.util.List<String> endpoints, String namespace, Runnable step) {
-          super(endpoints, namespace, step);
+        %1$s(java.util.List<String> endpoints, dev.rondo.etcd.Etcd etcd, String name, Runnable step) {
+          super(endpoints, etcd, name, step);
         }
 
       %3$s

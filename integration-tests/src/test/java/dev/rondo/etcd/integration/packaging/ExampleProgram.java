@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /**
  * The application around the examples of the documentation: has the variables and methods that they
@@ -54,8 +53,8 @@ abstract class ExampleProgram {
   private final boolean isEndless;
 
   /** Creates a program that ends the loops of the examples. */
-  ExampleProgram(List<String> endpoints) {
-    this(endpoints, Etcd::coordination, () -> {}, false);
+  ExampleProgram(List<String> endpoints, Etcd etcd) {
+    this(endpoints, etcd, etcd.coordination(), () -> {}, false);
   }
 
   /**
@@ -64,23 +63,24 @@ abstract class ExampleProgram {
    * @param namespace of its elections
    * @param step is called for each piece of work that an example does
    */
-  ExampleProgram(List<String> endpoints, String namespace, Runnable step) {
-    this(endpoints, etcd -> etcd.coordination().namespace(namespace), step, true);
+  ExampleProgram(List<String> endpoints, Etcd etcd, String namespace, Runnable step) {
+    this(endpoints, etcd, etcd.coordination().namespace(namespace), step, true);
   }
 
   private ExampleProgram(
       List<String> endpoints,
-      Function<Etcd, CoordinationClient> coordination,
+      Etcd etcd,
+      CoordinationClient coordination,
       Runnable step,
       boolean isEndless) {
     this.step = step;
     this.isEndless = isEndless;
     this.endpoints = endpoints;
-    this.etcd = Etcd.builder().endpoints(endpoints).build();
+    this.etcd = etcd;
     this.connection = etcd.connection();
     this.kv = etcd.kv();
     this.leases = etcd.leases();
-    this.coordination = coordination.apply(etcd);
+    this.coordination = coordination;
     this.lease = leases.keep(Duration.ofSeconds(10)).id();
     this.orders = kv.cache(KeyRange.prefix("orders/"));
     kv.put("owner", "me");
@@ -94,10 +94,12 @@ abstract class ExampleProgram {
    */
   public static void main(String[] arguments) throws Exception {
     List<String> endpoints = List.of(arguments[0].split(",", -1));
+    Etcd etcd = Etcd.builder().endpoints(endpoints).build();
     List<ExampleProgram> programs = new ArrayList<>();
     for (String name : List.of(arguments).subList(1, arguments.length)) {
       Class<? extends ExampleProgram> type = Class.forName(name).asSubclass(ExampleProgram.class);
-      programs.add(type.getDeclaredConstructor(List.class).newInstance(endpoints));
+      programs.add(
+          type.getDeclaredConstructor(List.class, Etcd.class).newInstance(endpoints, etcd));
     }
     for (int i = 0; i < 2; i++) {
       for (ExampleProgram program : programs) {

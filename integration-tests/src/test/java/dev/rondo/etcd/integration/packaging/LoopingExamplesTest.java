@@ -193,12 +193,13 @@ class LoopingExamplesTest {
   private void start(DocumentedExample example, List<String> endpoints) throws Exception {
     Loop loop = new Loop(example.name(), isEndless(example) ? 4 : 1);
     Runnable step = isEndless(example) ? loop.steps::incrementAndGet : () -> {};
+    Etcd etcd = Etcd.builder().endpoints(endpoints).build();
+    clients.add(etcd);
     ExampleProgram application =
         EXAMPLES
             .get(example)
-            .getDeclaredConstructor(List.class, String.class, Runnable.class)
-            .newInstance(endpoints, example.name(), step);
-    clients.add(application.etcd);
+            .getDeclaredConstructor(List.class, Etcd.class, String.class, Runnable.class)
+            .newInstance(endpoints, etcd, example.name(), step);
     ExampleProgram.Example code = application.examples.get(example.name());
     loop.start(isEndless(example) ? code : () -> repeat(code, loop));
   }
