@@ -22,6 +22,7 @@
     <module>etcd-3.4</module>
     <module>leader</module>
     <module>observability</module>
+    <module>recipes</module>
   </modules>
 
   <properties>

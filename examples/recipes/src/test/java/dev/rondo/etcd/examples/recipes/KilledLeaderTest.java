@@ -1,0 +1,117 @@
+package dev.rondo.etcd.examples.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.companion.CompanionCluster;
+import dev.rondo.etcd.examples.recipes.Configuration.Limits;
+import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs each program while etcd loses its leader: on the companion, and in a full run on etcd. */
+@Slow
+@ParameterizedClass
+@MethodSource("servers")
+class KilledLeaderTest {
+  @Parameter String server;
+
+  private AutoCloseable cluster;
+  private Etcd etcd;
+  private List<String> endpoints;
+  private Runnable killLeader;
+  private KvClient kv;
+
+  static List<String> servers() {
+    return Boolean.getBoolean("rondo.long") ? List.of("companion", "etcd") : List.of("companion");
+  }
+
+  @BeforeEach
+  void start() {
+    if (server.equals("companion")) {
+      CompanionCluster companion = CompanionCluster.builder().members(3).start();
+      cluster = companion;
+      endpoints = companion.endpoints();
+      killLeader = () -> companion.awaitLeader().kill();
+    } else {
+      EtcdCluster real = EtcdBackend.any().cluster().members(3).start();
+      cluster = real;
+      endpoints = real.endpoints();
+      killLeader = () -> real.awaitLeader().kill();
+    }
+    etcd = Etcd.builder().endpoints(endpoints).exactlyOnce().build();
+    kv = etcd.kv();
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    if (cluster != null) { // there is none if the test is skipped
+      etcd.close();
+      cluster.close();
+    }
+  }
+
+  @Test
+  void theRegistrySeesInstancesComeAndGo() throws IOException {
+    kv.put("services/orders/b", "host-b:80");
+    try (var program = new RecipeProcess(Registry.class, endpoints, "a", "host-a:80")) {
+      program.awaitOutput("{services/orders/a=host-a:80, services/orders/b=host-b:80}");
+
+      killLeader.run();
+      kv.put("services/orders/c", "host-c:80");
+      kv.delete("services/orders/b");
+
+      program.awaitOutput("{services/orders/a=host-a:80, services/orders/c=host-c:80}");
+    }
+  }
+
+  @Test
+  void theConfigurationFollowsValidValuesAndOutlastsOthers() throws IOException {
+    kv.put(Configuration.KEY, "many");
+    try (var program = new RecipeProcess(Configuration.class, endpoints)) {
+      program.awaitOutput("keeping Limits[maxOrders=100, timeout=PT2S]: ");
+      kv.put(Configuration.KEY, new Limits(7, Duration.ofSeconds(1)), Configuration.CODEC);
+      program.awaitOutput("working with Limits[maxOrders=7, timeout=PT1S]");
+
+      killLeader.run();
+
+      for (String invalid : List.of("0 PT1S", "8 PT0S", "8", "8 soon", "")) {
+        kv.put(Configuration.KEY, invalid);
+        program.awaitOutput("keeping Limits[maxOrders=7, timeout=PT1S]: ");
+      }
+      program.awaitOutput("working with Limits[maxOrders=7, timeout=PT1S]");
+      kv.put(Configuration.KEY, "9 PT3S\n");
+      program.awaitOutput("working with Limits[maxOrders=9, timeout=PT3S]");
+      kv.delete(Configuration.KEY);
+      program.awaitOutput("working with Limits[maxOrders=100, timeout=PT2S]");
+    }
+  }
+
+  @Test
+  void theElectedJobGoesOnBilling() throws IOException {
+    kv.put("orders/open/17", "12.50");
+    try (var program = new RecipeProcess(ElectedJob.class, endpoints, "a")) {
+      program.awaitOutput("a has billed order 17");
+
+      killLeader.run();
+      kv.put("orders/open/18", "3.00");
+
+      await().until(() -> kv.get("orders/billed/18").isPresent());
+      assertThat(kv.get(KeyRange.prefix("orders/")).kvs())
+          .map(order -> order.key().utf8() + "=" + order.value().utf8())
+          .containsExactly("orders/billed/17=12.50", "orders/billed/18=3.00");
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package dev.rondo.etcd.examples.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A recipe that runs in a JVM of its own, as its page starts it. */
+final class RecipeProcess implements AutoCloseable {
+  private final Path output = Files.createTempFile("recipe", ".log");
+  private final Process process;
+  private int awaited; // the length of the output up to the end of the last text that was awaited
+
+  RecipeProcess(Class<?> recipe, List<String> endpoints, String... arguments) throws IOException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add("-XX:TieredStopAtLevel=1"); // it ends before the optimizing compiler pays off
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), recipe.getName()));
+    command.add(String.join(",", endpoints));
+    command.addAll(List.of(arguments));
+    process =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile())
+            .start();
+  }
+
+  /** Waits until the program prints {@code text}, later than the text of the previous call. */
+  void awaitOutput(String text) throws IOException {
+    await().untilAsserted(() -> assertThat(unread()).contains(text));
+    awaited += unread().indexOf(text) + text.length();
+  }
+
+  private String unread() throws IOException {
+    return Files.readString(output).substring(awaited);
+  }
+
+  @Override
+  public void close() throws IOException {
+    process.destroyForcibly().onExit().join();
+    Files.delete(output);
+  }
+}
