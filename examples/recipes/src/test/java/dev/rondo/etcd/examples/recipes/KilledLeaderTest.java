@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.companion.CompanionCluster;
-import dev.rondo.etcd.examples.recipes.Configuration.Limits;
+import dev.rondo.etcd.examples.recipes.LiveConfiguration.Limits;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -79,22 +79,22 @@ class KilledLeaderTest {
 
   @Test
   void theConfigurationFollowsValidValuesAndOutlastsOthers() throws IOException {
-    kv.put(Configuration.KEY, "many");
-    try (var program = new RecipeProcess(Configuration.class, endpoints)) {
+    kv.put(LiveConfiguration.KEY, "many");
+    try (var program = new RecipeProcess(LiveConfiguration.class, endpoints)) {
       program.awaitOutput("keeping Limits[maxOrders=100, timeout=PT2S]: ");
-      kv.put(Configuration.KEY, new Limits(7, Duration.ofSeconds(1)), Configuration.CODEC);
+      kv.put(LiveConfiguration.KEY, new Limits(7, Duration.ofSeconds(1)), LiveConfiguration.CODEC);
       program.awaitOutput("working with Limits[maxOrders=7, timeout=PT1S]");
 
       killLeader.run();
 
       for (String invalid : List.of("0 PT1S", "8 PT0S", "8", "8 soon", "")) {
-        kv.put(Configuration.KEY, invalid);
+        kv.put(LiveConfiguration.KEY, invalid);
         program.awaitOutput("keeping Limits[maxOrders=7, timeout=PT1S]: ");
       }
       program.awaitOutput("working with Limits[maxOrders=7, timeout=PT1S]");
-      kv.put(Configuration.KEY, "9 PT3S\n");
+      kv.put(LiveConfiguration.KEY, "9 PT3S\n");
       program.awaitOutput("working with Limits[maxOrders=9, timeout=PT3S]");
-      kv.delete(Configuration.KEY);
+      kv.delete(LiveConfiguration.KEY);
       program.awaitOutput("working with Limits[maxOrders=100, timeout=PT2S]");
     }
   }

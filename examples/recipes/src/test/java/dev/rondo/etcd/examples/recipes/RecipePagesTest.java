@@ -20,7 +20,7 @@ class RecipePagesTest {
 
   @Test
   void thePageOfTheConfigurationShowsItsProgram() throws IOException {
-    assertThat(codeOn("configuration.md")).containsExactly(source("main", Configuration.class));
+    assertThat(codeOn("configuration.md")).containsExactly(source("main", LiveConfiguration.class));
   }
 
   @Test

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
 /** Follows the limits of a service in etcd, and keeps the last valid ones. */
-public final class Configuration implements CacheListener {
+public final class LiveConfiguration implements CacheListener {
   /** The limits, stored as text such as {@code 100 PT2S}. Invalid ones cannot be created. */
   public record Limits(int maxOrders, Duration timeout) {
     public Limits {
@@ -46,7 +46,7 @@ public final class Configuration implements CacheListener {
 
   /** Takes the endpoints. */
   public static void main(String[] arguments) throws InterruptedException {
-    Configuration configuration = new Configuration();
+    LiveConfiguration configuration = new LiveConfiguration();
     try (Etcd etcd = Etcd.builder().endpoints(arguments[0]).build();
         KeyCache cache = etcd.kv().cache(KeyRange.key(KEY))) {
       cache.onChange(configuration);
