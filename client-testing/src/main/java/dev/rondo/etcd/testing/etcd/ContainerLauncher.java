@@ -82,7 +82,7 @@ final class ContainerLauncher implements Launcher {
   private EtcdRunner runner(ClusterConfig cluster, MemberConfig member) {
     var arguments = new ArrayList<>(EtcdFlags.of(version, cluster, member));
     arguments.add("--data-dir=/" + member.name() + ".data");
-    return new EtcdContainer(
+    return new ContainerRunner(
         member, container("etcd", arguments, EtcdFlags.files(cluster, member)));
   }
 

@@ -18,7 +18,7 @@ import org.testcontainers.containers.output.OutputFrame;
  * An etcd that runs in a container. The first start creates the container, which keeps its data
  * until it is closed.
  */
-final class EtcdContainer implements EtcdRunner {
+final class ContainerRunner implements EtcdRunner {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final String name;
@@ -26,7 +26,7 @@ final class EtcdContainer implements EtcdRunner {
   private final PeerPort peerPort;
   private final GenericContainer<?> container;
 
-  EtcdContainer(MemberConfig plan, GenericContainer<?> container) {
+  ContainerRunner(MemberConfig plan, GenericContainer<?> container) {
     this.name = plan.name();
     this.log = plan.log();
     this.peerPort = new PeerPort(plan.peerAddress());
