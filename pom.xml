@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>dev.rondo</groupId>
@@ -51,8 +52,27 @@
       <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
+  <url>${rondo.repository.url}</url>
+  <scm child.scm.url.inherit.append.path="false" child.scm.connection.inherit.append.path="false">
+    <url>${rondo.repository.url}</url>
+    <connection>scm:git:${rondo.repository.url}</connection>
+  </scm>
+  <developers>
+    <developer>
+      <name>${rondo.developer.name}</name>
+      <email>${rondo.developer.email}</email>
+    </developer>
+  </developers>
 
   <properties>
+    <!-- The owner sets these before the first release; see RELEASING.md. -->
+    <rondo.repository.url></rondo.repository.url>
+    <rondo.developer.name></rondo.developer.name>
+    <rondo.developer.email></rondo.developer.email>
+
+    <!-- True in the modules that are not released. -->
+    <maven.deploy.skip>false</maven.deploy.skip>
+
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
@@ -70,6 +90,11 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
           <version>3.1.4</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-enforcer-plugin</artifactId>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
@@ -98,4 +123,149 @@
       </plugins>
     </pluginManagement>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- mvn -Pjavadoc: the API of all released modules, in target/reports/apidocs. -->
+      <id>javadoc</id>
+      <build>
+        <defaultGoal>javadoc:aggregate</defaultGoal>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <inherited>false</inherited>
+            <configuration>
+              <!-- On the class path, because not all of them are modules. So the exported packages must be named. -->
+              <legacyMode>true</legacyMode>
+              <sourceFileIncludes>
+                <include>%regex[dev/rondo/etcd/[^/]+]</include>
+                <include>%regex[dev/rondo/etcd/(api|coordination|lease|jetcd|testcontainers)/[^/]+]</include>
+                <include>%regex[dev/rondo/etcd/balancer(/endpoint|/grpc)?/[^/]+]</include>
+                <include>%regex[dev/rondo/etcd/kv(/cache|/transact|/watch)?/[^/]+]</include>
+                <include>%regex[dev/rondo/etcd/cluster(/auth|/maintenance)?/[^/]+]</include>
+                <include>%regex[dev/rondo/etcd/companion(/activity)?/[^/]+]</include>
+                <include>%regex[io/etcd/jetcd/(?!api/).+]</include>
+              </sourceFileIncludes>
+              <groups>
+                <group>
+                  <title>Client</title>
+                  <packages>dev.rondo.etcd*</packages>
+                </group>
+                <group>
+                  <title>For tests</title>
+                  <packages>dev.rondo.etcd.companion*:dev.rondo.etcd.testcontainers*</packages>
+                </group>
+                <group>
+                  <title>jetcd over Rondo</title>
+                  <packages>dev.rondo.etcd.jetcd*:io.etcd.jetcd*</packages>
+                </group>
+              </groups>
+              <failOnWarnings>true</failOnWarnings>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- mvn -Prelease: the signed bundle for Maven Central; see RELEASING.md. -->
+      <id>release</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <exec.skip>true</exec.skip>
+        <skipUpload>true</skipUpload>
+      </properties>
+      <build>
+        <defaultGoal>clean verify</defaultGoal>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>release</id>
+                <inherited>false</inherited>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireReleaseVersion>
+                      <message>Set the version of the release first; see RELEASING.md.</message>
+                    </requireReleaseVersion>
+                    <!-- As they stand in this file: a value from the command line would not be published. -->
+                    <requireProperty>
+                      <property>project.originalModel.properties(rondo.repository.url)</property>
+                      <regex>https://.+</regex>
+                      <regexMessage>Set rondo.repository.url in pom.xml to an https URL; see RELEASING.md.</regexMessage>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>project.originalModel.properties(rondo.developer.name)</property>
+                      <regex>.+</regex>
+                      <regexMessage>Set rondo.developer.name in pom.xml; see RELEASING.md.</regexMessage>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>project.originalModel.properties(rondo.developer.email)</property>
+                      <regex>.+@.+</regex>
+                      <regexMessage>Set rondo.developer.email in pom.xml to an address; see RELEASING.md.</regexMessage>
+                    </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <skip>${maven.deploy.skip}</skip>
+                  <skipNotDeployed>false</skipNotDeployed>
+                  <outputFormat>json</outputFormat>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+                <configuration>
+                  <skip>${maven.deploy.skip}</skip>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.sonatype.central</groupId>
+            <artifactId>central-publishing-maven-plugin</artifactId>
+            <version>0.12.0</version>
+            <executions>
+              <execution>
+                <!-- Before "install": a release that is then rejected must not stay in the local repository. -->
+                <phase>verify</phase>
+                <goals>
+                  <goal>publish</goal>
+                </goals>
+                <configuration>
+                  <skipPublishing>${maven.deploy.skip}</skipPublishing>
+                  <deploymentName>Rondo ${project.version}</deploymentName>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

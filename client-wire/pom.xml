@@ -46,6 +46,7 @@
 
   <properties>
     <documentation.phase>none</documentation.phase>
+    <javadoc-placeholder.phase>package</javadoc-placeholder.phase>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <lint.arguments>-Xlint:none</lint.arguments>
   </properties>

@@ -27,6 +27,7 @@
 
   <properties>
     <documentation.phase>none</documentation.phase>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <!-- java -cp 'target/lib/*' …: a program and all that it needs in one folder. -->
     <example.folder>lib</example.folder>
   </properties>

@@ -16,6 +16,9 @@
   <description>The behaviour of all clients on real clusters, faults included.</description>
 
   <properties>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+
     <!-- How many JVMs start clusters side by side: in general, and for tests with @QuietMachine, which only the profile "ci" runs. -->
     <cluster.forks>6</cluster.forks>
     <quiet.forks>1</quiet.forks>
@@ -107,6 +110,13 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <skipIfEmpty>true</skipIfEmpty>
+        </configuration>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>

@@ -5,13 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.activity.CallRecording;
 import dev.rondo.etcd.companion.activity.RecordedCall;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
 
 /** Checks the user agents that a server receives. */
 public final class UserAgents {
-  private static final Pattern VERSION = Pattern.compile("<version>(.+)</version>");
 
   /** Makes calls to a server. */
   public interface Caller {
@@ -22,15 +18,15 @@ public final class UserAgents {
 
   /** Asserts that each user agent is {@code prefix}, then Rondo with its version, then gRPC. */
   public static void assertAllBeginWith(String prefix, Caller caller) throws Exception {
-    String pom = Files.readString(Path.of("../pom.xml"));
-    String version = VERSION.matcher(pom).results().findFirst().orElseThrow().group(1);
     try (CompanionCluster cluster = CompanionCluster.builder().members(1).start();
         CallRecording recording = cluster.recordCalls()) {
       caller.call(cluster.endpoints().get(0));
 
       assertThat(recording.takeEnded().stream().map(RecordedCall::client))
           .isNotEmpty()
-          .allSatisfy(agent -> assertThat(agent).startsWith(prefix + "rondo/" + version + " grpc"));
+          .allSatisfy(
+              agent ->
+                  assertThat(agent).startsWith(prefix + "rondo/" + ProjectVersion.VALUE + " grpc"));
     }
   }
 }

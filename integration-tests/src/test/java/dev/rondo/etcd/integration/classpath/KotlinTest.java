@@ -7,12 +7,12 @@ import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.integration.FullRun;
 import dev.rondo.etcd.integration.JavaProgram;
 import dev.rondo.etcd.integration.JavaProgram.ProgramResult;
+import dev.rondo.etcd.integration.ManualPage;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 @FullRun
 class KotlinTest {
   private static final Path PAGE = Path.of("../docs/integrations/kotlin.md");
-  private static final Pattern SNIPPET = Pattern.compile("(?s)```kotlin\\R(.*?)```");
   private static final String COMPILER = "org.jetbrains.kotlin:kotlin-compiler:2.1.21";
   private static final List<String> LIBRARIES =
       List.of(
@@ -39,8 +38,7 @@ class KotlinTest {
 
   @Test
   void theProgramOfThePageCompilesWithoutWarningsAndRuns() throws Exception {
-    String program =
-        SNIPPET.matcher(Files.readString(PAGE)).results().findFirst().orElseThrow().group(1);
+    String program = new ManualPage(PAGE).blocks("kotlin").get(0);
     String classPath = resolve(LIBRARIES) + File.pathSeparator + ownClassPath();
     assertThat(program).doesNotContain("`", "*");
 

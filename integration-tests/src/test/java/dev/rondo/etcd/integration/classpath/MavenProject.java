@@ -3,12 +3,13 @@ package dev.rondo.etcd.integration.classpath;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.base.Splitter;
+import dev.rondo.etcd.integration.ManualPage;
+import dev.rondo.etcd.integration.ProjectVersion;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.eclipse.aether.RepositoryException;
 
 /**
@@ -20,7 +21,6 @@ import org.eclipse.aether.RepositoryException;
  */
 public record MavenProject(String management, String dependencies) {
   private static final Path PAGE = Path.of("../docs/coming-from-jetcd.md");
-  private static final Pattern SNIPPET = Pattern.compile("(?s)```xml\\R(.*?)```");
 
   /** Returns a project with dependencies that are given as {@code group:artifact:version}. */
   public static MavenProject of(List<String> libraries) {
@@ -35,27 +35,28 @@ public record MavenProject(String management, String dependencies) {
   }
 
   /** Takes all steps of the page. Ours is declared last, where its versions count least. */
-  public MavenProject overRondo() throws IOException {
+  public MavenProject overRondo() {
     return new MavenProject(
         management + step("<dependencyManagement>"), withoutJetcd() + step("<dependency>"));
   }
 
   /** Takes all steps of the page but the first. */
-  MavenProject withoutBom() throws IOException {
+  MavenProject withoutBom() {
     String ours =
         step("<dependency>")
-            .replace("</dependency>", "<version>0.1.0-SNAPSHOT</version></dependency>");
+            .replace(
+                "</dependency>", "<version>" + ProjectVersion.VALUE + "</version></dependency>");
     return new MavenProject(management, withoutJetcd() + ours);
   }
 
-  private String withoutJetcd() throws IOException {
+  private String withoutJetcd() {
     return dependencies
         .replaceAll(dependency("io.etcd:jetcd-core:[^<]+"), "")
         .replace("</dependency>", step("<exclusions>") + "</dependency>");
   }
 
   /** Adds the exclusion that the page has for a library, beside that of jetcd. */
-  public MavenProject alsoExcluding(String artifact) throws IOException {
+  public MavenProject alsoExcluding(String artifact) {
     String exclusion = step("<exclusion>");
     if (!exclusion.contains(">" + artifact + "<")) {
       throw new IllegalStateException(PAGE + " does not exclude " + artifact);
@@ -64,14 +65,13 @@ public record MavenProject(String management, String dependencies) {
         management, dependencies.replace("</exclusions>", exclusion + "</exclusions>"));
   }
 
-  private static String step(String start) throws IOException {
-    return SNIPPET
-        .matcher(Files.readString(PAGE))
-        .results()
-        .map(snippet -> snippet.group(1).strip())
-        .filter(xml -> xml.startsWith(start))
-        .findFirst()
-        .orElseThrow(() -> new IllegalStateException(PAGE + " has no " + start));
+  private static String step(String start) {
+    return new ManualPage(PAGE)
+        .blocks("xml").stream()
+            .map(String::strip)
+            .filter(xml -> xml.startsWith(start))
+            .findFirst()
+            .orElseThrow(() -> new IllegalStateException(PAGE + " has no " + start));
   }
 
   /** Returns the jars that Maven selects. */

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.classpath;
 
+import dev.rondo.etcd.integration.ProjectVersion;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ final class ThisBuild implements WorkspaceReader {
   static final Artifact APPLICATION = new DefaultArtifact("example:application:pom:1");
 
   private static final String GROUP = "dev.rondo";
-  private static final String VERSION = "0.1.0-SNAPSHOT";
+  private static final String VERSION = ProjectVersion.VALUE;
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
   private final WorkspaceRepository repository = new WorkspaceRepository("this build");

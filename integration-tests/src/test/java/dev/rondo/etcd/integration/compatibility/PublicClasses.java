@@ -1,6 +1,7 @@
 package dev.rondo.etcd.integration.compatibility;
 
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.module.ModuleDescriptor;
@@ -19,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the classes that applications may use. */
-final class PublicClasses {
+public final class PublicClasses {
   private static final Pattern MODULE = Pattern.compile("<artifactId>(?:rondo-)?(.+)</artifactId>");
 
   private PublicClasses() {}
@@ -44,6 +45,18 @@ final class PublicClasses {
         .map(folder -> project.resolve(folder).resolve("target/classes"))
         .filter(classes -> Files.isDirectory(classes.resolve("dev")))
         .toList();
+  }
+
+  /** Returns the names of the packages that applications may use. */
+  public static Set<String> packages(Path project) throws IOException {
+    Set<String> names = new TreeSet<>();
+    for (Path directory : directories(project)) {
+      for (Path type : exported(directory)) {
+        names.add(
+            directory.relativize(type.getParent()).toString().replace(File.separatorChar, '.'));
+      }
+    }
+    return names;
   }
 
   /** Returns what the descriptors of other modules rely on: names, and transitive requirements. */

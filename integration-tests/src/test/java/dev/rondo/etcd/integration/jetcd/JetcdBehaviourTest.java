@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.integration.JavaProgram;
+import dev.rondo.etcd.integration.ManualPage;
 import dev.rondo.etcd.integration.classpath.JetcdJars;
 import dev.rondo.etcd.integration.jetcd.program.BehaviourProgram;
 import dev.rondo.etcd.testing.CiOnly;
@@ -15,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,12 +81,7 @@ class JetcdBehaviourTest {
 
   @Test
   void theProgramsOfThePagePrintTheSame() throws Exception {
-    List<String> sources =
-        Pattern.compile("(?s)```java\\R(.*?)```")
-            .matcher(Files.readString(Path.of("../docs/coming-from-jetcd.md")))
-            .results()
-            .map(snippet -> snippet.group(1))
-            .toList();
+    List<String> sources = new ManualPage(Path.of("../docs/coming-from-jetcd.md")).blocks("java");
     assertThat(sources).hasSize(2);
     try (EtcdCluster cluster = EtcdBackend.any().cluster().start()) {
       for (String source : sources) {

@@ -1,0 +1,27 @@
+package dev.rondo.etcd.integration.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.integration.FullRun;
+import dev.rondo.etcd.integration.QuietMachine;
+import dev.rondo.etcd.integration.compatibility.PublicClasses;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Builds the Javadoc of all released modules, as the README says. */
+@FullRun
+@QuietMachine
+class JavadocTest {
+  @Test
+  void hasThePackagesForApplicationsAndNoOthers(@TempDir Path folder) throws Exception {
+    Terminal.inCloneAt(folder).run("mvn -Pjavadoc");
+
+    assertThat(Files.readAllLines(folder.resolve("target/reports/apidocs/element-list")))
+        .containsExactlyInAnyOrderElementsOf(
+            PublicClasses.packages(folder).stream()
+                .filter(name -> !name.startsWith("io.etcd.jetcd.api")) // generated messages
+                .toList());
+  }
+}
