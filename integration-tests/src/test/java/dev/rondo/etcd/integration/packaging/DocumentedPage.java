@@ -28,7 +28,7 @@ record DocumentedPage(String name, List<String> imports, List<DocumentedExample>
    * The pages whose examples are fragments, and folders of such pages. A page of whole programs has
    * a test of its own, as {@code JetcdBehaviourTest} is for {@code coming-from-jetcd.md}.
    */
-  private static final List<String> MANUAL = List.of("docs/guide");
+  private static final List<String> MANUAL = List.of("docs/guide", "docs/production.md");
 
   private static final Pattern IN_PAGE = Pattern.compile("```java\\R(.*?)```", Pattern.DOTALL);
   private static final Pattern IMPORTS =

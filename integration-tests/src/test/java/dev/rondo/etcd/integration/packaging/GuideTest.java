@@ -24,6 +24,7 @@ import dev.rondo.etcd.companion.activity.CallRecording;
 import dev.rondo.etcd.companion.activity.ClusterEventType;
 import dev.rondo.etcd.companion.activity.RecordedCall;
 import dev.rondo.etcd.coordination.HeldLock;
+import dev.rondo.etcd.integration.ManualPage;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.PutResult;
 import dev.rondo.etcd.kv.cache.CacheSnapshot;
@@ -359,8 +360,13 @@ class GuideTest {
   @ParameterizedTest
   @MethodSource("pages")
   void theFirstSnippetOfAPageIsPartOfThisTest(Path page) throws IOException {
-    assertThat(Snippet.lines(Files.readString(ExamplesTest.sourceOf(GuideTest.class))))
-        .containsSequence(Snippet.firstOf(GUIDE.resolve(page)));
+    var first =
+        new DocumentedExample(
+            page + " 1", new ManualPage(GUIDE.resolve(page)).blocks("java").get(0));
+
+    assertThat(first.isPartOf(Files.readString(ExamplesTest.sourceOf(GuideTest.class))))
+        .as(first.code())
+        .isTrue();
   }
 
   static List<Path> pages() throws IOException {

@@ -2,8 +2,10 @@ package dev.rondo.etcd.integration.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.companion.CompanionCluster;
+import dev.rondo.etcd.integration.HelloProgram;
 import dev.rondo.etcd.integration.JavaProgram;
+import dev.rondo.etcd.integration.ManualPage;
+import dev.rondo.etcd.integration.ProjectVersion;
 import dev.rondo.etcd.testing.CiOnly;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,59 +14,74 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests that the program and the dependencies of the README work as they are copied. */
+/**
+ * Tests that the programs and dependencies of the README and Getting started work as they stand.
+ */
 @CiOnly
 class ReadmeTest {
-  private static final Path README = Path.of("../README.md");
-  private static final Path POM = Path.of("../parent/pom.xml");
-  private static final String ENDPOINT = "localhost:2379";
+  private static final ManualPage README = new ManualPage(Path.of("../README.md"));
+  private static final ManualPage START = new ManualPage(Path.of("../docs/getting-started.md"));
 
-  @Test
-  void theProgramPrintsItsLineAndNothingElse(@TempDir Path folder) throws Exception {
-    String program = String.join("\n", Snippet.firstOf(README));
-    assertThat(program).containsOnlyOnce(ENDPOINT);
-
-    try (CompanionCluster cluster = CompanionCluster.builder().start()) {
-      String address = cluster.endpoints().get(0).replace("http://", "");
-      Path source =
-          Files.writeString(folder.resolve("Hello.java"), program.replace(ENDPOINT, address));
-      String jars = QuickStartJvm.modules() + "/*"; // it has the same dependencies
+  @ParameterizedTest(name = "{index}")
+  @MethodSource("programs")
+  void aProgramPrintsItsLineAndNothingElse(String code, @TempDir Path folder) throws Exception {
+    String jars = QuickStartJvm.modules().toAbsolutePath() + "/*"; // it has the same dependencies
+    try (HelloProgram hello = new HelloProgram(code, folder)) {
       JavaProgram.ProgramResult result =
           JavaProgram.run(
-              List.of("--enable-native-access=ALL-UNNAMED", "-cp", jars, source.toString()));
+              JavaProgram.LIMIT,
+              List.of("sh", "-c", "cd \"$0\" && exec \"$@\"", folder.toString()),
+              List.of("--enable-native-access=ALL-UNNAMED", "-cp", jars, HelloProgram.SOURCE));
 
-      assertThat(result.output().lines()).containsExactly("order 17 is paid");
+      assertThat(result.output().lines()).containsExactly(HelloProgram.OUTPUT);
       assertThat(result.code()).isZero();
     }
   }
 
+  static List<String> programs() {
+    return START.blocks("java");
+  }
+
+  @Test
+  void theReadmeHasTheProgramAndTheDependencyOfGettingStarted() {
+    assertThat(README.blocks("java")).containsExactly(START.blocks("java").get(0));
+    assertThat(mavenDependencies(README)).containsExactly(mavenDependencies(START).get(0));
+  }
+
+  @Test
+  void theReadmeStaysShort() {
+    assertThat(README.text().lines()).hasSizeLessThanOrEqualTo(140);
+  }
+
   @Test
   void theDependenciesForMavenHaveTheVersionsOfThisBuild() throws IOException {
-    assertThat(find(README, "(?s)<dependency>(.*?)(?:<scope>|</dependency>)"))
-        .map(elements -> String.join(":", find(elements, ">(.+)</")))
-        .isEqualTo(dependencies());
+    assertThat(mavenDependencies(START)).isEqualTo(dependencies());
   }
 
   @Test
   void theDependenciesForGradleHaveTheVersionsOfThisBuild() throws IOException {
-    assertThat(find(README, "(?:implementation|runtimeOnly)\\(\"(.*)\"\\)"))
+    assertThat(find(START.text(), "(?:implementation|runtimeOnly)\\(\"(.*)\"\\)"))
         .isEqualTo(dependencies());
+  }
+
+  private static List<String> mavenDependencies(ManualPage page) {
+    return find(page.text(), "(?s)<dependency>(.*?)(?:<scope>|</dependency>)").stream()
+        .map(elements -> String.join(":", find(elements, ">(.+)</")))
+        .toList();
   }
 
   private static List<String> dependencies() throws IOException {
     return List.of(
-        "dev.rondo:rondo-client:" + firstInPom("version"),
-        "org.slf4j:slf4j-simple:" + firstInPom("slf4j.version"),
-        "io.netty:netty-transport-native-epoll:" + firstInPom("netty.version") + ":linux-x86_64");
+        "dev.rondo:rondo-client:" + ProjectVersion.VALUE,
+        "org.slf4j:slf4j-simple:" + property("slf4j.version"),
+        "io.netty:netty-transport-native-epoll:" + property("netty.version") + ":linux-x86_64");
   }
 
-  private static String firstInPom(String element) throws IOException {
-    return find(POM, "<" + element + ">(.*?)<").get(0);
-  }
-
-  private static List<String> find(Path file, String regex) throws IOException {
-    return find(Files.readString(file), regex);
+  private static String property(String name) throws IOException {
+    return find(Files.readString(Path.of("../parent/pom.xml")), "<" + name + ">(.*?)<").get(0);
   }
 
   private static List<String> find(String text, String regex) {

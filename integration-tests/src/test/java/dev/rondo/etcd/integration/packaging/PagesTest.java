@@ -1,0 +1,95 @@
+package dev.rondo.etcd.integration.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.integration.ManualPage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Checks the links and the form of all pages. Links to other sites are not followed. */
+class PagesTest {
+  private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+  private static final Path DOCS = ROOT.resolve("docs");
+  private static final Pattern LINK = Pattern.compile("]\\((?!https?://)([^)]+)\\)");
+  private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
+
+  @Test
+  void noLinkIsDead() throws IOException {
+    assertThat(pages().stream().flatMap(PagesTest::links))
+        .hasSizeGreaterThan(200)
+        .filteredOn(Link::isDead)
+        .isEmpty();
+  }
+
+  @Test
+  void theIndexLeadsToEveryPage() throws IOException {
+    ManualPage index = new ManualPage(DOCS.resolve("README.md"));
+
+    assertThat(pages())
+        .map(ManualPage::file)
+        .filteredOn(file -> file.startsWith(DOCS) && !file.equals(index.file()))
+        .isSubsetOf(links(index).map(Link::target).toList());
+  }
+
+  @Test
+  void noLineOutsideOfTablesHasMoreThan160Characters() throws IOException {
+    assertThat(pages())
+        .flatMap(
+            page ->
+                page.text()
+                    .lines()
+                    .filter(line -> line.length() > 160 && !line.strip().startsWith("|"))
+                    .map(line -> page + ": " + line)
+                    .toList())
+        .isEmpty();
+  }
+
+  private static List<ManualPage> pages() throws IOException {
+    try (Stream<Path> top = Files.list(ROOT);
+        Stream<Path> docs = Files.walk(DOCS)) {
+      return Stream.concat(
+              Stream.concat(top, docs), Stream.of(ROOT.resolve("benchmarks/README.md")))
+          .filter(file -> file.toString().endsWith(".md"))
+          .map(ManualPage::new)
+          .toList();
+    }
+  }
+
+  private static Stream<Link> links(ManualPage page) {
+    return LINK.matcher(prose(page).replaceAll("`[^`\\n]*`", ""))
+        .results()
+        .map(link -> new Link(page.file(), link.group(1)));
+  }
+
+  private static String prose(ManualPage page) {
+    return page.text().replaceAll("(?s)```.*?```", "");
+  }
+
+  private record Link(Path page, String address) {
+    Path target() {
+      String file = address.replaceFirst("#.*", "");
+      return file.isEmpty() ? page : page.resolveSibling(file).normalize();
+    }
+
+    boolean isDead() {
+      int hash = address.indexOf('#');
+      return !Files.exists(target())
+          || (hash >= 0 && anchors().noneMatch(address.substring(hash + 1)::equals));
+    }
+
+    /** Returns the anchors that GitHub gives to the headings of the target. */
+    private Stream<String> anchors() {
+      return HEADING
+          .matcher(prose(new ManualPage(target())))
+          .results()
+          .map(heading -> heading.group(1).toLowerCase(Locale.ROOT))
+          .map(heading -> heading.replaceAll("[^\\p{L}\\d _-]", "").replace(' ', '-'));
+    }
+  }
+}
