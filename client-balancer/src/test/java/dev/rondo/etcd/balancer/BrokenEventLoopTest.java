@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ExtendWith(CapturedLog.class)
 @SuppressWarnings("deprecation") // the replacement in Netty 4.2 is missing in 4.1
 @Slow
-class EventLoopTest {
+class BrokenEventLoopTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private final ScriptedServer server = ScriptedServer.start();
