@@ -193,23 +193,46 @@
                     <requireReleaseVersion>
                       <message>Set the version of the release first; see RELEASING.md.</message>
                     </requireReleaseVersion>
-                    <!-- As they stand in this file: a value from the command line would not be published. -->
                     <requireProperty>
-                      <property>project.originalModel.properties(rondo.repository.url)</property>
+                      <property>rondo.repository.url</property>
                       <regex>https://.+</regex>
                       <regexMessage>Set rondo.repository.url in pom.xml to an https URL; see RELEASING.md.</regexMessage>
                     </requireProperty>
                     <requireProperty>
-                      <property>project.originalModel.properties(rondo.developer.name)</property>
+                      <property>rondo.developer.name</property>
                       <regex>.+</regex>
                       <regexMessage>Set rondo.developer.name in pom.xml; see RELEASING.md.</regexMessage>
                     </requireProperty>
                     <requireProperty>
-                      <property>project.originalModel.properties(rondo.developer.email)</property>
+                      <property>rondo.developer.email</property>
                       <regex>.+@.+</regex>
                       <regexMessage>Set rondo.developer.email in pom.xml to an address; see RELEASING.md.</regexMessage>
                     </requireProperty>
                   </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>flatten-maven-plugin</artifactId>
+            <!-- Later versions need Maven 3.9. -->
+            <version>1.8.0</version>
+            <executions>
+              <execution>
+                <!-- After "package", in which the shaded client has removed its libraries from its POM. -->
+                <phase>post-integration-test</phase>
+                <goals>
+                  <goal>flatten</goal>
+                </goals>
+                <configuration>
+                  <skip>${maven.deploy.skip}</skip>
+                  <flattenMode>ossrh</flattenMode>
+                  <pomElements>
+                    <dependencyManagement>extended_interpolate</dependencyManagement>
+                    <profiles>remove</profiles>
+                  </pomElements>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
                 </configuration>
               </execution>
             </executions>
@@ -259,6 +282,11 @@
                 </goals>
                 <configuration>
                   <skipPublishing>${maven.deploy.skip}</skipPublishing>
+                  <excludeArtifacts>
+                    <artifact>rondo-root</artifact>
+                    <artifact>rondo-parent</artifact>
+                  </excludeArtifacts>
+                  <checksums>required</checksums>
                   <deploymentName>Rondo ${project.version}</deploymentName>
                 </configuration>
               </execution>

@@ -17,6 +17,11 @@
   <name>Rondo BOM</name>
   <description>Versions of the Rondo modules.</description>
 
+  <properties>
+    <!-- A release flattens this POM, as it does those of the jars. -->
+    <updatePomFile>true</updatePomFile>
+  </properties>
+
   <dependencyManagement>
     <dependencies>
       <dependency>

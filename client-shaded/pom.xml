@@ -54,7 +54,7 @@
               <artifactSet>
                 <!-- Annotations stay out: nothing needs them at run time. -->
                 <includes>
-                  <include>dev.rondo</include>
+                  <include>${project.groupId}</include>
                   <include>io.grpc</include>
                   <include>io.netty</include>
                   <include>io.perfmark</include>
@@ -71,8 +71,8 @@
                     <exclude>module-info.class</exclude>
                     <exclude>META-INF/versions/*/module-info.class</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
-                    <exclude>META-INF/LICENSE*</exclude>
-                    <exclude>META-INF/NOTICE*</exclude>
+                    <exclude>META-INF/LICENSE</exclude>
+                    <exclude>META-INF/NOTICE</exclude>
                     <exclude>META-INF/INDEX.LIST</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>META-INF/license/LICENSE.mvn-wrapper.txt</exclude>
@@ -122,6 +122,12 @@
               <transformers>
                 <!-- The jar of each platform has these. -->
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/LICENSE.txt</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/NOTICE.txt</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>META-INF/license/LICENSE.boringssl.txt</resource>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
@@ -166,7 +172,7 @@
                   <goal>unpack-dependencies</goal>
                 </goals>
                 <configuration>
-                  <includeGroupIds>dev.rondo</includeGroupIds>
+                  <includeGroupIds>${project.groupId}</includeGroupIds>
                   <classifier>sources</classifier>
                   <includes>dev/**</includes>
                   <outputDirectory>${project.build.directory}/sources</outputDirectory>

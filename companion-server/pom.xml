@@ -122,6 +122,12 @@
         <configuration>
           <!-- All on the class path: client-wire alone would be a module, and not see the rest. -->
           <legacyMode>true</legacyMode>
+          <sourceFileIncludes>
+            <include>dev/rondo/etcd/companion/*.java</include>
+            <include>dev/rondo/etcd/companion/activity/*.java</include>
+          </sourceFileIncludes>
+          <!-- Where Javadoc finds the other packages, which it does not document. -->
+          <additionalOptions>-sourcepath '${project.build.sourceDirectory}${path.separator}${project.build.directory}/generated-sources/protobuf'</additionalOptions>
         </configuration>
       </plugin>
       <plugin>

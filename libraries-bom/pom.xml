@@ -25,6 +25,9 @@
     <failsafe.version>3.3.2</failsafe.version>
     <guava.version>33.6.0-jre</guava.version>
     <pcollections.version>5.0.0</pcollections.version>
+
+    <!-- A release flattens this POM, as it does those of the jars. -->
+    <updatePomFile>true</updatePomFile>
   </properties>
 
   <dependencyManagement>

@@ -75,9 +75,15 @@ class ReadmeTest {
 
   private static List<String> dependencies() throws IOException {
     return List.of(
-        "dev.rondo:rondo-client:" + ProjectVersion.VALUE,
+        "dev.rondo:rondo-client:" + versionForUsers(),
         "org.slf4j:slf4j-simple:" + property("slf4j.version"),
         "io.netty:netty-transport-native-epoll:" + property("netty.version") + ":linux-x86_64");
+  }
+
+  /** Returns the version of the last release, or that of this build while there is none. */
+  private static String versionForUsers() {
+    String named = find(README.text(), "<version>(.*)</version>").get(0);
+    return named.endsWith("-SNAPSHOT") ? ProjectVersion.VALUE : named;
   }
 
   private static String property(String name) throws IOException {

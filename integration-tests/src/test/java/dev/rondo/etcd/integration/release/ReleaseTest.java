@@ -37,11 +37,10 @@ import org.w3c.dom.Document;
 @FullRun
 @QuietMachine
 class ReleaseTest {
-  private static final List<String> POMS =
-      List.of("rondo-root", "rondo-parent", "rondo-bom", "rondo-libraries-bom");
+  private static final List<String> BOMS = List.of("rondo-bom", "rondo-libraries-bom");
+  private static final String GROUP = "dev.rondo";
   private static final String PROGRAM = "rondo-companion-program";
-  private static final Map<String, String> CHECKSUMS =
-      Map.of(".md5", "MD5", ".sha1", "SHA-1", ".sha256", "SHA-256", ".sha512", "SHA-512");
+  private static final Map<String, String> CHECKSUMS = Map.of(".md5", "MD5", ".sha1", "SHA-1");
 
   @TempDir static Path home;
 
@@ -122,22 +121,16 @@ class ReleaseTest {
   }
 
   @Test
-  void eachPomHasWhatCentralRequiresWhenOnlyTheBundleIsThere(@TempDir Path folder)
-      throws Exception {
-    Terminal reader = Terminal.in(folder);
-    uploaded.unpack(folder.resolve("repository"));
-    Files.writeString(
-        folder.resolve("pom.xml"),
-        """
-        <project>
-          <modelVersion>4.0.0</modelVersion>
-          <groupId>example</groupId><artifactId>reader</artifactId><version>1</version>
-        </project>
-        """);
+  void eachPomHasWhatCentralRequiresWithoutAParentOrAProperty() throws Exception {
     XPath xpath = XPathFactory.newInstance().newXPath();
     for (String artifact : artifacts()) {
-      Document pom = effectivePom(reader, artifact);
+      String name = file(artifact, ".pom");
+      Document pom =
+          DocumentBuilderFactory.newInstance()
+              .newDocumentBuilder()
+              .parse(repository.folder().resolve(name).toFile());
 
+      assertThat(xpath.evaluate("/project/groupId", pom)).isEqualTo(GROUP);
       assertThat(xpath.evaluate("/project/version", pom)).isEqualTo(VERSION);
       assertThat(xpath.evaluate("/project/url", pom)).isEqualTo(URL);
       assertThat(xpath.evaluate("/project/scm/url", pom)).isEqualTo(URL);
@@ -151,21 +144,42 @@ class ReleaseTest {
               "developers/*/name",
               "developers/*/email")) {
         assertThat(xpath.evaluate("/project/" + element, pom))
-            .as("%s of %s", element, artifact)
-            .isNotBlank()
-            .doesNotContain("${");
+            .as("%s of %s", element, name)
+            .isNotBlank();
       }
-      assertThat(uploaded.text(file(artifact, ".pom")))
-          .doesNotContain("-SNAPSHOT", "<repositories>");
+      assertThat(xpath.evaluate("//dependency[not(version)]/artifactId", pom)).as(name).isEmpty();
+      assertThat(uploaded.text(name))
+          .contains("xmlns=\"http://maven.apache.org/POM/4.0.0\"")
+          .doesNotContain("<parent>", "${", "-SNAPSHOT", "<repositories>", "<scope>test");
     }
   }
 
-  private static Document effectivePom(Terminal reader, String artifact) throws Exception {
-    Path pom = reader.folder().resolve(artifact + ".xml");
-    reader.run(
-        "mvn --quiet -Dmaven.repo.local=repository help:effective-pom -Dartifact=dev.rondo:%s:%s -Doutput='%s'"
-            .formatted(artifact, VERSION, pom));
-    return DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(pom.toFile());
+  @Test
+  void thePomsKeepWhatDecidesTheClassPathOfAnApplication() {
+    assertThat(uploaded.text(file("rondo-client-wire", ".pom")))
+        .containsPattern("<exclusion>\\s*<groupId>com.google.api.grpc<");
+    assertThat(uploaded.text(file("rondo-client-shaded", ".pom")))
+        .contains("slf4j-api")
+        .doesNotContain("<artifactId>rondo-client<", "<artifactId>grpc-netty<");
+    assertThat(uploaded.text(file("rondo-libraries-bom", ".pom")))
+        .contains("grpc-bom", "<scope>import");
+    assertThat(uploaded.text(file("jetcd-over-rondo", ".pom")))
+        .contains("do_not_remove: published-with-gradle-metadata");
+  }
+
+  @Test
+  void theJarsThatContainLibrariesHaveTheirLicenses() throws IOException {
+    String[] common = {
+      "META-INF/license/LICENSE.protobuf.txt", "META-INF/license/LICENSE.boringssl.txt"
+    };
+    Bundle program = Bundle.of(uploaded.bytes(file(PROGRAM, "-all.jar")));
+
+    assertThat(contents("rondo-client-shaded", ".jar"))
+        .contains(common)
+        .contains("META-INF/license/LICENSE.pcollections.txt");
+    assertThat(program.names()).contains(common);
+    assertThat(program.text("META-INF/NOTICE")).contains("Rondo", "Apache Ratis");
+    assertThat(program.text("META-INF/LICENSE.txt")).contains("QOS.ch");
   }
 
   @Test
@@ -206,12 +220,27 @@ class ReleaseTest {
   }
 
   @Test
-  void aSnapshotAndValuesFromTheCommandLineAreRefusedAtOnce(@TempDir Path folder) throws Exception {
+  void thePagesKeepTheVersionOfTheLastRelease(@TempDir Path folder) throws Exception {
+    Terminal clone = Terminal.inCloneAt(folder);
+
+    clone.run(".ci/set-version 9.8.7 && .ci/set-version 9.9.0-SNAPSHOT && mvn --quiet validate");
+
+    assertThat(clone.run("git grep -h -e 9.8.7 -e -SNAPSHOT -- '*pom.xml'").lines())
+        .isNotEmpty()
+        .allMatch(line -> line.contains("9.9.0-SNAPSHOT"));
+    assertThat(clone.page("README.md").text()).contains("<version>9.8.7<");
+    assertThat(clone.page("docs/getting-started.md").text())
+        .contains("<version>9.8.7<", "rondo-client:9.8.7")
+        .doesNotContain("-SNAPSHOT");
+  }
+
+  @Test
+  void aSnapshotAndAMissingUrlAreRefusedAtOnce(@TempDir Path folder) throws Exception {
     Terminal clone = Terminal.inCloneAt(folder);
     clone.run(
         ".ci/set-version 9.8.7-SNAPSHOT && sed -i 's|\\(<rondo.repository.url>\\)[^<]*|\\1|' pom.xml");
 
-    ProgramResult result = clone.attempt("mvn -Prelease -Drondo.repository.url=" + URL);
+    ProgramResult result = clone.attempt("mvn -Prelease");
 
     assertThat(result.code()).isNotZero();
     assertThat(result.output())
@@ -233,7 +262,7 @@ class ReleaseTest {
   }
 
   private static List<String> artifacts() {
-    return Stream.concat(POMS.stream(), jars().stream()).toList();
+    return Stream.concat(BOMS.stream(), jars().stream()).toList();
   }
 
   private static List<String> jars() {
@@ -251,6 +280,6 @@ class ReleaseTest {
   }
 
   private static String file(String artifact, String end) {
-    return "dev/rondo/%1$s/%2$s/%1$s-%2$s%3$s".formatted(artifact, VERSION, end);
+    return GROUP.replace('.', '/') + "/%1$s/%2$s/%1$s-%2$s%3$s".formatted(artifact, VERSION, end);
   }
 }
