@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.integration.FullRun;
 import dev.rondo.etcd.integration.HelloProgram;
 import dev.rondo.etcd.integration.ManualPage;
+import dev.rondo.etcd.integration.ProjectVersion;
 import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.MissingPrerequisite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -47,6 +49,9 @@ class FirstPutTest {
     Path home = homes.resolve(source.name());
     if (source == RondoFrom.CLONE) {
       Terminal clone = Terminal.inCloneAt(home.resolve("rondo"));
+      if (!clone.page("README.md").text().contains(ProjectVersion.VALUE)) {
+        clone.run(".ci/set-version " + ReleaseOwner.VERSION); // or the pages lead to a release
+      }
       asNewUser(clone, home).run(clone.page("README.md").block("sh", "mvn install"));
     } else {
       stageTheBundle(home);
@@ -101,6 +106,27 @@ class FirstPutTest {
       throw new MissingPrerequisite("Gradle 8.2 or newer");
     }
     run(scheme, "build.gradle.kts", start.block("kotlin", "plugins"), start.block("sh", "gradle"));
+  }
+
+  @Test
+  void theTestOfARecipeRunsWithTheDependenciesOfThePageOnTesting() throws Exception {
+    Path folder = Files.createTempDirectory(home, "recipe");
+    ManualPage testing = new ManualPage(start.file().resolveSibling("guide/testing.md"));
+    ManualPage recipe = new ManualPage(start.file().resolveSibling("recipes/elected-job.md"));
+    write(
+        folder.resolve("pom.xml"),
+        start
+            .block("xml", "<project>")
+            .replace("</dependencies>", testing.block("xml", "<dependency>") + "</dependencies>")
+            .replace("</project>", testing.block("xml", "<build>") + "</project>"));
+    write(
+        folder.resolve("src/main/java/ElectedJob.java"), recipe.block("java", "class ElectedJob "));
+    write(
+        folder.resolve("src/test/java/ElectedJobTest.java"),
+        recipe.block("java", "class ElectedJobTest "));
+
+    assertThat(asNewUser(Terminal.in(folder), home).run("mvn test"))
+        .contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0");
   }
 
   private void run(String scheme, String buildFile, String build, String commands)

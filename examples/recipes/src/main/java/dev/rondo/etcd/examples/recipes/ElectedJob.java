@@ -1,6 +1,7 @@
 package dev.rondo.etcd.examples.recipes;
 
 import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.kv.Compare;
@@ -50,12 +51,12 @@ public final class ElectedJob {
 
   /** Both writes are applied or neither is, so the next leader sees which orders are left. */
   private void bill(KvClient kv, KeyValue order) {
-    String id = order.key().utf8().substring(OPEN.length());
+    Bytes id = order.key().from(OPEN.length());
     Txn move =
         Txn.when(Compare.modRevision(order.key()).isEqualTo(order.modRevision()))
-            .then(Op.delete(order.key()), Op.put(BILLED + id, order.value()));
+            .then(Op.delete(order.key()), Op.put(Bytes.utf8(BILLED).append(id), order.value()));
     if (kv.txn(move).succeeded()) {
-      System.out.println(name + " has billed order " + id);
+      System.out.println(name + " has billed order " + id.utf8());
     }
   }
 }

@@ -84,7 +84,8 @@ public final class LiveConfiguration implements CacheListener {
     try {
       limits = stored.value(CODEC);
     } catch (DecodingException e) {
-      System.err.println("keeping " + limits + ": " + e.getMessage());
+      // thrown() may quote the value, so leave it out if your values are secret.
+      System.err.println("keeping " + limits + ": " + e.getMessage() + ", " + e.thrown());
     }
   }
 
