@@ -130,6 +130,16 @@ class SilentMemberTest {
     return started;
   }
 
+  /** Prints how long the election took, which tells a slow cluster from a fault of the client. */
+  private long awaitElection(EtcdCluster members, EtcdMember oldLeader, long fault) {
+    members.awaitLeaderOtherThan(oldLeader);
+    long elected = System.nanoTime();
+    System.out.printf(
+        "[figure] %s: a new leader after %d ms%n",
+        backend, Duration.ofNanos(elected - fault).toMillis());
+    return elected;
+  }
+
   private static long after(Duration time) {
     Sleep.of(time);
     return System.nanoTime();
@@ -286,8 +296,7 @@ class SilentMemberTest {
     long fault = after(QUIET);
 
     kind.begin(leader);
-    members.awaitLeaderOtherThan(leader);
-    long elected = System.nanoTime();
+    long elected = awaitElection(members, leader, fault);
     long end = after(Lengths.of(Duration.ofSeconds(4), Duration.ofSeconds(20)));
     kind.end(leader);
     List<BackgroundLoad.LoadCall> loadCalls = callers.stop();
@@ -309,8 +318,7 @@ class SilentMemberTest {
     long fault = after(QUIET);
 
     kind.begin(leader);
-    members.awaitLeaderOtherThan(leader);
-    long elected = System.nanoTime();
+    long elected = awaitElection(members, leader, fault);
     // in a full run, longer than etcd's own timeout
     long end = after(Lengths.of(Duration.ofSeconds(3), Duration.ofSeconds(9)));
     kind.end(leader);
