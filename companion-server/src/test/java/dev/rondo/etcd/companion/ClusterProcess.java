@@ -3,6 +3,7 @@ package dev.rondo.etcd.companion;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.testing.program.JavaProgram;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -23,14 +24,11 @@ final class ClusterProcess implements AutoCloseable {
    * @param settings system properties, such as {@code members=3}: see {@link #main}
    */
   ClusterProcess(Path home, String... settings) throws IOException {
-    var command = new ArrayList<String>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + home));
-    Stream.of(settings).map(setting -> "-D" + setting).forEach(command::add);
-    command.addAll(
-        List.of("-cp", System.getProperty("java.class.path"), ClusterProcess.class.getName()));
+    var arguments = new ArrayList<>(List.of("-Xmx128m", "-Djava.io.tmpdir=" + home));
+    Stream.of(settings).map(setting -> "-D" + setting).forEach(arguments::add);
+    arguments.addAll(JavaProgram.arguments(ClusterProcess.class, List.of()));
     process =
-        new ProcessBuilder(command)
+        JavaProgram.prepare(arguments)
             .directory(home.toFile())
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();

@@ -92,13 +92,9 @@ public final class RangeReader {
         rpc.operation(),
         page,
         (read, failure) ->
-            read == null && isTooLarge(failure) && size.keys() > 1
+            read == null && hasCode(failure, Code.RESPONSE_TOO_LARGE) && size.keys() > 1
                 ? read(range, revision, size.half(), isKeysOnly)
                 : page);
-  }
-
-  private static boolean isTooLarge(@Nullable Throwable failure) {
-    return hasCode(failure, Code.RESPONSE_TOO_LARGE);
   }
 
   /** Returns the size of a key and its value, in bytes. */

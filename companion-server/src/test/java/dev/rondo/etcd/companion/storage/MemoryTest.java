@@ -6,8 +6,9 @@ import com.google.protobuf.ByteString;
 import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.program.JavaProgram;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -58,16 +59,9 @@ class MemoryTest {
   @ParameterizedTest
   @CsvSource({"1, false", "2, false", "2, true"})
   void holdsItsKeysInLessThanAThousandBytesEachAndKnowsHowMany(int revisions, boolean isCompacted) {
+    var arguments = Stream.of(KEYS, revisions, isCompacted).map(String::valueOf).toList();
     var printed =
-        Command.run(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Measurement.class.getName(),
-                Integer.toString(KEYS),
-                Integer.toString(revisions),
-                Boolean.toString(isCompacted))
+        Command.run(JavaProgram.command(JavaProgram.arguments(Measurement.class, arguments)))
             .lines()
             .toList();
     long actual = Long.parseLong(printed.get(0));

@@ -2,7 +2,6 @@ package dev.rondo.etcd.integration.classpath;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.integration.JavaProgram;
 import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.UserAgents;
 import dev.rondo.etcd.testing.Certificates;
@@ -12,6 +11,8 @@ import dev.rondo.etcd.testing.DnsRecords;
 import dev.rondo.etcd.testing.DnsServer;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.program.ProgramResult;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -196,7 +197,7 @@ class ClassPathTest {
         classPaths.of(
             HostApplication.NOTHING_ELSE, List.of("rondo-client-shaded"), Resolution.MAVEN_FIRST);
 
-    JavaProgram.ProgramResult programResult = run(classPath, NativeTlsProgram.class);
+    ProgramResult programResult = run(classPath, NativeTlsProgram.class);
 
     assertThat(programResult.output()).contains(ClientProgram.LAST_WORDS);
   }
@@ -231,7 +232,7 @@ class ClassPathTest {
   }
 
   private static void assertRedeploys(List<File> shared, List<File> own) throws Exception {
-    JavaProgram.ProgramResult programResult =
+    ProgramResult programResult =
         JavaProgram.run(
             List.of(
                 // clears soft references, as a JVM does when memory is short
@@ -270,7 +271,7 @@ class ClassPathTest {
         file ->
             file.getName().matches(library + "-\\d.*") ? without(missing + ".class", file) : file);
 
-    JavaProgram.ProgramResult programResult = run(classPath, LookupProgram.class, endpoints);
+    ProgramResult programResult = run(classPath, LookupProgram.class, endpoints);
 
     assertThat(
             programResult
@@ -314,14 +315,14 @@ class ClassPathTest {
   /** Returns the output of the program. */
   private static String assertWorks(List<File> classPath, Class<?> program, String... arguments)
       throws Exception {
-    JavaProgram.ProgramResult programResult = run(classPath, program, arguments);
+    ProgramResult programResult = run(classPath, program, arguments);
 
     assertThat(programResult.output()).contains(ClientProgram.LAST_WORDS);
     assertThat(programResult.code()).as(programResult.output()).isZero();
     return programResult.output();
   }
 
-  static JavaProgram.ProgramResult run(List<File> classPath, Class<?> program, String... arguments)
+  static ProgramResult run(List<File> classPath, Class<?> program, String... arguments)
       throws Exception {
     List<String> command = new ArrayList<>(List.of("-cp"));
     command.add(join(classPath) + File.pathSeparator + programs());

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.integration.FullRun;
-import dev.rondo.etcd.integration.JavaProgram;
-import dev.rondo.etcd.integration.JavaProgram.ProgramResult;
-import dev.rondo.etcd.integration.ManualPage;
+import dev.rondo.etcd.testing.ManualPage;
+import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.program.ProgramResult;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

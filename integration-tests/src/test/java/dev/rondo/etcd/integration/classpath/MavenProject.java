@@ -3,8 +3,8 @@ package dev.rondo.etcd.integration.classpath;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.base.Splitter;
-import dev.rondo.etcd.integration.ManualPage;
 import dev.rondo.etcd.integration.ProjectVersion;
+import dev.rondo.etcd.testing.ManualPage;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -21,17 +21,23 @@ import java.util.stream.Stream;
 
 /** Finds the classes that applications may use. */
 public final class PublicClasses {
-  private static final Pattern MODULE = Pattern.compile("<artifactId>(?:rondo-)?(.+)</artifactId>");
+  private static final Pattern ARTIFACT = Pattern.compile("<artifactId>(.+)</artifactId>");
 
   private PublicClasses() {}
 
   /** Returns the names of the released modules: all that the BOM lists. */
   static List<String> modules(Path project) throws IOException {
-    String managed = Files.readString(project.resolve("bom/pom.xml"));
-    return MODULE
-        .matcher(managed.substring(managed.indexOf("<dependencyManagement>")))
+    return artifacts(Files.readString(project.resolve("bom/pom.xml"))).stream()
+        .map(artifact -> artifact.replaceFirst("^rondo-", ""))
+        .toList();
+  }
+
+  /** Returns the IDs of the artifacts in the text of a BOM. */
+  public static List<String> artifacts(String bom) {
+    return ARTIFACT
+        .matcher(bom.substring(bom.indexOf("<dependencyManagement>")))
         .results()
-        .map(module -> module.group(1))
+        .map(artifact -> artifact.group(1))
         .toList();
   }
 

@@ -6,8 +6,9 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.companion.CompanionCluster;
-import dev.rondo.etcd.integration.JavaProgram;
 import dev.rondo.etcd.testing.CiOnly;
+import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.program.ProgramResult;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -100,7 +101,7 @@ class ReleasedProgramsTest {
   }
 
   private String output(String jars, String program, String... arguments) throws Exception {
-    JavaProgram.ProgramResult result = JavaProgram.run(command(jars, program, arguments));
+    ProgramResult result = JavaProgram.run(command(jars, program, arguments));
     assertThat(result.code()).as(result.output()).isZero();
     return result.output();
   }

@@ -6,13 +6,14 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.integration.JavaProgram;
 import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.Scarcity;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.program.ProgramResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +40,7 @@ class ExhaustionTest {
     try (EtcdCluster cluster = backend.cluster().proxied().start();
         Etcd other = Etcd.builder().endpoints(cluster.member(0).directEndpoint()).build()) {
       TcpProxy bridge = cluster.member(0).proxy();
-      CompletableFuture<JavaProgram.ProgramResult> program =
+      CompletableFuture<ProgramResult> program =
           CompletableFuture.supplyAsync(
               // localhost instead of an address, because the lookup needs a thread
               () -> run(resource, "http://localhost:" + bridge.port()));
@@ -55,12 +56,12 @@ class ExhaustionTest {
                 return program.isDone() || other.kv().get(END).isPresent();
               });
 
-      JavaProgram.ProgramResult programResult = program.get(90, TimeUnit.SECONDS);
+      ProgramResult programResult = program.get(90, TimeUnit.SECONDS);
       assertThat(programResult.output()).contains("it works again");
     }
   }
 
-  private static JavaProgram.ProgramResult run(Scarcity resource, String endpoint) {
+  private static ProgramResult run(Scarcity resource, String endpoint) {
     try {
       return JavaProgram.run(
           JavaProgram.LIMIT,

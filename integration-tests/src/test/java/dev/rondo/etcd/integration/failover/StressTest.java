@@ -7,12 +7,13 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.integration.FullRun;
-import dev.rondo.etcd.integration.JavaProgram;
 import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.Scarcity;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.program.ProgramResult;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -47,7 +48,7 @@ class StressTest {
   void openClientsStillWorkAndClosedClientsLeaveNoThreads() throws Exception {
     EtcdBackend backend = EtcdBackend.all().get(0);
     try (EtcdCluster cluster = backend.cluster().start()) {
-      JavaProgram.ProgramResult programResult =
+      ProgramResult programResult =
           JavaProgram.run(
               LENGTH.plusMinutes(2),
               Scarcity.LIMITED,

@@ -17,7 +17,6 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.Disconnected;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
-import dev.rondo.etcd.integration.JavaProgram;
 import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.packaging.QuickStartJvm;
 import dev.rondo.etcd.kv.KvClient;
@@ -28,6 +27,7 @@ import dev.rondo.etcd.testing.Timed;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.program.ProgramResult;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -411,7 +411,7 @@ class TlsTest {
       trust.store(file, "changeit".toCharArray());
     }
 
-    JavaProgram.ProgramResult programResult =
+    ProgramResult programResult =
         QuickStartJvm.run(
             List.of(
                 "-Djavax.net.ssl.trustStore=" + store,

@@ -3,13 +3,13 @@ package dev.rondo.etcd.integration.jetcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.integration.Guarded;
-import dev.rondo.etcd.integration.JavaProgram;
-import dev.rondo.etcd.integration.ManualPage;
 import dev.rondo.etcd.integration.classpath.JetcdJars;
 import dev.rondo.etcd.integration.jetcd.program.BehaviourProgram;
 import dev.rondo.etcd.testing.CiOnly;
+import dev.rondo.etcd.testing.ManualPage;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.program.JavaProgram;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

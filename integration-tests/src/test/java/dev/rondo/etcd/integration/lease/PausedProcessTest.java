@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
-import dev.rondo.etcd.integration.JavaProgram;
 import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.program.JavaProgram;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Timeout;

@@ -2,10 +2,10 @@ package dev.rondo.etcd.integration.messages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.integration.JavaProgram;
 import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.Ports;
+import dev.rondo.etcd.testing.program.JavaProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -9,8 +9,9 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionExtension;
 import dev.rondo.etcd.companion.Timings;
-import dev.rondo.etcd.integration.JavaProgram;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.program.ProgramResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -141,7 +142,7 @@ class CompanionExtensionTest {
   @Test
   @Order(6)
   void aMemberWhoseDiskIsFullEnds(@TempDir Path directory) throws Exception {
-    JavaProgram.ProgramResult programResult =
+    ProgramResult programResult =
         JavaProgram.run(
             JavaProgram.LIMIT,
             List.of("bash", "-c", "ulimit -f 1024 && exec \"$@\"", "bash"),

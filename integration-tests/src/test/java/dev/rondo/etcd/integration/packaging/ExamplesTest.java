@@ -3,8 +3,9 @@ package dev.rondo.etcd.integration.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.companion.CompanionCluster;
-import dev.rondo.etcd.integration.JavaProgram;
 import dev.rondo.etcd.testing.CiOnly;
+import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.program.ProgramResult;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +48,7 @@ class ExamplesTest {
     try (CompanionCluster cluster = CompanionCluster.builder().members(3).start()) {
       DocumentedPage.compile(pages, folder, cluster.endpoints());
 
-      List<CompletableFuture<JavaProgram.ProgramResult>> programs =
+      List<CompletableFuture<ProgramResult>> programs =
           Stream.of(1, 2)
               .map(i -> CompletableFuture.supplyAsync(() -> run(pages, folder, cluster)))
               .toList();
@@ -96,7 +97,7 @@ class ExamplesTest {
     return Path.of("src/test/java", test.getName().replace('.', '/') + ".java");
   }
 
-  private static JavaProgram.ProgramResult run(
+  private static ProgramResult run(
       List<DocumentedPage> pages, Path folder, CompanionCluster cluster) {
     List<String> arguments =
         new ArrayList<>(

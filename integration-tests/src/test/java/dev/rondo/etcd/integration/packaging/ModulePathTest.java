@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
-import dev.rondo.etcd.integration.JavaProgram;
 import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.program.ProgramResult;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,7 +19,7 @@ class ModulePathTest {
   @Test
   void theQuickStartRunsOnTheModulePath() throws Exception {
     try (EtcdCluster cluster = EtcdBackend.any().cluster().members(3).start()) {
-      JavaProgram.ProgramResult programResult = QuickStartJvm.run(List.of(), cluster.endpoints());
+      ProgramResult programResult = QuickStartJvm.run(List.of(), cluster.endpoints());
 
       assertThat(programResult.output().lines().toList())
           .startsWith("order 17 is paid", "shipped: true", "workers: 1")

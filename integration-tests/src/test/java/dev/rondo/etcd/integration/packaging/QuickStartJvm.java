@@ -3,7 +3,8 @@ package dev.rondo.etcd.integration.packaging;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.rondo.etcd.examples.QuickStart;
-import dev.rondo.etcd.integration.JavaProgram;
+import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.program.ProgramResult;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ public final class QuickStartJvm {
    * Runs the example to its end. Skips the test with the oldest supported libraries, which do not
    * work as modules.
    */
-  public static JavaProgram.ProgramResult run(List<String> jvmOptions, List<String> endpoints)
+  public static ProgramResult run(List<String> jvmOptions, List<String> endpoints)
       throws IOException, InterruptedException {
     assumeThat(modules().resolve(OLD_TCNATIVE)).doesNotExist();
     List<String> arguments = new ArrayList<>(jvmOptions);

@@ -3,10 +3,11 @@ package dev.rondo.etcd.integration.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.integration.HelloProgram;
-import dev.rondo.etcd.integration.JavaProgram;
-import dev.rondo.etcd.integration.ManualPage;
 import dev.rondo.etcd.integration.ProjectVersion;
 import dev.rondo.etcd.testing.CiOnly;
+import dev.rondo.etcd.testing.ManualPage;
+import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.program.ProgramResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ class ReadmeTest {
   void aProgramPrintsItsLineAndNothingElse(String code, @TempDir Path folder) throws Exception {
     String jars = QuickStartJvm.modules().toAbsolutePath() + "/*"; // it has the same dependencies
     try (HelloProgram hello = new HelloProgram(code, folder)) {
-      JavaProgram.ProgramResult result =
+      ProgramResult result =
           JavaProgram.run(
               JavaProgram.LIMIT,
               List.of("sh", "-c", "cd \"$0\" && exec \"$@\"", folder.toString()),

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.integration.FullRun;
 import dev.rondo.etcd.integration.HelloProgram;
-import dev.rondo.etcd.integration.ManualPage;
 import dev.rondo.etcd.integration.ProjectVersion;
 import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.testing.Command;
+import dev.rondo.etcd.testing.ManualPage;
 import dev.rondo.etcd.testing.MissingPrerequisite;
 import java.io.IOException;
 import java.nio.file.Files;

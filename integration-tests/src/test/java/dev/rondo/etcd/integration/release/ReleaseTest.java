@@ -7,10 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.rondo.etcd.integration.FullRun;
-import dev.rondo.etcd.integration.JavaProgram;
-import dev.rondo.etcd.integration.JavaProgram.ProgramResult;
-import dev.rondo.etcd.integration.ManualPage;
 import dev.rondo.etcd.integration.QuietMachine;
+import dev.rondo.etcd.integration.compatibility.PublicClasses;
+import dev.rondo.etcd.testing.ManualPage;
+import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.program.ProgramResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.xpath.XPath;
@@ -266,13 +266,8 @@ class ReleaseTest {
   }
 
   private static List<String> jars() {
-    String bom = uploaded.text(file("rondo-bom", ".pom"));
-    Stream<String> listed =
-        Pattern.compile("<artifactId>(.+)</artifactId>")
-            .matcher(bom.substring(bom.indexOf("<dependencyManagement>")))
-            .results()
-            .map(artifact -> artifact.group(1));
-    return Stream.concat(listed, Stream.of(PROGRAM)).toList();
+    List<String> listed = PublicClasses.artifacts(uploaded.text(file("rondo-bom", ".pom")));
+    return Stream.concat(listed.stream(), Stream.of(PROGRAM)).toList();
   }
 
   private static Iterable<String> contents(String artifact, String end) throws IOException {

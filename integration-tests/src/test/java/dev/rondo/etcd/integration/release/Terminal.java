@@ -2,14 +2,15 @@ package dev.rondo.etcd.integration.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.integration.JavaProgram.ProgramResult;
-import dev.rondo.etcd.integration.ManualPage;
+import dev.rondo.etcd.testing.ManualPage;
+import dev.rondo.etcd.testing.program.ProgramResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /**
  * A shell in a folder, which runs commands as pages show them.
@@ -17,7 +18,8 @@ import java.util.concurrent.TimeUnit;
  * @param variables in addition to those of this process
  */
 record Terminal(Path folder, Map<String, String> variables) {
-  private static final long LIMIT_MINUTES = 20;
+  private static final Duration LIMIT = Duration.ofMinutes(20);
+  private static final Pattern COLOUR = Pattern.compile("\\e\\[[\\d;]*m");
 
   static Terminal in(Path folder) throws IOException {
     return new Terminal(Files.createDirectories(folder), Map.of());
@@ -48,25 +50,10 @@ record Terminal(Path folder, Map<String, String> variables) {
   }
 
   ProgramResult attempt(String commands) throws IOException, InterruptedException {
-    Path output = Files.createTempFile("terminal", ".log");
-    ProcessBuilder builder =
-        new ProcessBuilder("bash", "-ec", commands)
-            .directory(folder.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile());
-    builder.environment().remove("MAVEN_OPTS"); // those of the build that runs this test
-    builder.environment().putAll(variables);
-    Process process = builder.start();
-    try {
-      process.getOutputStream().close();
-      boolean hasEnded = process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES);
-      String printed = Files.readString(output).replaceAll("\\e\\[[\\d;]*m", "");
-      assertThat(hasEnded).as("%s has ended:%n%s", commands, printed).isTrue();
-      return new ProgramResult(process.exitValue(), printed);
-    } finally {
-      process.descendants().forEach(ProcessHandle::destroyForcibly);
-      process.destroyForcibly();
-      Files.delete(output);
-    }
+    ProcessBuilder shell = new ProcessBuilder("bash", "-ec", commands).directory(folder.toFile());
+    shell.environment().remove("MAVEN_OPTS"); // those of the build that runs this test
+    shell.environment().putAll(variables);
+    ProgramResult result = ProgramResult.of(shell, LIMIT);
+    return new ProgramResult(result.code(), COLOUR.matcher(result.output()).replaceAll(""));
   }
 }

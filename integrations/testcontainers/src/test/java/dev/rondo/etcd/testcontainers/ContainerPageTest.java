@@ -2,6 +2,7 @@ package dev.rondo.etcd.testcontainers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.testing.ManualPage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,28 +12,24 @@ import org.junit.jupiter.api.Test;
 
 /** The page shows two tests of this package, as they read in the project of a user. */
 class ContainerPageTest {
-  private static final Path PAGE = Path.of("../../docs/integrations/testcontainers.md");
-  private static final Pattern JAVA = Pattern.compile("(?s)```java\\R(.*?)```");
+  private static final ManualPage PAGE =
+      new ManualPage(Path.of("../../docs/integrations/testcontainers.md"));
   private static final Pattern OWN_IMPORT =
       Pattern.compile("import dev\\.rondo\\.etcd\\.testcontainers\\.(\\w+);\\R");
 
   @Test
   void theSnippetsAreTests() throws IOException {
-    assertThat(snippets())
+    assertThat(PAGE.blocks("java"))
         .map(snippet -> OWN_IMPORT.matcher(snippet).replaceAll(""))
         .containsExactly(forUsers(OrdersTest.class), forUsers(OrdersFailoverTest.class));
   }
 
   @Test
-  void theSnippetsImportWhatTheyUseOfThisPackage() throws IOException {
-    assertThat(snippets())
+  void theSnippetsImportWhatTheyUseOfThisPackage() {
+    assertThat(PAGE.blocks("java"))
         .map(snippet -> OWN_IMPORT.matcher(snippet).results().map(name -> name.group(1)).toList())
         .containsExactly(
             List.of("EtcdContainer"), List.of("EtcdContainer", "EtcdContainerCluster"));
-  }
-
-  private static List<String> snippets() throws IOException {
-    return JAVA.matcher(Files.readString(PAGE)).results().map(block -> block.group(1)).toList();
   }
 
   private static String forUsers(Class<?> test) throws IOException {

@@ -3,6 +3,7 @@ package dev.rondo.etcd.examples.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.etcd.testing.program.JavaProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,14 +17,10 @@ final class RecipeProcess implements AutoCloseable {
   private int awaited; // the length of the output up to the end of the last text that was awaited
 
   RecipeProcess(Class<?> recipe, List<String> endpoints, String... arguments) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-XX:TieredStopAtLevel=1"); // it ends before the optimizing compiler pays off
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), recipe.getName()));
-    command.add(String.join(",", endpoints));
-    command.addAll(List.of(arguments));
+    List<String> all = new ArrayList<>(List.of(String.join(",", endpoints)));
+    all.addAll(List.of(arguments));
     process =
-        new ProcessBuilder(command)
+        JavaProgram.prepare(recipe, all)
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();

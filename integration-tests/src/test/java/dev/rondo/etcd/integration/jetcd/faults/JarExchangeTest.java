@@ -2,7 +2,6 @@ package dev.rondo.etcd.integration.jetcd.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.integration.JavaProgram;
 import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.classpath.JetcdJars;
@@ -13,6 +12,7 @@ import dev.rondo.etcd.integration.jetcd.faults.program.SteppedProgram;
 import dev.rondo.etcd.integration.jetcd.faults.program.Topic;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.program.JavaProgram;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

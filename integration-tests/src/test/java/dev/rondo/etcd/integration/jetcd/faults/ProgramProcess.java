@@ -1,8 +1,8 @@
 package dev.rondo.etcd.integration.jetcd.faults;
 
-import dev.rondo.etcd.integration.JavaProgram;
 import dev.rondo.etcd.integration.jetcd.faults.program.Note;
 import dev.rondo.etcd.integration.jetcd.faults.program.RoundStep;
+import dev.rondo.etcd.testing.program.JavaProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -3,8 +3,8 @@ package dev.rondo.etcd.integration.jetcd.published;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.integration.JavaProgram;
 import dev.rondo.etcd.integration.jetcd.CompiledPrograms;
+import dev.rondo.etcd.testing.program.JavaProgram;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

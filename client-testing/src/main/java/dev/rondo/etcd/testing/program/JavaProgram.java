@@ -1,26 +1,16 @@
-package dev.rondo.etcd.integration;
+package dev.rondo.etcd.testing.program;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** Runs Java programs, each in its own JVM. */
 public final class JavaProgram {
   public static final Duration LIMIT = Duration.ofSeconds(60);
 
   private JavaProgram() {}
-
-  /**
-   * The result of a program.
-   *
-   * @param code the exit code
-   * @param output standard output and standard error
-   */
-  public record ProgramResult(int code, String output) {}
 
   /**
    * Runs a program and waits for its end.
@@ -62,7 +52,8 @@ public final class JavaProgram {
     return new ProcessBuilder(command(arguments)).redirectError(ProcessBuilder.Redirect.INHERIT);
   }
 
-  private static List<String> command(List<String> arguments) {
+  /** Returns the {@code java} command of this JVM with these arguments. */
+  public static List<String> command(List<String> arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("-XX:TieredStopAtLevel=1"); // it ends before the optimizing compiler pays off
@@ -83,23 +74,6 @@ public final class JavaProgram {
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(by);
     command.addAll(command(arguments));
-    Path output = Files.createTempFile("java-program", ".log");
-    try {
-      Process process =
-          new ProcessBuilder(command)
-              .redirectErrorStream(true)
-              .redirectOutput(output.toFile())
-              .start();
-      try {
-        if (!process.waitFor(limit.toSeconds(), TimeUnit.SECONDS)) {
-          throw new IllegalStateException("still running: " + Files.readString(output));
-        }
-        return new ProgramResult(process.exitValue(), Files.readString(output));
-      } finally {
-        process.destroyForcibly();
-      }
-    } finally {
-      Files.delete(output);
-    }
+    return ProgramResult.of(new ProcessBuilder(command), limit);
   }
 }
