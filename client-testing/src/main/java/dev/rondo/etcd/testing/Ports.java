@@ -6,6 +6,7 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -67,11 +68,19 @@ public final class Ports {
     throw new IllegalStateException("every block of ports is owned by somebody");
   }
 
+  /**
+   * Binds the port, but does not listen. A process that another thread is just starting has a copy
+   * of each socket for a moment, and one that listens would keep the port from its new owner.
+   */
   private static boolean isFree(int port) {
-    try (var socket = listen(new InetSocketAddress(port))) {
-      return socket != null;
+    try (var socket = new Socket()) {
+      socket.setReuseAddress(true);
+      socket.bind(new InetSocketAddress(port));
+      return true;
+    } catch (BindException e) {
+      return false;
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot close port " + port, e);
+      throw new UncheckedIOException("cannot bind port " + port, e);
     }
   }
 
