@@ -91,7 +91,10 @@ public final class EtcdClusterBuilder {
     return this;
   }
 
-  /** Adds a command line flag of etcd, such as {@code --strict-reconfig-check=false}. */
+  /**
+   * Adds a command line flag of etcd, such as {@code --strict-reconfig-check=false}. All versions
+   * run with pre-vote, unless {@code --pre-vote=false} is added.
+   */
   public EtcdClusterBuilder flag(String flag) {
     flags.add(flag);
     return this;

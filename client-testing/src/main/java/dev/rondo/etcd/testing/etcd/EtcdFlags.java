@@ -20,6 +20,8 @@ final class EtcdFlags {
     flags.add("--initial-cluster-token=" + cluster.folder().getFileName());
     flags.add("--heartbeat-interval=" + cluster.heartbeat().toMillis());
     flags.add("--election-timeout=" + cluster.electionTimeout().toMillis());
+    // The default since 3.5. Without it, a member that lags can hold up an election for any time.
+    flags.add("--pre-vote=true");
     flags.add("--logger=zap");
     if (version.isAtLeast(3, 5)) {
       flags.add("--unsafe-no-fsync");

@@ -156,6 +156,7 @@ public final class EtcdContainer extends GenericContainer<EtcdContainer> {
             List.of(
                 "--name=" + name,
                 "--data-dir=/tmp/etcd",
+                "--pre-vote=true", // the default since 3.5; without it, elections can be slow
                 "--listen-client-urls=http://0.0.0.0:" + CLIENT_PORT,
                 "--advertise-client-urls=" + url(hostPort),
                 "--listen-peer-urls=http://0.0.0.0:" + PEER_PORT,

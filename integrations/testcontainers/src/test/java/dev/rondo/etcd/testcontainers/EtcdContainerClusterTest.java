@@ -70,6 +70,16 @@ class EtcdContainerClusterTest {
   }
 
   @Test
+  void runsWithPreVoteUnlessAFlagSwitchesItOff() {
+    cluster.withFlags("--logger=zap").member(2).withFlags("--pre-vote=false");
+
+    cluster.start();
+
+    assertThat(cluster.member(0).getLogs()).contains("\"pre-vote\":true");
+    assertThat(cluster.member(2).getLogs()).contains("\"pre-vote\":false");
+  }
+
+  @Test
   void closingRemovesTheNetworkAndAllMembersInAnyState() {
     cluster.start();
     String network = cluster.network().getId();

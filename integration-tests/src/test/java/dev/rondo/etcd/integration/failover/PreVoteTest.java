@@ -1,0 +1,117 @@
+package dev.rondo.etcd.integration.failover;
+
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.integration.AllConnected;
+import dev.rondo.etcd.integration.BackgroundLoad;
+import dev.rondo.etcd.integration.BackgroundLoad.LoadCall;
+import dev.rondo.etcd.integration.Figure;
+import dev.rondo.etcd.integration.QuietMachine;
+import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
+import dev.rondo.etcd.testing.etcd.EtcdMember;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Tests the return of an isolated member. Without pre-vote, which is the default of etcd 3.4, it
+ * deposes the leader. It then cannot win, but each of its campaigns restarts the timers of those
+ * that could, so the election may take longer than the default timeout of a call.
+ */
+@QuietMachine
+@ParameterizedClass(name = "{0}")
+@MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+@Timeout(180)
+class PreVoteTest {
+  /** The longest backoff of a call, plus a margin. */
+  private static final Duration AFTER_ELECTION = Duration.ofMillis(250 + 250);
+
+  private static final Pattern CAMPAIGN = Pattern.compile("became (pre-)?candidate");
+  private static final Pattern CANDIDATE = Pattern.compile("became candidate at term (\\d+)");
+  private static final int CALLERS = 4;
+
+  private final EtcdClusterBuilder builder;
+
+  PreVoteTest(EtcdBackend backend) {
+    this.builder = backend.cluster().members(3).partitionable();
+  }
+
+  @Test
+  void inTheClustersOfOtherTestsAnIsolatedMemberKeepsItsTerm() throws IOException {
+    try (EtcdCluster cluster = builder.start()) {
+      EtcdMember follower = cluster.followers().get(0);
+      long before = appliedTerm(follower);
+      long earlier = campaigns(follower);
+
+      follower.isolate();
+      await().until(() -> campaigns(follower) > earlier);
+
+      assertThat(candidateTerm(follower)).isLessThanOrEqualTo(before);
+    }
+  }
+
+  @Test
+  void withoutPreVoteCallsGoOnAsSoonAsTheForcedElectionIsOver() throws IOException {
+    try (EtcdCluster cluster = builder.flag("--pre-vote=false").start();
+        Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build();
+        BackgroundLoad load = BackgroundLoad.start(patient(etcd), "load/", CALLERS, CALLERS)) {
+      await().until(() -> AllConnected.of(etcd.connection()) && load.successes() > 200);
+      EtcdMember old = cluster.leader();
+      old.isolate();
+      EtcdMember successor = cluster.awaitLeaderOtherThan(old);
+      await().until(() -> candidateTerm(old) > candidateTerm(successor));
+      long disruptive = candidateTerm(old);
+
+      old.heal();
+      await().until(() -> appliedTerm(cluster.awaitLeader()) >= disruptive);
+      cluster.awaitHealthy(PATIENCE);
+      long elected = System.nanoTime();
+      List<LoadCall> calls = load.stop();
+
+      BackgroundLoad.assertNoReadFailed(calls);
+      load.assertAppliedAtMostOnce(calls);
+      long lastRead =
+          calls.stream().filter(LoadCall::isRead).mapToLong(LoadCall::end).max().orElseThrow();
+      new Figure("last read after an election without pre-vote", AFTER_ELECTION)
+          .check(Duration.ofNanos(lastRead - elected), Duration.ZERO);
+    }
+  }
+
+  private static KvClient patient(Etcd etcd) {
+    return etcd.kv().with(call -> call.timeout(PATIENCE.multipliedBy(2)));
+  }
+
+  private static long appliedTerm(EtcdMember member) {
+    return member.status().getRaftTerm();
+  }
+
+  /** Returns the latest term in which a member has asked for votes. Only its log tells that. */
+  private static long candidateTerm(EtcdMember member) throws IOException {
+    return logged(CANDIDATE, member)
+        .mapToLong(line -> Long.parseLong(line.group(1)))
+        .max()
+        .orElse(0);
+  }
+
+  private static long campaigns(EtcdMember member) throws IOException {
+    return logged(CAMPAIGN, member).count();
+  }
+
+  private static Stream<MatchResult> logged(Pattern pattern, EtcdMember member) throws IOException {
+    return pattern.matcher(Files.readString(member.log())).results();
+  }
+}
