@@ -5,6 +5,7 @@ import static dev.rondo.etcd.balancer.ConnectionTest.PUT;
 import static dev.rondo.etcd.balancer.ConnectionTest.connected;
 import static dev.rondo.etcd.balancer.GuardedServers.PASSWORD;
 import static dev.rondo.etcd.balancer.GuardedServers.USER;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -60,6 +61,7 @@ class LoggedInCallsTest {
       Connection.builder()
           .endpoints(servers.urls())
           .user(USER, PASSWORD)
+          .liveness(PATIENCE, PATIENCE) // or a moment without CPU time would repeat a login
           .listener(events::add)
           .build();
 
@@ -249,8 +251,21 @@ class LoggedInCallsTest {
                   .hasMessageStartingWith("get: not logged in: etcdserver: authentication")
                   .hasCauseInstanceOf(EtcdException.class);
             });
-    assertThat(failure(get()).code()).isEqualTo(Code.AUTH_FAILED);
     assertThat(servers.logins()).isEqualTo(1);
+    assertThat(gets()).isEmpty();
+  }
+
+  @Test
+  void aRefusedPasswordFailsLaterCallsAndIsSentAtMostEveryHalfSecond() {
+    failLogins(GuardedServers.AUTH_FAILED);
+    long start = System.nanoTime();
+
+    for (int i = 0; i < 20; i++) {
+      assertThat(failure(get()).code()).isEqualTo(Code.AUTH_FAILED);
+    }
+
+    long halves = Duration.ofNanos(System.nanoTime() - start).toMillis() / 500;
+    assertThat(servers.logins()).isBetween(1, 1 + (int) halves);
     assertThat(gets()).isEmpty();
   }
 
