@@ -201,13 +201,15 @@ class DnsSrvTest {
     try (Connection connection = connect(IN_THE_CLEAR)) {
       get(connection);
       long asked = dns.servicesAsked(CLEAR);
+      // a query is repeated if its response is not read within two seconds
+      long repeated = Duration.ofNanos(System.nanoTime() - start).toSeconds() / 2;
 
       dns.records(records().service(CLEAR, 0, 0, second.port(), "m1.etcd.test").ttl(8));
       await().atMost(PATIENCE).until(() -> endpoints(connection).equals(List.of(m1())));
 
       assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(8));
-      assertThat(asked).isEqualTo(1);
-      assertThat(dns.servicesAsked(CLEAR)).isEqualTo(2);
+      assertThat(asked).isBetween(1L, 1 + repeated);
+      assertThat(dns.servicesAsked(CLEAR)).isEqualTo(asked + 1);
       await()
           .untilAsserted(
               () ->

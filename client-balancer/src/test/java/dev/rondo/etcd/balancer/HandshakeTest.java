@@ -63,16 +63,15 @@ class HandshakeTest {
   }
 
   private static Connection connect(ScriptedServer server, Tls tls) {
-    return Connection.builder()
-        .endpoints(server.endpoint())
-        .calls(call -> call.timeout(BRIEF))
-        .tls(tls)
-        .build();
+    return Connection.builder().endpoints(server.endpoint()).tls(tls).build();
   }
 
   private static RangeResponse get(Connection connection) {
-    return Blocking.await(
-        Calls.over(connection).call(GET, RangeRequest.getDefaultInstance(), answer -> answer));
+    return get(Calls.over(connection));
+  }
+
+  private static RangeResponse get(Calls calls) {
+    return Blocking.await(calls.call(GET, RangeRequest.getDefaultInstance(), answer -> answer));
   }
 
   private static ScriptedServer answering(ScriptedServer server) {
@@ -108,9 +107,13 @@ class HandshakeTest {
   }
 
   private static void assertRefused(Connection connection, String reason) {
+    await().until(() -> connection.endpoints().get(0).lastFailure().isPresent());
+    Calls calls = Calls.over(connection);
+    Calls brief = calls.with(calls.settings().with(settings -> settings.timeout(BRIEF)));
+
     EtcdException ready =
         catchThrowableOfType(EtcdException.class, () -> connection.awaitReady(BRIEF));
-    EtcdException call = catchThrowableOfType(EtcdException.class, () -> get(connection));
+    EtcdException call = catchThrowableOfType(EtcdException.class, () -> get(brief));
 
     assertThat(List.of(ready, call))
         .allSatisfy(
