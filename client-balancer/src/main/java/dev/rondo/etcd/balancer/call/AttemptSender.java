@@ -194,6 +194,11 @@ final class AttemptSender<Q, R> {
     failures = change.apply(before);
   }
 
+  /** Records how much time the failed attempts have left to the next one. */
+  void recordTimeLeft() {
+    update(before -> before.withTimeLeft(nanosLeft(), calls.timeoutNanos()));
+  }
+
   /** Notifies the connection's listener that another attempt follows {@code failure}. */
   void announceRetry(AttemptFailure failure) {
     calls

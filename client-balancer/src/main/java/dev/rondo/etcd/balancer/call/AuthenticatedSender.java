@@ -65,12 +65,18 @@ final class AuthenticatedSender<R> {
   }
 
   private void sendWith(Token token, Set<Endpoint> avoided, AttemptCallback<R> callback) {
+    if (renewals.wasNewTokenRefused()) {
+      sender.recordTimeLeft();
+    }
     sender.send(
         avoided,
         token,
         (response, failure) -> {
           if (failure != null && needsNewToken(token, failure)) {
             sender.ended(failure, WriteOutcome.NOT_APPLIED);
+            if (renewals.wasNewTokenRefused()) { // a reason to report if the time runs out
+              sender.update(failures -> failures.withRetryAfter(failure));
+            }
             sender.announceRetry(failure);
             send(avoided, callback);
           } else {

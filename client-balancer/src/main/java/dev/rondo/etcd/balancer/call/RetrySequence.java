@@ -89,7 +89,7 @@ final class RetrySequence<R> implements FailsafeRetry.RetryableOperation<R> {
 
   private CompletableFuture<R> startAttempt() {
     AttemptFailure before = Objects.requireNonNull(sender.failures().last());
-    sender.update(failures -> failures.withTimeLeft(sender.nanosLeft(), calls.timeoutNanos()));
+    sender.recordTimeLeft();
     if (sender.isGivenUp()) {
       return CompletableFuture.failedFuture(before);
     }
