@@ -13,7 +13,6 @@ import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
-import dev.rondo.etcd.kv.RangeResult;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
@@ -72,8 +71,7 @@ class CrowdTest {
       await().until(() -> connection.endpoints().stream().noneMatch(CrowdTest::isConnected));
       long memoryBefore = usedMemory();
 
-      List<CompletableFuture<RangeResult>> calls =
-          IntStream.range(0, CALLERS).mapToObj(i -> kv.get(KeyRange.key("a"))).toList();
+      CompletableFuture<Void> crowd = crowd(kv);
       List<List<Long>> everySecond = new ArrayList<>();
       for (long second = 0; second <= DOWN.toSeconds(); second++) {
         everySecond.add(knocks(cluster));
@@ -87,8 +85,10 @@ class CrowdTest {
           .pollInterval(Duration.ofMillis(20))
           .until(() -> cluster.members().stream().anyMatch(EtcdMember::isServing));
       long back = System.nanoTime();
-      CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new)).join();
-      Duration served = Duration.ofNanos(System.nanoTime() - back);
+      crowd.join();
+      long allServed = System.nanoTime();
+      crowd(kv).join(); // what this machine needs for as many reads without a fault
+      Duration control = Duration.ofNanos(System.nanoTime() - allServed);
 
       System.out.printf(
           "[figure] %s, crowd of %d: %d threads, %d KiB, connection attempts each second %s%n",
@@ -101,8 +101,16 @@ class CrowdTest {
         assertThat(knocks).isLessThanOrEqualTo(3L * (DOWN.toSeconds() - 2) + 2);
       }
       new Figure(backend + ", crowd: all served after the cluster is back", Duration.ofSeconds(3))
-          .check(served, Duration.ZERO);
+          .check(Duration.ofNanos(allServed - back), control);
     }
+  }
+
+  /** Starts the reads of all callers, and returns the future of their end. */
+  private static CompletableFuture<Void> crowd(AsyncKvClient kv) {
+    return CompletableFuture.allOf(
+        IntStream.range(0, CALLERS)
+            .mapToObj(i -> kv.get(KeyRange.key("a")))
+            .toArray(CompletableFuture[]::new));
   }
 
   private static boolean isConnected(EndpointStatus status) {
