@@ -70,7 +70,7 @@ final class AddressAttempt {
             .newConnection(
                 endpoint, subchannel, netty, connector::unresponsive, connector::streamFreed);
     this.timeout = new ConnectTimeout(context.timers(), netty, TIMEOUT, () -> fail(NOT_ANSWERED));
-    subchannel.start(this::changed);
+    subchannel.start(this::onStateChange);
   }
 
   private Subchannel subchannel(Endpoint endpoint, SocketAddress address, NettyView netty) {
@@ -98,6 +98,15 @@ final class AddressAttempt {
   void start() {
     timeout.start();
     connection.connect();
+  }
+
+  private void onStateChange(ConnectivityStateInfo change) {
+    try {
+      changed(change);
+    } catch (RuntimeException | Error e) {
+      context.synchronization().taskFailed();
+      throw e;
+    }
   }
 
   private void changed(ConnectivityStateInfo change) {

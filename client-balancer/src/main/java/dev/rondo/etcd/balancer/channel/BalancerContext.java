@@ -5,11 +5,11 @@ import dev.rondo.etcd.balancer.liveness.ContextTimers;
 import dev.rondo.etcd.balancer.probe.LivenessMonitor;
 import dev.rondo.etcd.balancer.probe.MemberProbes;
 import io.grpc.LoadBalancer.Helper;
-import io.grpc.SynchronizationContext;
 
 /**
  * The objects that all parts of one balancer share.
  *
+ * @param synchronization the context in which all changes to endpoints run
  * @param probes sends probes to members
  * @param livenessMonitor monitors every connection
  * @param cluster outlives the balancer
@@ -19,6 +19,7 @@ record BalancerContext(
     Helper helper,
     ChannelContext channel,
     Transport transport,
+    MonitoredContext synchronization,
     ContextTimers timers,
     MemberProbes probes,
     LivenessMonitor livenessMonitor,
@@ -26,10 +27,5 @@ record BalancerContext(
     ClusterAdmission admission) {
   Scheduler scheduler() {
     return channel.scheduler();
-  }
-
-  /** Returns the context in which all changes to endpoints run. */
-  SynchronizationContext synchronization() {
-    return helper.getSynchronizationContext();
   }
 }

@@ -126,7 +126,7 @@ final class BalancerProvider extends LoadBalancerProvider {
     if (made != null && made.hasNoEventLoops()) {
       return Health.WITHOUT_EVENT_LOOPS;
     }
-    return hasFailed || (made != null && made.isShutDown()) ? Health.GIVEN_UP : Health.WORKING;
+    return hasFailed || (made != null && made.isGivenUp()) ? Health.GIVEN_UP : Health.WORKING;
   }
 
   List<EndpointStatus> statuses() {

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.channel;
 import dev.rondo.etcd.balancer.dns.EventLoops;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
@@ -36,6 +37,9 @@ final class ChannelKeeper {
 
   /** How soon a channel that is over is replaced if no call needs it. */
   private static final Duration IDLE_REPLACE_DELAY = Duration.ofMillis(100);
+
+  /** How often the channel is checked, because a full heap keeps it from reporting its end. */
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
   /**
    * A {@link ManagedChannel} with all that belongs to it.
@@ -106,6 +110,12 @@ final class ChannelKeeper {
     }
   }
 
+  /** Starts to connect, and to check the channel until the scheduler is closed. */
+  void start() {
+    current.start();
+    scheduler.every(CHECK_INTERVAL, Runnable::run, this::check);
+  }
+
   private Generation open(boolean needsOwnLoops, Duration replaceableAfter) {
     MemberProbes probes = new MemberProbes(scheduler, context.addToken());
     BalancerProvider balancer =
@@ -150,6 +160,26 @@ final class ChannelKeeper {
     } catch (RuntimeException | Error e) { // such as an OutOfMemoryError: the next call retries
       return now;
     }
+  }
+
+  /** Replaces a channel that is over, or that may be connecting on an event loop that has ended. */
+  private void check() {
+    try {
+      Generation now = working();
+      now.start(); // in case memory ran out while it replaced another one
+      // If gRPC fails to handle a failure, the tasks behind it wait until another one is added.
+      now.balancer().run(balancer -> {});
+      if (now.ownLoops() == null && transport.hasEndedEventLoop() && !isFullyConnected(now)) {
+        replace(now, true);
+      }
+    } catch (OutOfMemoryError e) {
+      // the next check tries again
+    }
+  }
+
+  private static boolean isFullyConnected(Generation generation) {
+    return generation.balancer().statuses().stream()
+        .allMatch(status -> status.state() == EndpointStatus.State.CONNECTED);
   }
 
   /** Handles a channel that gRPC has shut down, or that has no event loop left. */
@@ -201,12 +231,13 @@ final class ChannelKeeper {
       if (isOlderThan(gone, STABLE)) {
         backoff.reset();
       }
-      next = open(needsLoops || gone.ownLoops() != null, backoff.next());
+      boolean avoidsShared = needsLoops || gone.ownLoops() != null || transport.hasEndedEventLoop();
+      next = open(avoidsShared, backoff.next());
       current = next;
     } finally {
       lock.unlock();
     }
-    log.warn("gRPC gave up its channel after a failure that it has logged; connecting again");
+    log.warn("gRPC gave up its channel after a failure; connecting again");
     context.listener().onEvent(new ConnectionEvent.ChannelReplaced());
     next.start();
     gone.shutDown();

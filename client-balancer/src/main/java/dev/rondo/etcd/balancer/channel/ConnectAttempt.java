@@ -31,15 +31,20 @@ final class ConnectAttempt {
   private static final Status NOT_NEEDED =
       Status.UNAVAILABLE.withDescription("another address of the host was connected first");
 
+  private static final ConnectFailure LOOKUP_LOST =
+      ConnectFailure.of(
+          FailureKind.OTHER, "this process has no thread or no memory to look up the host");
+
   private final EndpointConnector connector;
   private final Endpoint peer; // the endpoint, or the proxy before it
   private final BalancerContext context;
   private final @Nullable HttpProxy proxy;
   private final Queue<SocketAddress> untried = new ArrayDeque<>();
   private final List<AddressAttempt> tried = new ArrayList<>(); // those in flight
-  private @Nullable Timer next;
+  private @Nullable Timer next; // checks the lookup, or tries the next address
   private @Nullable ConnectFailure failure; // the most informative one
   private boolean isOver;
+  private volatile boolean isLookingUp;
 
   ConnectAttempt(EndpointConnector connector, BalancerContext context) {
     this.connector = connector;
@@ -50,13 +55,31 @@ final class ConnectAttempt {
 
   void start() {
     if (HostLookup.mayBlock(peer)) {
+      checkLookupLater();
       context.channel().blockingExecutor().execute(this::lookUp);
     } else {
       lookUp();
     }
   }
 
+  /**
+   * Ends the attempt if the lookup has not started, or has ended without reporting, as it does if
+   * the heap is full. A lookup that runs may take its time.
+   */
+  private void checkLookup() {
+    if (isLookingUp) {
+      checkLookupLater();
+    } else {
+      fail(LOOKUP_LOST);
+    }
+  }
+
+  private void checkLookupLater() {
+    next = context.timers().schedule(this::checkLookup, AddressAttempt.TIMEOUT);
+  }
+
   private void lookUp() {
+    isLookingUp = true;
     try {
       List<SocketAddress> found = context.transport().addresses(peer);
       inContext(() -> connect(found));
@@ -67,6 +90,8 @@ final class ConnectAttempt {
       lookupFailed(FailureReason.incompatibleLibrary(e));
     } catch (Throwable e) { // such as an OutOfMemoryError: the connector retries
       lookupFailed(Status.UNAVAILABLE.withCause(e));
+    } finally {
+      isLookingUp = false;
     }
   }
 
@@ -119,6 +144,7 @@ final class ConnectAttempt {
   private void fail(ConnectFailure why) {
     if (!isOver) {
       isOver = true;
+      Timer.stop(next);
       connector.failed(proxy == null ? why : why.through(proxy));
     }
   }

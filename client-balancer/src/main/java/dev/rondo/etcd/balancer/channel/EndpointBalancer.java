@@ -22,7 +22,6 @@ import dev.rondo.etcd.balancer.transport.RequiredMember;
 import io.grpc.ConnectivityState;
 import io.grpc.LoadBalancer;
 import io.grpc.Status;
-import io.grpc.SynchronizationContext;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -46,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 final class EndpointBalancer extends LoadBalancer {
   private final Helper helper;
   private final ChannelContext channel;
+  private final MonitoredContext synchronization;
   private final ContextTimers timers;
   private final LivenessMonitor livenessMonitor;
   private final BalancerContext context;
@@ -81,7 +81,8 @@ final class EndpointBalancer extends LoadBalancer {
     this.channel = channel;
     this.onOver = onOver;
     this.leaderTracker = cluster.handOverLeader();
-    this.timers = new ContextTimers(helper.getSynchronizationContext(), channel.scheduler());
+    this.synchronization = new MonitoredContext(helper.getSynchronizationContext());
+    this.timers = new ContextTimers(synchronization, channel.scheduler());
     leaderProber =
         new LeaderProber(timers, probes, leaderTracker, () -> connectors.values(), this::publish);
     DropInSettings dropIn = channel.settings().dropIn();
@@ -94,7 +95,15 @@ final class EndpointBalancer extends LoadBalancer {
             cluster, timers, channel.allowsNewCluster(), dropIn != null, this::clusterChanged);
     context =
         new BalancerContext(
-            helper, channel, transport, timers, probes, livenessMonitor, cluster, admission);
+            helper,
+            channel,
+            transport,
+            synchronization,
+            timers,
+            probes,
+            livenessMonitor,
+            cluster,
+            admission);
     for (RequiredMember requiredMember :
         RequiredMember.values()) { // separate cursors, so that calls of each kind are spread evenly
       strategies.put(requiredMember, strategy(channel.settings().policy(), channel.scheduler()));
@@ -110,8 +119,8 @@ final class EndpointBalancer extends LoadBalancer {
   }
 
   /** Returns the context in which all methods run that do not say otherwise. */
-  SynchronizationContext synchronization() {
-    return helper.getSynchronizationContext();
+  MonitoredContext synchronization() {
+    return synchronization;
   }
 
   /** Uses the endpoints of {@link EndpointResolver}, which may be the same as before. */
@@ -129,7 +138,7 @@ final class EndpointBalancer extends LoadBalancer {
   /** Resolves the endpoints again, and then runs {@code whenInUse}. */
   void updateEndpoints(Runnable whenInUse) {
     helper.refreshNameResolution();
-    helper.getSynchronizationContext().execute(whenInUse);
+    synchronization.execute(whenInUse);
   }
 
   private void replace(List<Endpoint> wanted) {
@@ -382,9 +391,9 @@ final class EndpointBalancer extends LoadBalancer {
     return connectors.values().stream().flatMap(connector -> connector.member().stream());
   }
 
-  /** Returns whether gRPC has shut this balancer down. Called on any thread. */
-  boolean isShutDown() {
-    return isShutDown;
+  /** Returns whether gRPC has shut this balancer down, or should have. Called on any thread. */
+  boolean isGivenUp() {
+    return isShutDown || synchronization.hasFailed();
   }
 
   /**

@@ -39,7 +39,7 @@ public final class EndpointChannel extends Channel {
 
   /** Starts to connect all endpoints. */
   public void start() {
-    keeper.current().start();
+    keeper.start();
   }
 
   /**

@@ -76,6 +76,11 @@ final class NettyTransport implements Transport {
   }
 
   @Override
+  public boolean hasEndedEventLoop() {
+    return sharedLoops != null && sharedLoops.hasEndedLoop();
+  }
+
+  @Override
   public void close() {
     if (sharedLoops != null) {
       sharedLoops.close();

@@ -37,6 +37,9 @@ interface Transport {
   /** Returns at least one address, in the order in which they should be tried. May block. */
   List<SocketAddress> addresses(Endpoint endpoint) throws UnknownHostException;
 
+  /** Returns whether one of the event loops that channels share has ended. */
+  boolean hasEndedEventLoop();
+
   /** Ends what the channels have shared, and waits for that. */
   void close();
 
@@ -53,6 +56,11 @@ interface Transport {
     @Override
     public List<SocketAddress> addresses(Endpoint endpoint) {
       return List.of(environment.address(endpoint));
+    }
+
+    @Override
+    public boolean hasEndedEventLoop() {
+      return false;
     }
 
     @Override

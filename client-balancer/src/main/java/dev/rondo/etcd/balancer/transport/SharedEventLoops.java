@@ -12,8 +12,10 @@ import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.NettyRuntime;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.EventExecutor;
 import java.net.InetSocketAddress;
 import java.util.concurrent.ThreadFactory;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,6 +85,11 @@ public final class SharedEventLoops implements AutoCloseable {
   /** Has a channel use these event loops. */
   public void addTo(NettyChannelBuilder builder) {
     builder.eventLoopGroup(loops).channelType(channelType, InetSocketAddress.class);
+  }
+
+  /** Returns whether one of the event loops has ended. Netty goes on giving it new connections. */
+  public boolean hasEndedLoop() {
+    return StreamSupport.stream(loops.spliterator(), false).anyMatch(EventExecutor::isShuttingDown);
   }
 
   /** Ends the event loops, and waits for that, unless other connections use them. */

@@ -46,11 +46,38 @@ final class SystemScheduler extends Scheduler {
   /** Creates the threads of a connection, which have its number in their names. */
   static SystemScheduler create() {
     String name = "rondo-" + CONNECTIONS.incrementAndGet();
-    var timers = new ScheduledThreadPoolExecutor(1, daemons(name + "-timer"));
+    var timers = new ScheduledThreadPoolExecutor(1);
+    ThreadFactory threads = daemons(name + "-timer");
+    timers.setThreadFactory(worker -> threads.newThread(() -> runTimers(timers, worker)));
     timers.setRemoveOnCancelPolicy(true);
     timers.setExecuteExistingDelayedTasksAfterShutdownPolicy(false); // those that are due still run
     timers.prestartCoreThread(); // later it may be impossible to create one
     return new SystemScheduler(name, timers);
+  }
+
+  /**
+   * Runs the thread for timers. A full heap may end it while it waits, and then the executor cannot
+   * make another one either. So this one stays until it has a successor.
+   */
+  private static void runTimers(ThreadPoolExecutor timers, Runnable worker) {
+    try {
+      worker.run();
+    } catch (OutOfMemoryError e) {
+      while (!tryStartThread(timers)) {
+        Timer.pauseAfter(e);
+      }
+      throw e;
+    }
+  }
+
+  /** Starts the thread for timers if it is missing; returns false if there is no memory for it. */
+  private static boolean tryStartThread(ThreadPoolExecutor timers) {
+    try {
+      timers.prestartCoreThread();
+      return true;
+    } catch (OutOfMemoryError e) {
+      return false;
+    }
   }
 
   private SystemScheduler(String name, ScheduledExecutorService timers) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,8 +16,12 @@ import org.slf4j.LoggerFactory;
 public final class Timer {
   private static final Logger log = LoggerFactory.getLogger(Timer.class);
 
+  private static final long FULL_HEAP_PAUSE_MILLIS = 100;
+
   private final Executor executor;
   private final Runnable task;
+  private final Runnable start = this::run; // made now, because there may be no memory later
+  private final AtomicBoolean isDue = new AtomicBoolean();
   private volatile @Nullable Future<?> alarm;
   private volatile boolean isCancelled;
 
@@ -32,15 +37,41 @@ public final class Timer {
 
   void fire() {
     try {
-      executor.execute(this::run);
+      handOver();
     } catch (RuntimeException | Error e) { // nobody looks at the alarm
       log.warn("a timer failed", e);
     }
   }
 
+  /** Gives the task to the executor. If the heap is full, that is repeated until it is not. */
+  private void handOver() {
+    isDue.set(true);
+    while (true) {
+      try {
+        executor.execute(start);
+        return;
+      } catch (OutOfMemoryError e) {
+        if (!isDue.get()) {
+          throw e; // the task has started, and must not run twice
+        }
+        pauseAfter(e);
+      }
+    }
+  }
+
   private void run() {
-    if (!isCancelled) {
+    if (isDue.compareAndSet(true, false) && !isCancelled) {
       task.run();
+    }
+  }
+
+  /** Waits for a moment without using memory. Throws {@code failure} if it is interrupted. */
+  static void pauseAfter(OutOfMemoryError failure) {
+    try {
+      Thread.sleep(FULL_HEAP_PAUSE_MILLIS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw failure;
     }
   }
 

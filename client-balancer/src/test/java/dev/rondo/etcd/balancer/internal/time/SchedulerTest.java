@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class SchedulerTest {
@@ -28,6 +30,41 @@ class SchedulerTest {
     waiting.remove(0).run();
 
     assertThat(done).isEmpty();
+  }
+
+  @Test
+  void aTimerWaitsForTheMemoryThatItsExecutorNeeds() {
+    AtomicInteger offers = new AtomicInteger();
+    Executor starved =
+        task -> {
+          if (offers.incrementAndGet() < 3) {
+            throw new OutOfMemoryError("thrown by the test");
+          }
+          task.run();
+        };
+
+    scheduler.after(0, starved, () -> done.add("timer"));
+    time.runDue();
+
+    assertThat(done).containsExactly("timer");
+  }
+
+  @Test
+  void aTimerRunsOnceIfItsExecutorFailsAfterTakingIt() {
+    List<Runnable> waiting = new ArrayList<>();
+    Executor starved =
+        task -> {
+          waiting.add(task);
+          if (waiting.size() == 1) {
+            throw new OutOfMemoryError("thrown by the test");
+          }
+        };
+
+    scheduler.after(0, starved, () -> done.add("timer"));
+    time.runDue();
+    waiting.forEach(Runnable::run);
+
+    assertThat(done).containsExactly("timer");
   }
 
   @Test
