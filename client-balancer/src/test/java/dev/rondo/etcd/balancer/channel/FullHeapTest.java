@@ -81,6 +81,7 @@ class FullHeapTest {
 
   /** Keeps its heap full for a while, and then waits for the end of its input, and to connect. */
   static final class Starved {
+    private static final long FULL_NANOS = Duration.ofSeconds(2).toNanos();
     private static @Nullable Object ballast;
 
     private Starved() {}
@@ -93,9 +94,10 @@ class FullHeapTest {
         // The outage begins first: the JVM never initializes a class again after that has failed.
         Thread.sleep(2_000);
 
-        for (int i = 0; i < 10; i++) {
+        long start = System.nanoTime();
+        while (System.nanoTime() - start < FULL_NANOS) {
           fillHeap();
-          Thread.sleep(100);
+          Thread.sleep(500);
         }
         ballast = null;
         System.out.println("there is memory again");
