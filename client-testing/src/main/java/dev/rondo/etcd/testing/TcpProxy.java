@@ -63,6 +63,7 @@ public final class TcpProxy implements AutoCloseable {
   private final Map<Direction, DirectionFaults> treatments = new EnumMap<>(Direction.class);
   private InetSocketAddress target;
   private @Nullable ServerSocketChannel listener;
+  private long alarm = System.nanoTime(); // when a timer wakes the selector, or last did
 
   private TcpProxy(InetSocketAddress address, InetSocketAddress target, boolean ownsPort) {
     this.address = address;
@@ -271,7 +272,7 @@ public final class TcpProxy implements AutoCloseable {
   private void run() {
     try {
       while (!closed) {
-        selector.select(untilNextByte());
+        select();
         runCommands();
         selector.selectedKeys().clear();
         acceptAll();
@@ -293,16 +294,24 @@ public final class TcpProxy implements AutoCloseable {
     }
   }
 
-  /** Returns the timeout of the next selection in milliseconds; 0 for no timeout. */
-  private long untilNextByte() {
+  /** Waits for a socket, for a command, or until the next byte is due. */
+  private void select() throws IOException {
     long now = System.nanoTime();
     long shortest = Long.MAX_VALUE;
     for (var connection : connections) {
       shortest = Math.min(shortest, connection.nanosToNextByte(now, this::treatment));
     }
-    return shortest == Long.MAX_VALUE
-        ? 0
-        : Math.max(1, TimeUnit.NANOSECONDS.toMillis(shortest) + 1);
+    if (shortest == Long.MAX_VALUE) {
+      selector.select();
+      return;
+    }
+    // A selector counts whole milliseconds, so its timeout alone would add up to one to each delay.
+    if (alarm - now <= 0 || shortest < alarm - now) {
+      alarm = now + shortest;
+      CompletableFuture.delayedExecutor(shortest, TimeUnit.NANOSECONDS, Runnable::run)
+          .execute(selector::wakeup);
+    }
+    selector.select(TimeUnit.NANOSECONDS.toMillis(shortest) + 1);
   }
 
   private void acceptAll() throws IOException {

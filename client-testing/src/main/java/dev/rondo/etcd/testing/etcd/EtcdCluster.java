@@ -22,7 +22,7 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A running etcd cluster whose members can be killed, frozen and isolated.
+ * A running etcd cluster whose members can be killed, frozen, slowed down and isolated.
  *
  * <p>{@link #close} ends all members and deletes their data. Thread-safe.
  */

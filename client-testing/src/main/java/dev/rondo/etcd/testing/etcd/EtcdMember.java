@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One member of an {@link EtcdCluster}.
@@ -28,6 +30,7 @@ public final class EtcdMember {
   private final EtcdRunner runner;
   private final Optional<TcpProxy> proxy;
   private final Path log;
+  private final AtomicReference<@Nullable Throttle> throttle = new AtomicReference<>();
   private volatile boolean down = true; // on purpose, so the cluster does not wait for it
 
   EtcdMember(
@@ -83,6 +86,7 @@ public final class EtcdMember {
 
   /** Kills the process, like a power failure, and returns once it has ended. */
   public void kill() {
+    unthrottle();
     down = true;
     runner.kill();
   }
@@ -92,12 +96,14 @@ public final class EtcdMember {
    * once it has ended.
    */
   public void stop() {
+    unthrottle();
     down = true;
     runner.stop();
   }
 
   /** Freezes the process: connections stay open, and requests get no response. */
   public void pause() {
+    unthrottle();
     down = true;
     runner.pause();
   }
@@ -106,6 +112,24 @@ public final class EtcdMember {
   public void resume() {
     runner.resume();
     down = false;
+  }
+
+  /**
+   * Lets the process run for only {@code running} of every {@code period}, like a container at its
+   * CPU limit. It begins with the frozen part. The fault lasts until {@link #unthrottle}, or until
+   * the member is killed, stopped or paused.
+   */
+  public void throttle(Duration running, Duration period) {
+    unthrottle();
+    throttle.set(Throttle.start(name, runner, running, period));
+  }
+
+  /** Ends {@link #throttle}, and returns once the process runs. Has no effect without it. */
+  public void unthrottle() {
+    var ending = throttle.getAndSet(null);
+    if (ending != null) {
+      ending.close();
+    }
   }
 
   /**
@@ -171,6 +195,29 @@ public final class EtcdMember {
     }
   }
 
+  /**
+   * Adds {@code roundTrip} to each exchange with a client, half in each direction. Zero ends the
+   * fault. Requests do not wait for each other.
+   *
+   * @throws IllegalStateException if the cluster was started without proxies
+   */
+  public void delayClients(Duration roundTrip) {
+    proxy().delay(roundTrip.dividedBy(2));
+  }
+
+  /**
+   * Adds {@code roundTrip} to each exchange with another member, half in each direction. Zero ends
+   * the fault, and so does {@link #heal}. The link to the clients stays quick.
+   *
+   * @throws IllegalStateException unless the cluster is {@link EtcdClusterBuilder#partitionable}
+   */
+  public void delayPeers(Duration roundTrip) {
+    for (var other : cluster.others(this)) {
+      cluster.link(this, other).delay(roundTrip.dividedBy(2));
+      cluster.link(other, this).delay(roundTrip.dividedBy(2));
+    }
+  }
+
   /** Heals all links of this member, in both directions. */
   public void heal() {
     for (var other : cluster.others(this)) {
@@ -207,7 +254,12 @@ public final class EtcdMember {
 
   void close() {
     down = true;
-    Closing.all(List.of(runner::close, () -> proxy.ifPresent(TcpProxy::close), address::release));
+    Closing.all(
+        List.of(
+            this::unthrottle,
+            runner::close,
+            () -> proxy.ifPresent(TcpProxy::close),
+            address::release));
   }
 
   @Override

@@ -1,6 +1,5 @@
 package dev.rondo.etcd.testing.etcd;
 
-import dev.rondo.etcd.testing.Command;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -18,6 +17,7 @@ final class EtcdProcess implements EtcdRunner {
   private final Path log;
   private final PeerPort peerPort;
   private @Nullable Process process; // guarded by this
+  private @Nullable SignalShell shell; // started for the first signal; guarded by this
 
   EtcdProcess(MemberConfig plan, List<String> command) {
     this(plan.name(), command, plan.log(), new PeerPort(plan.peerAddress()));
@@ -93,7 +93,10 @@ final class EtcdProcess implements EtcdRunner {
     if (process == null || !process.isAlive()) {
       throw new IllegalStateException(name + " does not run");
     }
-    Command.run("kill", "-" + signal, Long.toString(process.pid()));
+    if (shell == null) {
+      shell = SignalShell.start();
+    }
+    shell.send(signal, process.pid());
   }
 
   @Override
@@ -102,7 +105,11 @@ final class EtcdProcess implements EtcdRunner {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
+    if (shell != null) {
+      shell.close();
+      shell = null;
+    }
     kill();
   }
 }

@@ -1,0 +1,79 @@
+package dev.rondo.etcd.testing.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.rondo.etcd.testing.Slow;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+@Slow
+class EtcdMemberTest {
+  private static final Duration LATE = Duration.ofMillis(200);
+
+  private final EtcdBackend backend = EtcdBackend.any();
+
+  @Test
+  void answersClientsLate() {
+    try (var cluster = backend.cluster().proxied().start()) {
+      var member = cluster.member(0);
+
+      member.delayClients(LATE);
+
+      assertThat(timeOf(() -> cluster.probe().isServing(member.endpoint()))).isGreaterThan(LATE);
+    }
+  }
+
+  @Test
+  void readsLateOverASlowLinkToItsPeers() {
+    try (var cluster = backend.cluster().members(3).partitionable().start()) {
+      var follower = cluster.followers().get(0);
+
+      follower.delayPeers(LATE);
+
+      assertThat(timeOf(follower::isServing)).isGreaterThan(LATE);
+    }
+  }
+
+  @Test
+  void answersOnlyAfterTheFrozenPartOfAThrottle() {
+    try (var cluster = backend.cluster().start()) {
+      var member = cluster.member(0);
+
+      var time =
+          timeOf(
+              () -> {
+                member.throttle(LATE, LATE.multipliedBy(2));
+                member.awaitReady();
+              });
+
+      assertThat(time).isGreaterThan(LATE);
+    }
+  }
+
+  @Test
+  void runsAgainOnceItIsUnthrottled() {
+    try (var cluster = backend.cluster().start()) {
+      var member = cluster.member(0);
+      member.throttle(LATE, Duration.ofHours(1));
+
+      member.unthrottle();
+
+      member.awaitReady();
+    }
+  }
+
+  @Test
+  void refusesAThrottleThatNeverFreezes() {
+    try (var cluster = backend.cluster().start()) {
+      assertThatThrownBy(() -> cluster.member(0).throttle(LATE, LATE))
+          .hasMessage("running must be positive and less than PT0.2S, was PT0.2S");
+    }
+  }
+
+  private static Duration timeOf(Runnable action) {
+    long start = System.nanoTime();
+    action.run();
+    return Duration.ofNanos(System.nanoTime() - start);
+  }
+}
