@@ -36,6 +36,7 @@ record ClusterControl(CompanionCluster cluster) implements ControlledCluster {
       case RESUME -> member.resume();
       case ISOLATE -> member.isolate();
       case DELAY -> member.delay(delay);
+      case SLOW -> member.slowDown(delay);
       case HEAL -> member.heal();
       case LEAD -> cluster.moveLeader(number);
     }

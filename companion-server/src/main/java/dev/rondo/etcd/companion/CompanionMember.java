@@ -9,6 +9,7 @@ import dev.rondo.etcd.companion.rpc.MemberServer;
 import dev.rondo.etcd.companion.rpc.WatchService;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CompanionMember {
   private static final Duration GRACE = Duration.ofSeconds(1);
+  private static final Duration MAX_SLOWNESS = Duration.ofHours(1);
 
   private final CompanionCluster cluster;
   private final MemberFactory memberFactory;
@@ -156,7 +158,8 @@ public final class CompanionMember {
         server.connections(),
         now == null ? 0 : now.watches().watcherCount(),
         now == null ? 0 : now.engine().leaseCount(),
-        server.streams());
+        server.streams(),
+        server.delay());
   }
 
   synchronized void start() {
@@ -277,11 +280,47 @@ public final class CompanionMember {
     cluster.faults().delay(id, delay);
   }
 
-  /** Ends the member's isolation and all faults of single links from or to it. */
+  /**
+   * Makes the member answer its clients late, as if it were far away from them, until {@link
+   * #heal}. The member works as fast as before, but all that it sends to clients arrives {@code
+   * delay} later and in the same order: responses, messages and ends of streams, handshakes,
+   * answers to pings, and HTTP. The traffic between members is not affected.
+   *
+   * <p>Another call replaces the delay, also for the responses that are held at that moment. A
+   * paused member holds its responses until it resumes. {@link #kill} loses them, and so does
+   * {@link #stop} after its second of grace. The member is still slow after a {@link #restart}.
+   *
+   * @param delay positive, and at most one hour
+   * @throws IllegalStateException if the member is down
+   */
+  public synchronized void slowDown(Duration delay) {
+    Objects.requireNonNull(delay, "delay");
+    if (delay.isNegative() || delay.isZero() || delay.compareTo(MAX_SLOWNESS) > 0) {
+      throw new IllegalArgumentException(
+          "delay must be positive and at most " + MAX_SLOWNESS + ", was " + delay);
+    }
+    running();
+    note(ClusterEventType.SLOWED, "answers its clients late by " + delay);
+    delayResponses(delay);
+  }
+
+  /** The recorder is first, so that a client that has its response finds the call recorded. */
+  private void delayResponses(Duration delay) {
+    cluster.recorder().delay(name, delay);
+    server.delay(delay);
+  }
+
+  /**
+   * Ends the member's isolation, its slowness, and all faults of single links from or to it. A slow
+   * member sends the responses that it holds immediately.
+   */
   public synchronized void heal() {
     note(ClusterEventType.HEALED, "healed");
     isolated = false;
     cluster.faults().heal(id);
+    if (!server.delay().isZero()) {
+      delayResponses(Duration.ZERO);
+    }
   }
 
   /** Returns the engine; empty while the member is down. */

@@ -16,10 +16,12 @@ public enum ClusterEventType {
   ISOLATED,
   /** All its links were delayed through the console. */
   DELAYED,
-  /** Its isolation and the faults of its links ended. */
+  /** Its isolation, its slowness and the faults of its links ended. */
   HEALED,
   /** It became the leader. */
   ELECTED,
   /** It noticed that it no longer leads, which may be after its successor was elected. */
-  DEPOSED
+  DEPOSED,
+  /** It began to answer its clients late, or that delay changed. */
+  SLOWED
 }

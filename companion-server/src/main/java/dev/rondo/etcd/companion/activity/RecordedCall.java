@@ -7,7 +7,8 @@ package dev.rondo.etcd.companion.activity;
  * @param client the first 100 characters of the client's user agent; empty if it sent none
  * @param method the gRPC method without its service, such as {@code Put}
  * @param startNanos when the request arrived
- * @param endNanos when the call ended; if it still waits, when it was listed
+ * @param endNanos when the call ended, which at a slow member is when its response left; if it
+ *     still waits, when it was listed
  * @param status the name of a gRPC status code, or {@code WAITING}. It is {@code CANCELLED} if the
  *     client gave up or its deadline passed, and {@code UNAVAILABLE} if the member went down.
  */

@@ -29,8 +29,8 @@ record ActionRequest(String member, MemberAction action, Duration delay) {
           HttpResponseStatus.NOT_FOUND, "no such action; there are " + String.join(", ", words));
     }
     var action = MemberAction.valueOf(word.toUpperCase(Locale.ROOT));
-    if (action == MemberAction.DELAY) {
-      return new ActionRequest(decode(member), action, parseDelay(query));
+    if (action == MemberAction.DELAY || action == MemberAction.SLOW) {
+      return new ActionRequest(decode(member), action, parseDelay(word, query));
     }
     if (!query.isEmpty()) {
       throw new ConsoleRefusal(HttpResponseStatus.BAD_REQUEST, word + " takes no parameters");
@@ -46,13 +46,14 @@ record ActionRequest(String member, MemberAction action, Duration delay) {
     }
   }
 
-  private static Duration parseDelay(Map<String, List<String>> query) throws ConsoleRefusal {
+  private static Duration parseDelay(String word, Map<String, List<String>> query)
+      throws ConsoleRefusal {
     var text = String.join(",", query.getOrDefault("millis", List.of()));
     int millis = text.matches("\\d{1,9}") ? Integer.parseInt(text) : 0;
     if (query.size() != 1 || millis < 1 || millis > MAX_DELAY_MILLIS) {
       throw new ConsoleRefusal(
           HttpResponseStatus.BAD_REQUEST,
-          "delay takes one parameter: millis, from 1 to " + MAX_DELAY_MILLIS);
+          word + " takes one parameter: millis, from 1 to " + MAX_DELAY_MILLIS);
     }
     return Duration.ofMillis(millis);
   }

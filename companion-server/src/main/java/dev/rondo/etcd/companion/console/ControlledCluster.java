@@ -19,7 +19,7 @@ public interface ControlledCluster {
   /**
    * Does something to the member with this number, and returns when it is in force.
    *
-   * @param delay for {@link MemberAction#DELAY}
+   * @param delay for {@link MemberAction#DELAY} and {@link MemberAction#SLOW}
    * @throws IllegalStateException if the state of the cluster does not allow it
    */
   void apply(int member, MemberAction action, Duration delay);

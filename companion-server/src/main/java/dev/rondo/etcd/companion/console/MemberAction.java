@@ -11,6 +11,7 @@ public enum MemberAction {
   RESUME,
   ISOLATE,
   DELAY,
+  SLOW,
   HEAL,
   LEAD;
 
@@ -25,13 +26,18 @@ public enum MemberAction {
       return Optional.of("is down");
     }
     boolean isDelayed = !member.delay().isZero();
+    boolean isSlow = !member.slowness().isZero();
     return switch (this) {
       case KILL, RESTART -> Optional.empty();
       case PAUSE -> when(member.isPaused(), "is paused already");
       case RESUME -> when(!member.isPaused(), "is not paused");
       case ISOLATE -> when(member.isIsolated(), "is isolated already");
       case DELAY -> when(isDelayed, "is delayed already");
-      case HEAL -> when(!member.isIsolated() && !isDelayed, "is neither isolated nor delayed");
+      case SLOW -> when(isSlow, "is slow already");
+      case HEAL ->
+          when(
+              !member.isIsolated() && !isDelayed && !isSlow,
+              "is neither isolated nor delayed nor slow");
       case LEAD ->
           when(!member.isFollower(), member.isLeader() ? "leads already" : "is paused or isolated");
     };

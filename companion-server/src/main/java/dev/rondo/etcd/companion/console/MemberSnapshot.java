@@ -12,6 +12,7 @@ import java.util.Map;
  * @param isLeader whether it leads, and is neither paused nor isolated
  * @param delay of its links; zero without that fault
  * @param streams the number of open streams of each client
+ * @param slowness how late it answers its clients; zero without that fault
  */
 public record MemberSnapshot(
     String name,
@@ -24,7 +25,36 @@ public record MemberSnapshot(
     int connections,
     int watches,
     int leases,
-    Map<String, Integer> streams) {
+    Map<String, Integer> streams,
+    Duration slowness) {
+
+  /** Describes a member that is not slow. */
+  public MemberSnapshot(
+      String name,
+      String endpoint,
+      boolean isRunning,
+      boolean isLeader,
+      boolean isPaused,
+      boolean isIsolated,
+      Duration delay,
+      int connections,
+      int watches,
+      int leases,
+      Map<String, Integer> streams) {
+    this(
+        name,
+        endpoint,
+        isRunning,
+        isLeader,
+        isPaused,
+        isIsolated,
+        delay,
+        connections,
+        watches,
+        leases,
+        streams,
+        Duration.ZERO);
+  }
 
   boolean isFollower() {
     return isRunning && !isLeader && !isPaused && !isIsolated;
@@ -45,6 +75,7 @@ public record MemberSnapshot(
     json.addProperty("paused", isPaused);
     json.addProperty("isolated", isIsolated);
     json.addProperty("delayMillis", delay.toMillis());
+    json.addProperty("slowMillis", slowness.toMillis());
     json.addProperty("connections", connections);
     json.addProperty("watches", watches);
     json.addProperty("leases", leases);

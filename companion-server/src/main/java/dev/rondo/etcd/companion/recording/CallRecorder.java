@@ -3,7 +3,11 @@ package dev.rondo.etcd.companion.recording;
 import dev.rondo.etcd.companion.activity.CallRecording;
 import dev.rondo.etcd.companion.activity.RecordedCall;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** Hands the calls of all members to the open recordings. This class is thread-safe. */
 public final class CallRecorder {
   private static final int CAPACITY = 100_000;
+  private static final String WAITING = "WAITING";
 
   private record BegunCall(String member, String client, String method, long nanos) {
     RecordedCall until(long end, String status) {
@@ -22,12 +27,14 @@ public final class CallRecorder {
 
   private final List<QueuedRecording> recordings = new CopyOnWriteArrayList<>();
   private final Map<Object, BegunCall> waiting = new LinkedHashMap<>(); // guarded by this
+  private final Map<String, DelayedResponses> heldByMember = new HashMap<>(); // guarded by this
 
   /** Creates a recorder without recordings. */
   public CallRecorder() {}
 
   /** Starts a recording. */
-  public CallRecording open() {
+  public synchronized CallRecording open() {
+    catchUp(); // what has ended before is not for this recording
     var recording = new QueuedRecording();
     recordings.add(recording);
     return recording;
@@ -45,10 +52,61 @@ public final class CallRecorder {
   synchronized void end(Object call, Status.Code status) {
     var begun = waiting.remove(call);
     if (begun != null) {
-      var ended = begun.until(System.nanoTime(), status.name());
-      for (var recording : recordings) {
-        recording.add(ended);
+      publish(begun.until(catchUp(), status.name()));
+    }
+  }
+
+  /** As {@link #end}, but at a slow member the call ends only when its response leaves. */
+  synchronized void answer(Object call, Status.Code status) {
+    var begun = waiting.remove(call);
+    if (begun != null) {
+      var answered = begun.until(catchUp(), status.name());
+      if (!heldAt(begun.member()).hold(answered)) {
+        publish(answered);
       }
+    }
+  }
+
+  /** Notes how late the responses of a member leave from now on. */
+  public synchronized void delay(String member, Duration delay) {
+    heldAt(member).delay(delay, catchUp());
+  }
+
+  synchronized void pause(String member) {
+    catchUp();
+    heldAt(member).pause();
+  }
+
+  synchronized void resume(String member) {
+    heldAt(member).resume(catchUp());
+  }
+
+  /** Ends the calls whose responses are lost, because their member went down. */
+  synchronized void loseResponses(String member) {
+    var held = heldAt(member);
+    held.list(catchUp(), Status.Code.UNAVAILABLE.name()).forEach(this::publish);
+    held.clear();
+  }
+
+  private DelayedResponses heldAt(String member) {
+    return heldByMember.computeIfAbsent(member, unused -> new DelayedResponses());
+  }
+
+  /** Ends the calls whose responses have left slow members by now, and returns that time. */
+  private long catchUp() {
+    long now = System.nanoTime();
+    var sent = new ArrayList<RecordedCall>();
+    for (var held : heldByMember.values()) {
+      held.takeSent(now, sent);
+    }
+    sent.sort(Comparator.comparingLong(call -> call.endNanos() - now));
+    sent.forEach(this::publish);
+    return now;
+  }
+
+  private void publish(RecordedCall ended) {
+    for (var recording : recordings) {
+      recording.add(ended);
     }
   }
 
@@ -65,6 +123,7 @@ public final class CallRecorder {
     @Override
     public List<RecordedCall> takeEnded() {
       synchronized (CallRecorder.this) {
+        catchUp();
         var taken = List.copyOf(ended);
         ended.clear();
         return taken;
@@ -74,14 +133,21 @@ public final class CallRecorder {
     @Override
     public List<RecordedCall> waiting() {
       synchronized (CallRecorder.this) {
-        long now = System.nanoTime();
-        return waiting.values().stream().map(call -> call.until(now, "WAITING")).toList();
+        long now = catchUp();
+        var calls = new ArrayList<RecordedCall>();
+        waiting.values().forEach(call -> calls.add(call.until(now, WAITING)));
+        heldByMember.values().forEach(held -> calls.addAll(held.list(now, WAITING)));
+        calls.sort(Comparator.comparingLong(call -> call.startNanos() - now));
+        return List.copyOf(calls);
       }
     }
 
     @Override
     public void close() {
-      recordings.remove(this);
+      synchronized (CallRecorder.this) {
+        catchUp();
+        recordings.remove(this);
+      }
     }
   }
 }

@@ -91,6 +91,7 @@ public final class RecordingInterceptor implements ServerInterceptor {
 
   /** Holds all calls until {@link #release} if a recording is open, and returns whether it does. */
   public boolean holdIfRecording() {
+    recorder.pause(member);
     if (recorder.isRecording()) {
       gate.shut();
     }
@@ -99,6 +100,7 @@ public final class RecordingInterceptor implements ServerInterceptor {
 
   /** Passes the held calls to the services. */
   public void release() {
+    recorder.resume(member);
     gate.open();
   }
 
@@ -111,6 +113,7 @@ public final class RecordingInterceptor implements ServerInterceptor {
   public void abort(Runnable disconnect) {
     expectDisconnect();
     disconnect.run();
+    recorder.loseResponses(member);
     gate.discard();
     gate.open();
   }
@@ -136,7 +139,7 @@ public final class RecordingInterceptor implements ServerInterceptor {
     public void close(Status status, Metadata trailers) {
       gate.pass(
           () -> {
-            recorder.end(this, status.getCode());
+            recorder.answer(this, status.getCode());
             super.close(status, trailers);
           });
     }

@@ -6,6 +6,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sits between the sockets of a server and the rest of its pipelines, TLS included, and simulates
- * what happens to the sockets of a process that is stopped or killed.
+ * what happens to the sockets of a process that is stopped, killed or far away.
  *
  * <p>Methods return when their effect is in force, so they must not be called on an event loop.
  */
@@ -24,6 +25,7 @@ final class FaultGate {
   private final Set<GatedConnection> connections = ConcurrentHashMap.newKeySet();
   private volatile @Nullable GatedListener listener;
   private volatile int readAhead;
+  private volatile long delayNanos;
   private volatile boolean shut;
   private volatile boolean ended;
 
@@ -88,6 +90,16 @@ final class FaultGate {
   void open() {
     shut = false;
     onEachLoop(GatedConnection::release);
+  }
+
+  long delayNanos() {
+    return delayNanos;
+  }
+
+  /** Delays what all connections send, including what they hold already. Zero ends the delay. */
+  void delay(Duration delay) {
+    delayNanos = delay.toNanos();
+    onEachLoop(GatedConnection::applyDelay);
   }
 
   /** Stops listening, and resets all connections, whether the gate is shut or not. */

@@ -3,6 +3,7 @@ package dev.rondo.etcd.companion.rpc;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A connection that does not use its socket while its {@link FaultGate} is shut, except to read
  * ahead. Handlers still write to Netty's buffer, which then fills up as it does for a client that
- * does not read.
+ * does not read. What they write passes an {@link OutboundDelay} first.
  *
  * <p>All methods but {@link #cutOff} must be called on the event loop.
  */
@@ -26,12 +27,28 @@ final class GatedConnection extends NioSocketChannel {
 
   private final FaultGate gate;
   private final GateHandler gateHandler = new GateHandler();
+  private final OutboundDelay outboundDelay;
   private long bytesWhileShut;
 
   GatedConnection(SocketChannel socket, FaultGate gate) {
     super(socket);
     this.gate = gate;
-    pipeline().addFirst(gateHandler);
+    this.outboundDelay = new OutboundDelay(gate::delayNanos);
+    pipeline().addFirst(gateHandler, outboundDelay);
+  }
+
+  void applyDelay() {
+    outboundDelay.sendDue();
+  }
+
+  /** Does not pass the pipeline, and would otherwise overtake the bytes that are delayed. */
+  @Override
+  public ChannelFuture shutdownOutput(ChannelPromise promise) {
+    outboundDelay.end(
+        () -> {
+          var unused = super.shutdownOutput(promise); // the promise notifies the caller
+        });
+    return promise;
   }
 
   void hold() {

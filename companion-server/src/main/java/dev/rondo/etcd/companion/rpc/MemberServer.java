@@ -71,6 +71,7 @@ public final class MemberServer implements AutoCloseable {
   private final Executor executor;
   private @Nullable PortReservation reservation; // guarded by this; null while the server runs
   private volatile @Nullable RunningServer runningServer; // set under the lock; null while down
+  private volatile Duration delay = Duration.ZERO; // set under the lock
 
   /**
    * Reserves the address, at which clients are refused until {@link #start}.
@@ -134,6 +135,7 @@ public final class MemberServer implements AutoCloseable {
           "the server of " + PortReservation.text(address) + " runs already");
     }
     var gate = new FaultGate(loops);
+    gate.delay(delay);
     var leaderStreams = new LeaderStreams(memberAvailability.hasLeader());
     var interceptor = new MemberInterceptor(memberAvailability, leaderStreams);
     var guarded = guarded(services, interceptor, calls);
@@ -210,6 +212,22 @@ public final class MemberServer implements AutoCloseable {
   public synchronized void resume() {
     running().calls().release();
     running().gate().open();
+  }
+
+  /** Returns how late the server's bytes reach its clients. Does not block. */
+  public Duration delay() {
+    return delay;
+  }
+
+  /**
+   * Delays all bytes to clients, including those that are held already, and also after a restart.
+   * Zero ends the delay.
+   */
+  public synchronized void delay(Duration delay) {
+    this.delay = delay;
+    if (runningServer != null) {
+      runningServer.gate().delay(delay);
+    }
   }
 
   /**

@@ -7,13 +7,14 @@ const RATE_MILLIS = 2000;
 /** The band of a lane that an event begins, and those that it ends. */
 const BEGINS = {
   elected: 'leads', killed: 'down', stopped: 'down', paused: 'paused', isolated: 'isolated', delayed: 'delayed',
+  slowed: 'slow',
 };
 const ENDS = {
   started: ['down'],
   killed: ['leads', 'paused'],
   stopped: ['leads', 'paused'],
   resumed: ['paused'],
-  healed: ['isolated', 'delayed'],
+  healed: ['isolated', 'delayed', 'slow'],
   deposed: ['leads'],
 };
 

@@ -7,6 +7,7 @@ const SLOWEST_MILLIS = 20000;
 const GRID_LINES = [[1, '1 ms'], [10, '10 ms'], [100, '100 ms'], [1000, '1 s'], [10000, '10 s']];
 const SLOW_MILLIS = 500;
 const MAX_ROUND_DOTS = 1200;
+const FRAME_DASHES = {isolated: [8, 4], delayed: [2, 3], slow: [12, 3, 2, 3]};
 
 /** One drawing of a member's lane: time to the right, the duration of calls upwards on a log scale. */
 class LaneChart {
@@ -25,7 +26,7 @@ class LaneChart {
   }
 
   draw(bands, ok, failed, waiting) {
-    for (const kind of ['leads', 'paused', 'down', 'isolated', 'delayed']) {
+    for (const kind of ['leads', 'paused', 'down', 'isolated', 'delayed', 'slow']) {
       bands.filter(band => band.kind === kind).forEach(band => this.band(band));
     }
     this.axes();
@@ -62,9 +63,9 @@ class LaneChart {
     area.rect(left, 0, width, height);
     pen.save();
     pen.clip(area);
-    if (kind === 'isolated' || kind === 'delayed') {
+    if (kind in FRAME_DASHES) {
       this.use('muted');
-      pen.setLineDash(kind === 'isolated' ? [8, 4] : [2, 3]);
+      pen.setLineDash(FRAME_DASHES[kind]);
       pen.lineWidth = 3;
       pen.stroke(area);
     } else {
@@ -79,7 +80,7 @@ class LaneChart {
     }
     if (pen.measureText(kind).width + 8 < width) {
       this.use('text');
-      pen.fillText(kind, left + 5, {leads: 28, isolated: 49, delayed: 71}[kind] || height - 6);
+      pen.fillText(kind, left + 5, {leads: 28, isolated: 49, delayed: 71, slow: 93}[kind] || height - 6);
     }
     pen.restore();
   }

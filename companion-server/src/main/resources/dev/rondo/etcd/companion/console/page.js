@@ -63,6 +63,7 @@ function renderHeading(lane, member) {
     member.paused && 'paused',
     member.isolated && 'isolated',
     member.delayMillis > 0 && `delayed ${member.delayMillis} ms`,
+    member.slowMillis > 0 && `slow by ${member.slowMillis} ms`,
   ].filter(Boolean);
   const state = lane.querySelector('.state');
   setText(state, (member.leader ? ['leader', ...faults] : faults).join(', ') || 'follower');

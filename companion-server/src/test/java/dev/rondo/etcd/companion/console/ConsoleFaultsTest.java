@@ -34,6 +34,7 @@ class ConsoleFaultsTest {
       pause,            'paused':true,     is paused already,   resume
       isolate,          'isolated':true,   is isolated already, heal
       delay?millis=200, 'delayMillis':200, is delayed already,  heal
+      slow?millis=150,  'slowMillis':150,  is slow already,     heal
       """)
   void ofTwoEqualFaultsOneIsRefused(String fault, String state, String reason, String cure)
       throws IOException {

@@ -44,6 +44,9 @@ class ConsoleRefusalsTest {
       POST /members/m0/delay?millis=60001       | 400 | from 1 to 60000
       POST /members/m0/delay?millis=99999999999 | 400 | from 1 to 60000
       POST /members/m0/delay?millis=1&millis=2  | 400 | from 1 to 60000
+      POST /members/m0/slow                     | 400 | slow takes one parameter
+      POST /members/m0/slow?millis=0            | 400 | from 1 to 60000
+      POST /members/m0/slow?millis=60001        | 400 | from 1 to 60000
       GET /members/m0/kill                      | 405 | use POST
       POST /members                             | 405 | use GET
       GET /../page.js                           | 404 | no such path

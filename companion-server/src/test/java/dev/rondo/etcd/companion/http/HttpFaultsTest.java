@@ -12,6 +12,7 @@ import dev.rondo.etcd.testing.Slow;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpClient.Version;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
@@ -79,6 +80,22 @@ class HttpFaultsTest {
     assertThatThrownBy(watch::next).isInstanceOf(UncheckedIOException.class);
     member.restart();
     assertThat(client(version).post("/v3/maintenance/status", "").statusCode()).isEqualTo(200);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aSlowMemberRespondsLate(Version version) throws Exception {
+    var client = client(version);
+    var delay = Duration.ofMillis(150);
+
+    member.slowDown(delay);
+    long start = System.nanoTime();
+    var response = client.post("/v3/maintenance/status", "");
+    var took = Duration.ofNanos(System.nanoTime() - start);
+    member.heal();
+
+    assertThat(response.statusCode()).isEqualTo(200);
+    assertThat(took).isGreaterThanOrEqualTo(delay);
   }
 
   @Test

@@ -2,14 +2,17 @@ package dev.rondo.etcd.companion.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.testing.ServerLoops;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.DuplexChannel;
 import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,6 +20,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -138,6 +142,59 @@ class FaultGateTest {
     assertThatThrownBy(() -> client.getInputStream().read())
         .isInstanceOf(SocketException.class)
         .hasMessageContaining("reset");
+  }
+
+  @Test
+  void delayedWritesSucceedAtOnceUntilTheBufferIsFull() throws Exception {
+    gate.delay(Duration.ofHours(1));
+
+    var fitting =
+        server.writeAndFlush(server.alloc().buffer().writeZero(OutboundDelay.BUFFER_BYTES));
+    var beyond = server.writeAndFlush(server.alloc().buffer().writeByte('b'));
+
+    assertThat(fitting.await(1, TimeUnit.MINUTES)).isTrue();
+    assertSilent();
+    assertThat(beyond.isDone()).isFalse();
+    gate.delay(Duration.ZERO);
+    client.setSoTimeout(60_000);
+    client.getInputStream().skipNBytes(OutboundDelay.BUFFER_BYTES);
+    assertThat(client.getInputStream().read()).isEqualTo('b');
+    assertThat(beyond.await().isSuccess()).isTrue();
+  }
+
+  @Test
+  void closingWaitsForDelayedBytesThatDoNotFitIntoTheSocket() throws Exception {
+    gate.delay(Duration.ofMillis(1));
+
+    server.writeAndFlush(server.alloc().buffer().writeZero(4 * NUMBERS)).sync();
+    var unused = server.close();
+
+    client.setSoTimeout(60_000);
+    assertThat(client.getInputStream().readAllBytes().length).isEqualTo(4 * NUMBERS);
+  }
+
+  @Test
+  void theEndOfTheOutputDoesNotOvertakeDelayedBytes() throws Exception {
+    gate.delay(Duration.ofHours(1));
+
+    var unused = server.writeAndFlush(server.alloc().buffer().writeByte('b'));
+    server.eventLoop().submit(() -> ((DuplexChannel) server).shutdownOutput().isDone()).sync();
+    assertSilent();
+    gate.delay(Duration.ZERO);
+
+    client.setSoTimeout(60_000);
+    assertThat(client.getInputStream().readAllBytes()).containsExactly('b');
+  }
+
+  @Test
+  void aResetFreesTheDelayedBytes() throws Exception {
+    gate.delay(Duration.ofHours(1));
+    var bytes = Unpooled.buffer().writeByte('b');
+    server.writeAndFlush(bytes).sync();
+
+    gate.reset();
+
+    await().atMost(Duration.ofMinutes(1)).until(() -> bytes.refCnt() == 0);
   }
 
   private void assertSilent() {

@@ -99,7 +99,8 @@ class FlagsAndRoutesTest {
 
   /** A single member has no follower, so an action that is known ends in a conflict. */
   private void assertThatIsKnown(String console, String action) throws Exception {
-    String path = "/members/follower/" + action + (action.equals("delay") ? "?millis=1" : "");
+    String query = Set.of("delay", "slow").contains(action) ? "?millis=1" : "";
+    String path = "/members/follower/" + action + query;
     assertThat(status("POST", console + path)).as(path).isEqualTo(409);
   }
 

@@ -84,7 +84,7 @@ class ConsolePageTest {
       browser.await(rightmost(lane, BLUE) + " > 0");
       letThePictureGrow(19);
 
-      for (int i = 0; i < 8 * lane + 3; i++) {
+      for (int i = 0; i < 9 * lane + 3; i++) {
         browser.pressTab();
       }
       browser.pressEnter();
@@ -139,6 +139,24 @@ class ConsolePageTest {
       awaitText(MARKUP + " killed");
     }
     awaitText("The companion does not answer");
+  }
+
+  @Test
+  void aButtonMakesAMemberSlowUntilItIsHealed() {
+    try (var cluster = CompanionCluster.builder().console(0, TOKEN).start()) {
+      open(cluster, TOKEN);
+
+      click(0, "slow");
+      awaitText("leader, slow by 150 ms");
+      awaitText("m0 slowed");
+      put(cluster.member(0), "a-script/1.0").join();
+      browser.await("known.marks(0, 'ok').some(([, millis]) => millis >= 150)");
+
+      click(0, "heal");
+      browser.await("known.bands.some(band => band.kind === 'slow' && band.end < Infinity)");
+      browser.await("!document.body.innerText.includes('slow by')");
+      assertThat(browser.errors()).isEmpty();
+    }
   }
 
   @Test
