@@ -53,6 +53,13 @@ final class DrillFlags {
   private long maxFailed = Long.MAX_VALUE;
 
   @Option(
+      names = "--max-slow",
+      paramLabel = "PERCENT",
+      description =
+          "Share of a client's calls of one method that a slow member may get. Default: 10.")
+  private int maxSlowPercent = DrillSettings.DEFAULT_MAX_SLOW_PERCENT;
+
+  @Option(
       names = "--clients",
       paramLabel = "N",
       description = "How many clients with different user agents to wait for. Default: 1.")
@@ -86,8 +93,12 @@ final class DrillFlags {
     require(!limit.isZero(), "--limit must be positive");
     require(!startTimeout.isZero(), "--wait must be positive");
     require(maxFailed >= 0, "--max-failed must be at least 0, was " + maxFailed);
+    require(
+        maxSlowPercent >= 0 && maxSlowPercent <= 100,
+        "--max-slow must be from 0 to 100, was " + maxSlowPercent);
     require(clients >= 1, "--clients must be at least 1, was " + clients);
-    return new DrillSettings(faults, length, limit, maxFailed, clients, startTimeout);
+    return new DrillSettings(
+        faults, length, limit, maxFailed, clients, startTimeout, maxSlowPercent);
   }
 
   private static void require(boolean condition, String refusal) {

@@ -19,6 +19,12 @@ class DrillFlagsTest {
         .containsExactly(DrillFault.ROLLING_RESTART, DrillFault.LEADER_KILLED);
   }
 
+  @Test
+  void aSlowMemberMayGetATenthOfTheCallsOrTheShareThatIsGiven() {
+    assertThat(parse("drill --faults=follower-slow").maxSlowPercent()).isEqualTo(10);
+    assertThat(parse("drill --max-slow=100").maxSlowPercent()).isEqualTo(100);
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -32,6 +38,8 @@ class DrillFlagsTest {
       drill --wait=0s       | --wait must be positive
       drill --limit=5       | must be a duration such as 5s
       drill --max-failed=-1 | --max-failed must be at least 0, was -1
+      drill --max-slow=-1   | --max-slow must be from 0 to 100, was -1
+      drill --max-slow=101  | --max-slow must be from 0 to 100, was 101
       drill --clients=0     | --clients must be at least 1, was 0
       --limit=5s            | unknown flag --limit
       """)

@@ -14,6 +14,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,11 +22,14 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(400)
 @CiOnly
 class DrillTest {
-  /** The limit is high because this test is not about the speed of the machine. */
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  /** The limits are high because this test is not about the speed of the machine. */
   @Test
   void aClientThatRecoversWithinTheLimitPassesEveryFault() throws Exception {
     var length = "--length=" + Lengths.of(400, 4000) + "ms";
-    try (var drill = ServerProcess.start("drill", length, "--limit=1m");
+    try (var drill = ServerProcess.start("drill", length, "--limit=1m", "--max-slow=100");
         var etcd = Etcd.builder().endpoints(drill.endpoints()).build();
         var load =
             BackgroundLoad.start(
@@ -33,7 +37,7 @@ class DrillTest {
       assertThat(drill.exitCode()).as(drill.output()).isZero();
 
       assertThat(load.successes()).isPositive();
-      assertThat(drill.output().lines().filter(line -> line.contains(" 1  pass "))).hasSize(7);
+      assertThat(drill.output().lines().filter(line -> line.contains(" 1  pass "))).hasSize(8);
       assertThat(drill.output())
           .contains("may pass by waiting", "The server sees attempts.")
           .endsWith("PASSED\n");
@@ -44,7 +48,8 @@ class DrillTest {
   void aClientThatStaysWithAFrozenMemberFails() throws Exception {
     try (var drill =
         ServerProcess.start("drill", "--faults=leader-frozen", "--length=4s", "--limit=2s")) {
-      putUntilTheEnd(drill.endpoints().get(2));
+      var endpoint = drill.endpoints().get(2);
+      putUntilTheEnd(() -> endpoint);
 
       assertThat(drill.exitCode()).as(drill.output()).isEqualTo(4);
       assertThat(drill.output())
@@ -54,17 +59,48 @@ class DrillTest {
     }
   }
 
-  private static void putUntilTheEnd(String endpoint) {
-    var client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    var put =
-        HttpRequest.newBuilder(URI.create(endpoint + "/v3/kv/put"))
-            .header("User-Agent", "my-program")
-            .POST(BodyPublishers.ofString("{\"key\":\"YQ==\"}"))
-            .build();
+  @Test
+  void aClientThatStaysWithASlowMemberFails() throws Exception {
+    try (var drill = ServerProcess.start("drill", "--faults=follower-slow", "--limit=1m")) {
+      var endpoint = drill.endpoints().get(2);
+      putUntilTheEnd(() -> endpoint);
+
+      assertThat(drill.exitCode()).as(drill.output()).isEqualTo(4);
+      assertThat(drill.output())
+          .containsPattern("follower-slow .* FAIL .* (\\d+) of \\1 Put")
+          .endsWith("FAILED: follower-slow\n");
+    }
+  }
+
+  /** The client asks the console which member is slow, so the machine's speed does not matter. */
+  @Test
+  void aClientThatLeavesASlowMemberPasses() throws Exception {
+    try (var drill =
+        ServerProcess.start(
+            "drill", "--faults=follower-slow", "--length=4s", "--limit=1m", "--console-port=0")) {
+      var endpoints = drill.endpoints();
+      var members = HttpRequest.newBuilder(URI.create(drill.banner("console")).resolve("/members"));
+      putUntilTheEnd(
+          () -> {
+            var states = HTTP.send(members.build(), BodyHandlers.ofString()).body();
+            return endpoints.get(states.contains("\"slowMillis\":150") ? 1 : 0);
+          });
+
+      assertThat(drill.exitCode()).as(drill.output()).isZero();
+      assertThat(drill.output()).containsPattern("follower-slow .* pass ").endsWith("PASSED\n");
+    }
+  }
+
+  private static void putUntilTheEnd(Callable<String> endpoint) {
     assertThatThrownBy(
             () -> {
               while (true) {
-                client.send(put, BodyHandlers.discarding());
+                var put =
+                    HttpRequest.newBuilder(URI.create(endpoint.call() + "/v3/kv/put"))
+                        .header("User-Agent", "my-program")
+                        .POST(BodyPublishers.ofString("{\"key\":\"YQ==\"}"))
+                        .build();
+                HTTP.send(put, BodyHandlers.discarding());
               }
             })
         .isInstanceOf(IOException.class);

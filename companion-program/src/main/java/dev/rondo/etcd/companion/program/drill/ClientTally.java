@@ -13,6 +13,7 @@ final class ClientTally {
 
   private final long start;
   private final Map<String, Integer> overdue = new TreeMap<>();
+  private final SlowCalls slowCalls = new SlowCalls();
   private long succeeded;
   private long failed;
   private long firstSuccess;
@@ -68,7 +69,12 @@ final class ClientTally {
 
   boolean passes(DrillSettings settings) {
     return Math.max(longestGap, longestCall) <= settings.limit().toNanos()
-        && failed <= settings.maxFailed();
+        && failed <= settings.maxFailed()
+        && !slowCalls.exceed(settings.maxSlowPercent());
+  }
+
+  SlowCalls slowCalls() {
+    return slowCalls;
   }
 
   long succeeded() {

@@ -76,7 +76,12 @@ public final class Drill {
       fault.begin(member);
       var election = awaitLeader();
       elections.add(election);
-      phase.observe(length.minus(election));
+      if (fault == DrillFault.FOLLOWER_SLOW) {
+        phase.observe(settings.pause()); // the time that clients get to notice it
+        phase.observeSlowCalls(member, length.minus(settings.pause()));
+      } else {
+        phase.observe(length.minus(election));
+      }
       phase.countWaiting();
       fault.end(member);
       settle(phase);

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.companion.program.drill;
 
 import dev.rondo.etcd.companion.CompanionMember;
+import java.time.Duration;
 import java.util.Locale;
 
 /** The faults of a drill, in their default order. */
@@ -11,7 +12,10 @@ public enum DrillFault {
   LEADER_FROZEN,
   FOLLOWER_ISOLATED,
   LEADER_ISOLATED,
+  FOLLOWER_SLOW,
   ROLLING_RESTART;
+
+  private static final Duration SLOWNESS = Duration.ofMillis(150);
 
   boolean hitsLeader() {
     return this == LEADER_KILLED || this == LEADER_FROZEN || this == LEADER_ISOLATED;
@@ -22,6 +26,7 @@ public enum DrillFault {
       case FOLLOWER_KILLED, LEADER_KILLED -> member.kill();
       case FOLLOWER_FROZEN, LEADER_FROZEN -> member.pause();
       case FOLLOWER_ISOLATED, LEADER_ISOLATED -> member.isolate();
+      case FOLLOWER_SLOW -> member.slowDown(SLOWNESS);
       case ROLLING_RESTART -> member.stop();
     }
   }
@@ -30,7 +35,7 @@ public enum DrillFault {
     switch (this) {
       case FOLLOWER_KILLED, LEADER_KILLED, ROLLING_RESTART -> member.restart();
       case FOLLOWER_FROZEN, LEADER_FROZEN -> member.resume();
-      case FOLLOWER_ISOLATED, LEADER_ISOLATED -> member.heal();
+      case FOLLOWER_ISOLATED, LEADER_ISOLATED, FOLLOWER_SLOW -> member.heal();
     }
   }
 

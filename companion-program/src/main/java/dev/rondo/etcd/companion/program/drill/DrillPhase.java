@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Counts the calls of one part of a drill, by client and by member, while it lets time pass. */
 final class DrillPhase {
@@ -19,6 +20,7 @@ final class DrillPhase {
   private final long start;
   private final Map<String, ClientTally> tallies = new LinkedHashMap<>();
   private final Map<String, Long> callsByMember = new HashMap<>();
+  private @Nullable String slowMember; // null unless slow calls are being counted
 
   /** Begins now, and drops the calls that have ended before. */
   DrillPhase(CallRecording recording) {
@@ -29,6 +31,13 @@ final class DrillPhase {
 
   void observe(Duration time) throws InterruptedException {
     observeUntil(() -> false, time);
+  }
+
+  /** As {@link #observe}, and counts how many calls of each client end at this member. */
+  void observeSlowCalls(CompanionMember member, Duration time) throws InterruptedException {
+    slowMember = member.name();
+    observe(time);
+    slowMember = null;
   }
 
   /** Returns when the condition holds or the time is over. */
@@ -44,6 +53,9 @@ final class DrillPhase {
     for (var call : recording.takeEnded()) {
       tally(call.client()).addEnded(call);
       callsByMember.merge(call.member(), 1L, Long::sum);
+      if (slowMember != null) {
+        tally(call.client()).slowCalls().add(call.method(), call.member().equals(slowMember));
+      }
     }
   }
 

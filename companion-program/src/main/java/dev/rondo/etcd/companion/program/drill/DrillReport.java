@@ -9,7 +9,7 @@ import java.util.Set;
 
 /** Prints the verdicts of a drill as they come. */
 final class DrillReport {
-  private static final String ROW = "%-17s  %8s  %6s  %-7s  %10s  %12s  %7s  %6s  %s%n";
+  private static final String ROW = "%-17s  %8s  %6s  %-7s  %10s  %12s  %7s  %6s  %-17s  %s%n";
 
   private final DrillSettings settings;
   private final PrintStream out;
@@ -32,6 +32,11 @@ final class DrillReport {
     out.printf(
         "A fault lasts %s. The limit is %s without a success, or for one call.%n",
         seconds(settings.length()), seconds(settings.limit()));
+    if (settings.faults().contains(DrillFault.FOLLOWER_SLOW)) {
+      out.printf(
+          "A member that has been slow for %s may get %s%% of the calls of each method.%n",
+          seconds(settings.pause()), settings.maxSlowPercent());
+    }
     if (settings.length().compareTo(settings.limit()) <= 0) {
       out.println("With this limit, a client may pass by waiting until a fault is over.");
     }
@@ -46,6 +51,7 @@ final class DrillReport {
         "longest call",
         "ok",
         "failed",
+        "slow calls",
         "still waiting");
   }
 
@@ -68,6 +74,7 @@ final class DrillReport {
           seconds(tally.longestCall()),
           tally.succeeded(),
           tally.failed(),
+          tally.slowCalls().describe().orElse("-"),
           waiting.isEmpty() ? "-" : String.join(", ", waiting));
     }
   }

@@ -11,6 +11,7 @@ import java.util.List;
  * @param maxFailed the highest number of failed calls that passes
  * @param clients how many clients must call before the first fault
  * @param startTimeout how long to wait for them
+ * @param maxSlowPercent the highest share of the calls of one method that may go to a slow member
  */
 public record DrillSettings(
     List<DrillFault> faults,
@@ -18,10 +19,25 @@ public record DrillSettings(
     Duration limit,
     long maxFailed,
     int clients,
-    Duration startTimeout) {
+    Duration startTimeout,
+    int maxSlowPercent) {
+
+  /** Far below the third that a client sends to each of three members in turn. */
+  public static final int DEFAULT_MAX_SLOW_PERCENT = 10;
 
   public DrillSettings {
     faults = List.copyOf(faults);
+  }
+
+  /** Creates settings with the default share of slow calls. */
+  public DrillSettings(
+      List<DrillFault> faults,
+      Duration length,
+      Duration limit,
+      long maxFailed,
+      int clients,
+      Duration startTimeout) {
+    this(faults, length, limit, maxFailed, clients, startTimeout, DEFAULT_MAX_SLOW_PERCENT);
   }
 
   /** Returns the time that clients get between two steps of the drill. */

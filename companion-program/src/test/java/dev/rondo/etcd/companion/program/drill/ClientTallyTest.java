@@ -59,6 +59,40 @@ class ClientTallyTest {
     assertThat(tally.longestCall()).hasSeconds(1);
   }
 
+  @Test
+  void slowCallsPassUpToTheirShare() {
+    addCalls("Range", 3, 27);
+    assertThat(tally.passes(SETTINGS)).isTrue();
+
+    addCalls("Range", 1, 0);
+    assertThat(tally.passes(SETTINGS)).isFalse();
+  }
+
+  @Test
+  void manyQuickWritesDoNotHideSlowReads() {
+    addCalls("Put", 0, 1000);
+    addCalls("Range", 10, 20);
+
+    assertThat(tally.slowCalls().describe()).contains("10 of 30 Range");
+    assertThat(tally.passes(SETTINGS)).isFalse();
+  }
+
+  @Test
+  void twoSlowCallsOfARareMethodNeitherFailAClientNorHideOthers() {
+    addCalls("LeaseGrant", 2, 0);
+    assertThat(tally.passes(SETTINGS)).isTrue();
+
+    addCalls("Range", 3, 6);
+    assertThat(tally.slowCalls().describe()).contains("3 of 9 Range");
+    assertThat(tally.passes(SETTINGS)).isFalse();
+  }
+
+  private void addCalls(String method, int slow, int quick) {
+    for (int i = 0; i < slow + quick; i++) {
+      tally.slowCalls().add(method, i < slow);
+    }
+  }
+
   private static RecordedCall call(int startSecond, int endSecond, String status) {
     return new RecordedCall(
         "m0",
