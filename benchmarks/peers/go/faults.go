@@ -33,14 +33,26 @@ func openFaults(arguments []string) func(string) []string {
 		config.TLS = tls
 	}
 	client := connect(config)
+	clients := map[string]*clientv3.Client{arguments[0]: client}
 	var current *callers
 	return func(command string) []string {
 		words := strings.Fields(command)
 		switch words[0] {
 		case "clock":
 			return []string{strconv.FormatInt(nanoTime(), 10)}
+		case "use":
+			if clients[words[1]] == nil {
+				config.Endpoints = strings.Split(words[1], ",")
+				clients[words[1]] = connect(config)
+			}
+			client = clients[words[1]]
+			return []string{"using"}
 		case "start":
-			current = start(client, words[1], number(words[2]), number(words[3]), time.Duration(number(words[4]))*time.Millisecond)
+			var options []clientv3.OpOption
+			if len(words) > 5 && words[5] == "serializable" {
+				options = append(options, clientv3.WithSerializable())
+			}
+			current = start(client, words[1], number(words[2]), number(words[3]), time.Duration(number(words[4]))*time.Millisecond, options)
 			return []string{"started"}
 		case "answering":
 			return []string{current.takeAnswering()}
@@ -54,12 +66,12 @@ func openFaults(arguments []string) func(string) []string {
 	}
 }
 
-func start(client *clientv3.Client, prefix string, readers, writers int, pause time.Duration) *callers {
+func start(client *clientv3.Client, prefix string, readers, writers int, pause time.Duration, readOptions []clientv3.OpOption) *callers {
 	all := &callers{answering: map[uint64]bool{}, failures: map[string]string{}}
 	for i := range readers {
 		all.running.Go(func() {
 			all.repeat("READ", i, pause, func(ctx context.Context, _ int) (uint64, error) {
-				found, err := client.Get(ctx, prefix+"/read")
+				found, err := client.Get(ctx, prefix+"/read", readOptions...)
 				if err != nil {
 					return 0, err
 				}

@@ -36,6 +36,9 @@ public record Contestant(String name, Path program, List<String> arguments, bool
   /** etcd's own client, with its version. */
   public static final String GO = "Go 3.7.4";
 
+  /** The system property that tells {@link #RONDO} the name of its pick policy. */
+  public static final String POLICY = "benchmark.policy";
+
   private static final String ROOT = "dev.rondo.etcd.benchmarks.";
 
   /** Returns a program that runs in a JVM of its own. */
@@ -70,9 +73,18 @@ public record Contestant(String name, Path program, List<String> arguments, bool
 
   /** Returns this program on {@code jetcd-over-rondo} with exactly-once writes. */
   public Contestant exactlyOnce() {
-    List<String> flagged = new ArrayList<>(List.of("-Drondo.jetcd.exactlyOnce=true"));
+    return variant("exactly once", "-Drondo.jetcd.exactlyOnce=true");
+  }
+
+  /** Returns this program for {@link #RONDO} with the pick policy of this name. */
+  public Contestant withPolicy(String policy) {
+    return variant(policy, "-D" + POLICY + "=" + policy);
+  }
+
+  private Contestant variant(String title, String flag) {
+    List<String> flagged = new ArrayList<>(List.of(flag));
     flagged.addAll(arguments);
-    return new Contestant(name + ", exactly once", program, flagged, isJvm);
+    return new Contestant(name + ", " + title, program, flagged, isJvm);
   }
 
   private static String classPath(Path benchmarks, String program, String libraries)

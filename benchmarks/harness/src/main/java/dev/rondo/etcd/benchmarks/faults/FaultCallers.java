@@ -14,13 +14,15 @@ import java.util.concurrent.locks.LockSupport;
 final class FaultCallers {
   private final FaultTarget target;
   private final long pauseNanos;
+  private final boolean isSerializable;
   private final List<Caller> callers = new ArrayList<>();
   private final Set<Long> answering = ConcurrentHashMap.newKeySet();
   private final Map<TimedCall.CalledOperation, String> lastFailures = new ConcurrentHashMap<>();
   private volatile boolean isStopping;
 
-  private FaultCallers(FaultTarget target, long pauseMillis) {
+  private FaultCallers(FaultTarget target, long pauseMillis, boolean isSerializable) {
     this.target = target;
+    this.isSerializable = isSerializable;
     this.pauseNanos = pauseMillis * 1_000_000;
   }
 
@@ -29,8 +31,13 @@ final class FaultCallers {
    * slash and their number.
    */
   static FaultCallers start(
-      FaultTarget target, String prefix, int readers, int writers, long pauseMillis) {
-    FaultCallers faultCallers = new FaultCallers(target, pauseMillis);
+      FaultTarget target,
+      String prefix,
+      int readers,
+      int writers,
+      long pauseMillis,
+      boolean isSerializable) {
+    FaultCallers faultCallers = new FaultCallers(target, pauseMillis, isSerializable);
     for (int i = 0; i < readers; i++) {
       faultCallers.begin(
           faultCallers.new Caller(TimedCall.CalledOperation.READ, i, prefix + "/read"));
@@ -98,7 +105,7 @@ final class FaultCallers {
       try {
         long member =
             calledOperation == TimedCall.CalledOperation.READ
-                ? target.read(key)
+                ? read()
                 : target.write(key, Integer.toString(timedCalls.size()));
         answering.add(member);
         return ended(start, member, TimedCall.TimedCallEnd.SUCCEEDED);
@@ -109,6 +116,10 @@ final class FaultCallers {
             0,
             target.isUnknown(e) ? TimedCall.TimedCallEnd.UNKNOWN : TimedCall.TimedCallEnd.FAILED);
       }
+    }
+
+    private long read() throws Exception {
+      return isSerializable ? target.readSerializable(key) : target.read(key);
     }
 
     private TimedCall ended(long start, long member, TimedCall.TimedCallEnd timedCallEnd) {

@@ -16,6 +16,9 @@ public interface FaultTarget {
   /** Reads {@code key} linearizably, and returns the id of the member that responded. */
   long read(String key) throws Exception;
 
+  /** As {@link #read}, but the member responds from its own state. */
+  long readSerializable(String key) throws Exception;
+
   /** Writes {@code value}, and returns the id of the member that responded. */
   long write(String key, String value) throws Exception;
 

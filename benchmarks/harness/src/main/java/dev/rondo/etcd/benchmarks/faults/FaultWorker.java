@@ -3,7 +3,9 @@ package dev.rondo.etcd.benchmarks.faults;
 import dev.rondo.etcd.benchmarks.Worker;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,18 +19,26 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code clock}: returns its {@link System#nanoTime};
- *   <li>{@code start PREFIX READERS WRITERS PAUSE-MILLIS}: starts the callers;
+ *   <li>{@code use ENDPOINTS}: lets later callers use a client with these endpoints. Each list of
+ *       endpoints has one client, which stays open;
+ *   <li>{@code start PREFIX READERS WRITERS PAUSE-MILLIS [serializable]}: starts the callers;
  *   <li>{@code answering}: returns the members that have responded since the last such command;
  *   <li>{@code failures}: returns the last failure of a read and the last failure of a write;
  *   <li>{@code stop}: stops the callers, and returns the number of calls, followed by all calls.
  * </ul>
  */
 public final class FaultWorker implements Worker.Service {
-  private final FaultTarget target;
+  private final FaultTarget.FaultTargetFactory factory;
+  private final Optional<Path> ca;
+  private final Map<String, FaultTarget> targets = new HashMap<>(); // by their endpoints
+  private FaultTarget target;
   private @Nullable FaultCallers faultCallers;
 
-  private FaultWorker(FaultTarget target) {
-    this.target = target;
+  private FaultWorker(FaultTarget.FaultTargetFactory factory, String endpoints, Optional<Path> ca)
+      throws Exception {
+    this.factory = factory;
+    this.ca = ca;
+    this.target = target(endpoints);
   }
 
   /**
@@ -37,23 +47,37 @@ public final class FaultWorker implements Worker.Service {
    */
   public static void serve(String[] arguments, FaultTarget.FaultTargetFactory faultTargetFactory) {
     Logger.getLogger("").setLevel(Level.WARNING);
-    List<String> endpoints = List.of(arguments[0].split(",", -1));
     Optional<Path> ca =
         arguments.length > 1 ? Optional.of(Path.of(arguments[1])) : Optional.empty();
-    Worker.serve(() -> new FaultWorker(faultTargetFactory.open(endpoints, ca)));
+    Worker.serve(() -> new FaultWorker(faultTargetFactory, arguments[0], ca));
   }
 
   @Override
-  public List<String> answer(String command) throws InterruptedException {
+  public List<String> answer(String command) throws Exception {
     String[] words = command.split(" ", -1);
     return switch (words[0]) {
       case "clock" -> List.of(Long.toString(System.nanoTime()));
+      case "use" -> use(words[1]);
       case "start" -> start(words);
       case "answering" -> List.of(words(started().answering()));
       case "failures" -> List.of(started().lastFailures());
       case "stop" -> stop();
       default -> throw new IllegalArgumentException("unknown command " + command);
     };
+  }
+
+  private List<String> use(String endpoints) throws Exception {
+    target = target(endpoints);
+    return List.of("using");
+  }
+
+  private FaultTarget target(String endpoints) throws Exception {
+    FaultTarget known = targets.get(endpoints);
+    if (known == null) {
+      known = factory.open(List.of(endpoints.split(",", -1)), ca);
+      targets.put(endpoints, known);
+    }
+    return known;
   }
 
   private List<String> start(String[] words) {
@@ -63,7 +87,8 @@ public final class FaultWorker implements Worker.Service {
             words[1],
             Integer.parseInt(words[2]),
             Integer.parseInt(words[3]),
-            Long.parseLong(words[4]));
+            Long.parseLong(words[4]),
+            words.length > 5 && words[5].equals("serializable"));
     return List.of("started");
   }
 

@@ -17,7 +17,7 @@ public record TimedCall(
     CalledOperation operation, int caller, long start, long end, long member, TimedCallEnd ending) {
   /** The kinds of calls. */
   public enum CalledOperation {
-    /** A linearizable read. */
+    /** A read, which is linearizable unless the callers were told otherwise. */
     READ,
     /** A write to a key that only this caller writes. */
     WRITE

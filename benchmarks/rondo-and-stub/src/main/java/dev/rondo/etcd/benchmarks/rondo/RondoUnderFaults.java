@@ -6,6 +6,8 @@ import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.Tls;
+import dev.rondo.etcd.balancer.endpoint.PickPolicy;
+import dev.rondo.etcd.benchmarks.Contestant;
 import dev.rondo.etcd.benchmarks.faults.FaultTarget;
 import dev.rondo.etcd.benchmarks.faults.FaultWorker;
 import dev.rondo.etcd.kv.KvClient;
@@ -13,13 +15,19 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Rondo with its default settings, which include the timeout of {@link #LIMIT}. */
+/**
+ * Rondo with its default settings, which include the timeout of {@link #LIMIT}. The system property
+ * {@link Contestant#POLICY} may name another policy.
+ */
 public final class RondoUnderFaults implements FaultTarget {
   private final KvClient kv;
 
   RondoUnderFaults(
       ConnectionBuilder<Connection> builder, List<String> endpoints, Optional<Path> ca) {
     ca.ifPresent(file -> builder.tls(Tls.builder().trust(file).build()));
+    Optional.ofNullable(System.getProperty(Contestant.POLICY))
+        .map(PickPolicy::valueOf)
+        .ifPresent(builder::policy);
     kv = KvClient.over(builder.endpoints(endpoints).build());
   }
 
@@ -31,6 +39,11 @@ public final class RondoUnderFaults implements FaultTarget {
   @Override
   public long read(String key) {
     return kv.get(KeyRange.key(key)).header().memberId().value();
+  }
+
+  @Override
+  public long readSerializable(String key) {
+    return kv.get(KeyRange.key(key), get -> get.serializable()).header().memberId().value();
   }
 
   @Override

@@ -43,6 +43,11 @@ public final class IbmUnderFaults implements FaultTarget {
   }
 
   @Override
+  public long readSerializable(String key) {
+    return kv.get(bytes(key)).serializable(true).deadline(limit()).sync().getHeader().getMemberId();
+  }
+
+  @Override
   public long write(String key, String value) {
     return kv.put(bytes(key), bytes(value)).deadline(limit()).sync().getHeader().getMemberId();
   }

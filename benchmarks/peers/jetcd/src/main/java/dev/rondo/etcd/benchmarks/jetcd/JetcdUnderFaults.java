@@ -6,6 +6,7 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.KV;
+import io.etcd.jetcd.options.GetOption;
 import io.grpc.netty.GrpcSslContexts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -23,6 +24,8 @@ import javax.net.ssl.SSLException;
  * #LIMIT}, then cancels it.
  */
 public final class JetcdUnderFaults implements FaultTarget {
+  private static final GetOption SERIALIZABLE = GetOption.builder().withSerializable(true).build();
+
   private final KV kv;
 
   private JetcdUnderFaults(List<String> endpoints, Optional<Path> ca) throws SSLException {
@@ -44,6 +47,11 @@ public final class JetcdUnderFaults implements FaultTarget {
   @Override
   public long read(String key) throws Exception {
     return within(kv.get(bytes(key))).getHeader().getMemberId();
+  }
+
+  @Override
+  public long readSerializable(String key) throws Exception {
+    return within(kv.get(bytes(key), SERIALIZABLE)).getHeader().getMemberId();
   }
 
   @Override
