@@ -12,7 +12,7 @@
 
   <artifactId>rondo-benchmarks-failover</artifactId>
   <name>Rondo benchmarks: failover</name>
-  <description>Clients of one cluster while its members die, freeze and fall silent.</description>
+  <description>Clients of one cluster while its members die, freeze, fall silent and slow down.</description>
 
   <dependencies>
     <dependency>

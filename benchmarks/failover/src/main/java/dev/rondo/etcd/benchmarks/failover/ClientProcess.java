@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs one client in its own JVM, and sends it the commands of {@code FaultWorker}. */
-final class ClientProcess implements AutoCloseable {
+public final class ClientProcess implements AutoCloseable {
   /** The JVM flags, which are the same for all clients. */
   private static final List<String> FLAGS = List.of("-Xms256m", "-Xmx256m", "-XX:+UseG1GC");
 
@@ -28,7 +28,7 @@ final class ClientProcess implements AutoCloseable {
   }
 
   /** Starts the process. It accepts commands only after {@link #awaitReady}. */
-  static ClientProcess start(Contestant contestant, List<String> members, Optional<Path> ca)
+  public static ClientProcess start(Contestant contestant, List<String> members, Optional<Path> ca)
       throws IOException {
     String endpoints = String.join(",", members);
     String[] arguments =
@@ -37,7 +37,8 @@ final class ClientProcess implements AutoCloseable {
     return new ClientProcess(Child.start(contestant, FLAGS, arguments));
   }
 
-  String name() {
+  /** Returns the name of the client in a table. */
+  public String name() {
     return child.contestant().name();
   }
 
@@ -46,7 +47,7 @@ final class ClientProcess implements AutoCloseable {
    *
    * @throws IllegalStateException if its clock has another origin than the clock of this JVM
    */
-  void awaitReady() throws IOException {
+  public void awaitReady() throws IOException {
     var unused = child.answer();
     long before = System.nanoTime();
     long there = Long.parseLong(child.ask("clock"));
@@ -66,6 +67,20 @@ final class ClientProcess implements AutoCloseable {
     begin(1, 0, failoverSettings.pause());
   }
 
+  /** Lets later callers use a client with these endpoints, which the process opens only once. */
+  public void use(List<String> endpoints) throws IOException {
+    var unused = child.ask("use " + String.join(",", endpoints));
+  }
+
+  /**
+   * Starts readers that make no pauses. They call until {@link #stop}.
+   *
+   * @param consistency {@code linearizable} or {@code serializable}
+   */
+  public void beginReadingWithoutPause(int readers, String consistency) throws IOException {
+    var unused = child.ask("start %s %d 0 0 %s".formatted(prefix(), readers, consistency));
+  }
+
   /** Starts callers that wait for {@code pause} after each call. */
   void begin(int readers, int writers, Duration pause) throws IOException {
     var unused =
@@ -75,7 +90,7 @@ final class ClientProcess implements AutoCloseable {
   /**
    * Returns the prefix of the keys of its writers. A slash and the number of the writer follow it.
    */
-  String prefix() {
+  public String prefix() {
     return name().replace(' ', '-');
   }
 
@@ -84,7 +99,7 @@ final class ClientProcess implements AutoCloseable {
    *
    * @throws IllegalStateException if that takes too long
    */
-  void awaitAnswer() throws IOException, InterruptedException {
+  public void awaitAnswer() throws IOException, InterruptedException {
     long latest = System.nanoTime() + PATIENCE.toNanos();
     while (answering().isEmpty()) {
       if (System.nanoTime() > latest) {
@@ -97,7 +112,7 @@ final class ClientProcess implements AutoCloseable {
   }
 
   /** Returns the members that have responded since the last call of this method. */
-  Set<Long> answering() throws IOException {
+  public Set<Long> answering() throws IOException {
     return Stream.of(child.ask("answering").split(" ", -1))
         .filter(id -> !id.isEmpty())
         .map(Long::valueOf)
@@ -105,12 +120,12 @@ final class ClientProcess implements AutoCloseable {
   }
 
   /** Stops the callers. */
-  void stop() {
+  public void stop() {
     child.tell("stop");
   }
 
   /** Returns all calls of the client, after those in flight have ended. */
-  List<TimedCall> calls() throws IOException {
+  public List<TimedCall> calls() throws IOException {
     int count = Integer.parseInt(child.answer());
     List<TimedCall> timedCalls = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {

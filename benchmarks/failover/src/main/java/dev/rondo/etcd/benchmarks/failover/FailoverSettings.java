@@ -1,15 +1,15 @@
 package dev.rondo.etcd.benchmarks.failover;
 
+import static dev.rondo.etcd.benchmarks.failover.OptionValues.list;
+import static dev.rondo.etcd.benchmarks.failover.OptionValues.number;
+import static dev.rondo.etcd.benchmarks.failover.OptionValues.some;
+
 import dev.rondo.etcd.benchmarks.Contestant;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The settings of a run, parsed from the command line. */
 final class FailoverSettings {
@@ -70,13 +70,14 @@ final class FailoverSettings {
     String value = nameAndValue[nameAndValue.length - 1];
     switch (name) {
       case "--rounds" -> rounds = number(name, value);
-      case "--transport" -> clientTransports = some(ClientTransport.class, name, value);
-      case "--faults" -> failoverFaults = some(FailoverFault.class, name, value);
+      case "--transport" ->
+          clientTransports = some(EnumSet.allOf(ClientTransport.class), name, value);
+      case "--faults" -> failoverFaults = some(EnumSet.allOf(FailoverFault.class), name, value);
       case "--victims" -> {
-        faultedMembers = some(FaultedMember.class, name, value);
+        faultedMembers = some(EnumSet.complementOf(EnumSet.of(FaultedMember.EACH)), name, value);
         faultedMembers.add(FaultedMember.EACH); // a rolling restart hits every member
       }
-      case "--clients" -> clients = list(value).toList();
+      case "--clients" -> clients = list(value);
       case "--fault-seconds" -> fault = Duration.ofSeconds(number(name, value));
       case "--warm-up-seconds" -> warmUp = Duration.ofSeconds(number(name, value));
       case "--before-seconds" -> before = Duration.ofSeconds(number(name, value));
@@ -87,46 +88,6 @@ final class FailoverSettings {
       case "--distance-millis" -> distanceMillis = number(name, value);
       default -> throw new IllegalArgumentException("unknown option " + option + "\n" + USAGE);
     }
-  }
-
-  private static int number(String name, String value) {
-    if (!value.matches("[1-9][0-9]{0,5}")) {
-      throw new IllegalArgumentException(name + " must be at least 1, was " + value);
-    }
-    return Integer.parseInt(value);
-  }
-
-  private static <E extends Enum<E>> Set<E> some(Class<E> type, String name, String value) {
-    Set<E> chosen = EnumSet.noneOf(type);
-    for (String word : list(value).toList()) {
-      chosen.add(
-          choices(type)
-              .filter(constant -> optionName(constant).equals(word))
-              .findAny()
-              .orElseThrow(
-                  () ->
-                      new IllegalArgumentException(
-                          name + " must be of " + optionNames(type) + ", was " + word)));
-    }
-    return chosen;
-  }
-
-  private static String optionNames(Class<? extends Enum<?>> type) {
-    return choices(type).map(FailoverSettings::optionName).collect(Collectors.joining(", "));
-  }
-
-  /** Returns the allowed values of an option, without those that other options imply. */
-  private static <E extends Enum<?>> Stream<E> choices(Class<E> type) {
-    return Arrays.stream(type.getEnumConstants())
-        .filter(constant -> constant != FaultedMember.EACH);
-  }
-
-  private static String optionName(Enum<?> constant) {
-    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
-
-  private static Stream<String> list(String value) {
-    return Stream.of(value.split(",", -1));
   }
 
   List<FailoverRow> rows() {
@@ -145,18 +106,7 @@ final class FailoverSettings {
 
   /** Returns the clients in {@code known} that the options select. */
   List<Contestant> clients(List<Contestant> known) {
-    for (String name : clients) {
-      if (known.stream().noneMatch(client -> client.name().startsWith(name))) {
-        throw new IllegalArgumentException(
-            "--clients must be of "
-                + known.stream().map(Contestant::name).collect(Collectors.joining(", "))
-                + ", was "
-                + name);
-      }
-    }
-    return known.stream()
-        .filter(client -> clients.stream().anyMatch(client.name()::startsWith))
-        .toList();
+    return OptionValues.clients(clients, known);
   }
 
   /** Returns the approximate duration of the whole run. */

@@ -1,0 +1,98 @@
+package dev.rondo.etcd.benchmarks.slow;
+
+import static dev.rondo.etcd.benchmarks.failover.OptionValues.list;
+import static dev.rondo.etcd.benchmarks.failover.OptionValues.number;
+import static dev.rondo.etcd.benchmarks.failover.OptionValues.some;
+
+import dev.rondo.etcd.balancer.endpoint.PickPolicy;
+import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.failover.OptionValues;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The settings of a run, parsed from the command line. */
+final class SlowSettings {
+  static final String USAGE =
+      """
+      options:
+        --rounds=3             how often each row is measured
+        --seconds=2            how long reads count: before, during and after a fault, and with all endpoints
+        --warm-up-seconds=15   how long each client reads before anything counts
+        --rows=NAME,NAME       late-30, late-150, throttled, slow-peers, and for members at a distance
+                               linearizable, serializable; all by default. slow-peers needs root
+        --clients=NAME,NAME    Rondo, jetcd, IBM, Go; all by default
+        --policies=NAME,NAME   also Rondo with each of these pick policies, such as LEADER_FOR_WRITES
+      """;
+
+  private int rounds = 3;
+  private Duration window = Duration.ofSeconds(2);
+  private Duration warmUp = Duration.ofSeconds(15);
+  private Set<SlowRow> rows = EnumSet.allOf(SlowRow.class);
+  private List<String> clients = List.of("");
+  private List<String> policies = List.of();
+
+  private SlowSettings() {}
+
+  static SlowSettings parse(List<String> options) {
+    SlowSettings settings = new SlowSettings();
+    options.forEach(settings::set);
+    return settings;
+  }
+
+  private void set(String option) {
+    String[] nameAndValue = option.split("=", 2);
+    String name = nameAndValue[0];
+    String value = nameAndValue[nameAndValue.length - 1];
+    switch (name) {
+      case "--rounds" -> rounds = number(name, value);
+      case "--seconds" -> window = Duration.ofSeconds(number(name, value));
+      case "--warm-up-seconds" -> warmUp = Duration.ofSeconds(number(name, value));
+      case "--rows" -> rows = some(EnumSet.allOf(SlowRow.class), name, value);
+      case "--clients" -> clients = list(value);
+      case "--policies" -> policies = policies(value);
+      default -> throw new IllegalArgumentException("unknown option " + option + "\n" + USAGE);
+    }
+  }
+
+  private static List<String> policies(String value) {
+    List<String> known = Stream.of(PickPolicy.values()).map(PickPolicy::name).toList();
+    if (!known.containsAll(list(value))) {
+      throw new IllegalArgumentException(
+          "--policies must be of " + String.join(", ", known) + ", was " + value);
+    }
+    return list(value).stream().distinct().toList();
+  }
+
+  /** Returns the selected clients of {@code known}, with Rondo once more for each policy. */
+  List<Contestant> clients(List<Contestant> known) {
+    List<Contestant> all = new ArrayList<>();
+    for (Contestant client : known) {
+      all.add(client);
+      if (client.name().equals(Contestant.RONDO)) {
+        policies.forEach(policy -> all.add(client.withPolicy(policy)));
+      }
+    }
+    return OptionValues.clients(clients, all);
+  }
+
+  int rounds() {
+    return rounds;
+  }
+
+  /** Returns how long reads count in each part of a measurement. */
+  Duration window() {
+    return window;
+  }
+
+  Duration warmUp() {
+    return warmUp;
+  }
+
+  Set<SlowRow> rows() {
+    return rows;
+  }
+}
