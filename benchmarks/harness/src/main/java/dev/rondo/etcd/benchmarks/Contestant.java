@@ -108,6 +108,23 @@ public record Contestant(String name, Path program, List<String> arguments, bool
     return all;
   }
 
+  /**
+   * Returns {@code clients}, and Rondo from another checkout if the environment variable {@code
+   * RONDO_BEFORE} names one. Its benchmarks must have been built.
+   *
+   * @param mainClass as for {@link #built}
+   */
+  public static List<Contestant> withEarlierRondo(String mainClass, List<Contestant> clients)
+      throws IOException {
+    List<Contestant> all = new ArrayList<>(clients);
+    String checkout = System.getenv("RONDO_BEFORE");
+    if (checkout != null && !checkout.isEmpty()) {
+      all.add(
+          built(Path.of(checkout, "benchmarks"), RONDO + ", before", "rondo-and-stub", mainClass));
+    }
+    return all;
+  }
+
   /** Returns the command that starts the program. */
   List<String> command(List<String> jvmFlags) {
     List<String> command = new ArrayList<>();

@@ -42,7 +42,9 @@ public final class FailoverBenchmark {
       return;
     }
     try {
-      System.out.print(run(options, clients(Path.of(arguments[0]))));
+      List<Contestant> clients = clients(Path.of(arguments[0]));
+      System.out.print(
+          run(options, Contestant.withEarlierRondo("rondo.RondoUnderFaults", clients)));
     } catch (IllegalArgumentException | IllegalStateException e) {
       System.err.println(e.getMessage());
       System.exit(1);

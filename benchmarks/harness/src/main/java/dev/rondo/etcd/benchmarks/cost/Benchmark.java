@@ -28,7 +28,11 @@ public final class Benchmark {
       System.out.print(CostSettings.USAGE);
       return;
     }
-    System.out.print(run(options, server(folder), clients(folder)));
+    System.out.print(
+        run(
+            options,
+            server(folder),
+            Contestant.withEarlierRondo("rondo.RondoTarget", clients(folder))));
   }
 
   private static Contestant server(Path folder) throws IOException {
