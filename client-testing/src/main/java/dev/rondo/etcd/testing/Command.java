@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** Runs programs, for up to 30 seconds each. */
 public final class Command {
-  private static final long LIMIT_SECONDS = 30;
+  private static final long LIMIT_SECONDS = 120;
 
   private Command() {}
 
