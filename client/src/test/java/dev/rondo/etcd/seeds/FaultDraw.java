@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Draws the applications of a run, and its faults. */
 final class FaultDraw {
   private static final int MAX_FAULTS = 8;
+  private static final Duration THROTTLE_PERIOD = Duration.ofMillis(200);
 
   private final SeededRun run;
   private final EventLoop loop;
@@ -97,6 +98,11 @@ final class FaultDraw {
             () -> atMember("freeze", SimulatedMember::freeze),
             () -> atMember("isolate", SimulatedMember::isolate),
             () -> atMember("lag", member -> member.lag(loop.millis(10, 3_000))),
+            () -> atMember("late", member -> member.delayClients(loop.millis(2, 300))),
+            () -> atMember("far from peers", member -> member.delayPeers(loop.millis(2, 300))),
+            () ->
+                atMember(
+                    "throttle", member -> member.throttle(loop.millis(10, 150), THROTTLE_PERIOD)),
             () -> atLinks("cut", NetworkLink::cut),
             () -> atLinks("block", NetworkLink::block),
             () -> atLinks("disturb", link -> link.disturb(loop.oneOf(List.of(0.02, 0.2)))),

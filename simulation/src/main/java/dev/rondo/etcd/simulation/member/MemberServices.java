@@ -39,14 +39,21 @@ import java.util.function.Supplier;
 final class MemberServices {
   private final SimulatedMember member;
   private final StoreCopy copy;
+  private final Lane lane;
   private final WatchHub hub;
   private final List<CallReply> requiringLeader = new ArrayList<>(); // streams
   private final Set<Watches> watchStreams = new LinkedHashSet<>();
+  private int renewals;
 
   MemberServices(SimulatedMember member, StoreCopy copy, Lane lane) {
     this.member = member;
     this.copy = copy;
+    this.lane = lane;
     this.hub = new WatchHub(copy.store, lane, lane, copy.headers::at, WatchSettings.DEFAULT);
+  }
+
+  int renewals() {
+    return renewals;
   }
 
   List<String> watchedKeys() {
@@ -60,7 +67,7 @@ final class MemberServices {
 
   CallReceiver open(MethodDescriptor<?, ?> method, boolean requiresLeader, CallReply reply) {
     if (method.getType().clientSendsOneMessage()) {
-      return request -> serve(request, reply);
+      return request -> member.load().admit(request, lane, () -> serve(request, reply));
     }
     if (requiresLeader) {
       requiringLeader.add(reply);
@@ -187,6 +194,7 @@ final class MemberServices {
 
     @Override
     public void receive(MessageLite request) {
+      renewals++;
       ids.add(((LeaseKeepAliveRequest) request).getID());
       if (ids.size() == 1) {
         next();

@@ -34,9 +34,11 @@ public final class SimulatedMember {
     final CallReply reply;
     final Runnable read;
     final boolean outlastsLeader;
+    final long earliestIndex; // the time at which it may have one
     int index = Integer.MAX_VALUE;
 
-    PendingRead(CallReply reply, Runnable read, boolean outlastsLeader) {
+    PendingRead(CallReply reply, Runnable read, boolean outlastsLeader, long earliestIndex) {
+      this.earliestIndex = earliestIndex;
       this.reply = reply;
       this.read = read;
       this.outlastsLeader = outlastsLeader;
@@ -48,11 +50,15 @@ public final class SimulatedMember {
   private final int id;
   private final String version;
   private final List<PendingRead> reads = new ArrayList<>();
+  private final MemberLoad load;
   private final Set<Runnable> onKill = new LinkedHashSet<>();
 
   private Life life = Life.RUNNING;
   private boolean isIsolated;
   private Duration lag = Duration.ZERO;
+  private Duration clientDelay = Duration.ZERO;
+  private Duration peerDelay = Duration.ZERO;
+  private int throttles; // that have begun or ended; an earlier one has no effect
   private Lane lane;
   private StoreCopy copy;
   private MemberServices services;
@@ -67,6 +73,7 @@ public final class SimulatedMember {
     this.consensus = consensus;
     this.id = id;
     this.version = version;
+    this.load = new MemberLoad(loop);
     loseData();
   }
 
@@ -109,6 +116,48 @@ public final class SimulatedMember {
     lag = time;
   }
 
+  /** Has this member answer its clients this much later. */
+  public void delayClients(Duration time) {
+    loop.note(this, "answers clients late by", time);
+    clientDelay = time;
+  }
+
+  public Duration clientDelay() {
+    return clientDelay;
+  }
+
+  /** Has this member wait this much longer for the leader's confirmation of a read. */
+  public void delayPeers(Duration time) {
+    loop.note(this, "hears its peers late by", time);
+    peerDelay = time;
+  }
+
+  /** Lets the process run for only {@code running} of every {@code period}. It stops first. */
+  public void throttle(Duration running, Duration period) {
+    throttle(new Lane(loop, this + " throttle", () -> false), ++throttles, running, period);
+  }
+
+  private void throttle(Lane clock, int number, Duration running, Duration period) {
+    if (number != throttles) {
+      return;
+    }
+    freeze();
+    clock.after(
+        period.minus(running),
+        () -> {
+          if (number == throttles && isFrozen()) {
+            life = Life.RUNNING;
+            loop.wake();
+          }
+        });
+    clock.after(period, () -> throttle(clock, number, running, period));
+  }
+
+  /** Returns the reads and probes that clients have sent here. */
+  public MemberLoad load() {
+    return load;
+  }
+
   /** Ends all faults of this member. */
   public void heal() {
     loop.note(this, "is healed");
@@ -118,6 +167,9 @@ public final class SimulatedMember {
     life = Life.RUNNING;
     isIsolated = false;
     lag = Duration.ZERO;
+    clientDelay = Duration.ZERO;
+    peerDelay = Duration.ZERO;
+    throttles++;
     loop.wake();
   }
 
@@ -153,6 +205,11 @@ public final class SimulatedMember {
   /** Returns the first key of each watch that clients have at this member. */
   public List<String> watchedKeys() {
     return isDead() ? List.of() : services.watchedKeys();
+  }
+
+  /** Returns how many renewals of leases clients have sent here since the last start. */
+  public int renewals() {
+    return services.renewals();
   }
 
   /** Returns the actions that run when this member is killed, for connections to add theirs. */
@@ -261,16 +318,18 @@ public final class SimulatedMember {
    * @param outlastsLeader whether it goes on waiting when the leader changes
    */
   void confirm(CallReply reply, boolean outlastsLeader, Runnable read) {
-    reads.add(new PendingRead(reply, read, outlastsLeader));
+    reads.add(new PendingRead(reply, read, outlastsLeader, loop.now() + peerDelay.toNanos()));
     timeOut(reply);
-    lane.after(loop.millis(0.2, 2), this::askLeader);
+    lane.after(peerDelay.plus(loop.millis(0.2, 2)), this::askLeader);
   }
 
   private void askLeader() {
     if (!reads.isEmpty()
         && consensus.isInQuorum(this)
         && consensus.leader().equals(Optional.ofNullable(leader))) {
-      reads.forEach(read -> read.index = Math.min(read.index, consensus.log().size()));
+      reads.stream()
+          .filter(read -> read.earliestIndex <= loop.now())
+          .forEach(read -> read.index = Math.min(read.index, consensus.log().size()));
       finishReads();
     }
   }

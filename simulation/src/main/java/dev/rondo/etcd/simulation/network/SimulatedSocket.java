@@ -142,7 +142,8 @@ final class SimulatedSocket extends HandlerRegistry {
       }
     }
     if (!isCut) {
-      direction.send(latency, arrival);
+      direction.send(
+          direction == toClient ? latency.plus(link.member.clientDelay()) : latency, arrival);
     }
   }
 
