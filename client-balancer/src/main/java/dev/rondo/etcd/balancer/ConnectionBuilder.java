@@ -48,7 +48,7 @@ public final class ConnectionBuilder<T> {
   private int maxResponseBytes = Integer.MAX_VALUE;
   private ConnectionListener listener = event -> {};
   private @Nullable Executor executor;
-  private PickPolicy policy = PickPolicy.LEADER_FOR_WRITES;
+  private PickPolicy policy = PickPolicy.QUICKEST;
   private LivenessSettings liveness = LivenessSettings.DEFAULT;
   private GrpcTuning tuning = GrpcTuning.builder().build();
   private @Nullable UserCredentials userCredentials;
@@ -378,8 +378,7 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Sets how calls are distributed over the endpoints. The default is {@link
-   * PickPolicy#LEADER_FOR_WRITES}.
+   * Sets how calls are distributed over the endpoints. The default is {@link PickPolicy#QUICKEST}.
    */
   public ConnectionBuilder<T> policy(PickPolicy policy) {
     this.policy = policy;

@@ -73,6 +73,23 @@ class FailoverTimingTest {
   }
 
   @Test
+  void aSlowStartDoesNotMakeAMemberLookDistantForEver() {
+    cluster.members().forEach(member -> member.delayClients(ofMillis(200)));
+    KvClient late = KvClient.over(cluster.connect());
+    cluster.advance(ofSeconds(2));
+    cluster.members().forEach(SimulatedMember::heal);
+    for (int i = 0; i < 20; i++) { // too few to afford a copy
+      late.get("key");
+      cluster.advance(ofMillis(100));
+    }
+
+    cluster.followers().get(0).freeze();
+    Duration took = cluster.time(() -> List.of("a", "b", "c").forEach(late::get));
+
+    assertThat(took).isBetween(ofMillis(100), ofMillis(300));
+  }
+
+  @Test
   void aMemberThatIsIsolatedFromItsPeersIsNotDropped() {
     cluster.followers().get(0).isolate();
 

@@ -2,8 +2,10 @@ package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.channel.EndpointChannel;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.Rpc;
@@ -81,9 +83,49 @@ final class AttemptSender<Q, R> {
     if (isGivenUp()) { // the caller may have been told that nothing was sent
       attempt.withdraw();
     }
-    CallOptions options = attempt.addTo(GrpcCalls.OPTIONS.withDeadline(deadline));
-    ClientCall<Q, R> call = calls.context().channel().newCall(rpc.method(), options);
+    ClientCall<Q, R> call = newCall(attempt);
     current = call;
+    start(call, attempt, token, mayHedge() ? hedged(attempt, token, callback) : callback);
+    if (isGivenUp()) {
+      // between two attempts, cancel() had nothing to cancel
+      call.cancel("the caller gave up", null);
+    }
+  }
+
+  private boolean mayHedge() {
+    EndpointChannel channel = calls.context().channel();
+    return rpc.kind() == Rpc.Idempotency.READ
+        && calls.pinned() == null
+        && channel.settings().policy() == PickPolicy.QUICKEST
+        && channel.endpoints().size() > 1;
+  }
+
+  private HedgedRead<R> hedged(
+      CallAttempt attempt, @Nullable Token token, AttemptCallback<R> callback) {
+    HedgedRead<R> read = new HedgedRead<>(this, token, callback);
+    attempt.setHedge(read);
+    return read;
+  }
+
+  /** Sends a copy of the read in flight to another endpoint. It does not count as an attempt. */
+  ClientCall<Q, R> sendCopy(Endpoint late, @Nullable Token token, AttemptCallback<R> callback) {
+    var anywhereElse = new PickRequest(requiredMember(), attempts, Set.of(late), null, true);
+    CallAttempt copy = new CallAttempt(anywhereElse, CallAttempt.Kind.READ);
+    ClientCall<Q, R> call = newCall(copy);
+    start(call, copy, token, callback);
+    return call;
+  }
+
+  private ClientCall<Q, R> newCall(CallAttempt attempt) {
+    CallOptions options = attempt.addTo(GrpcCalls.OPTIONS.withDeadline(deadline));
+    return calls.context().channel().newCall(rpc.method(), options);
+  }
+
+  private void start(
+      ClientCall<Q, R> call,
+      CallAttempt attempt,
+      @Nullable Token token,
+      AttemptCallback<R> callback) {
     // A stream of requests stays open until the response: etcd's grpc-proxy drops the responses of
     // one that has ended.
     boolean isStream = !rpc.method().getType().clientSendsOneMessage();
@@ -94,10 +136,6 @@ final class AttemptSender<Q, R> {
     call.sendMessage(request);
     if (!isStream) {
       call.halfClose();
-    }
-    if (isGivenUp()) {
-      // between two attempts, cancel() had nothing to cancel
-      call.cancel("the caller gave up", null);
     }
   }
 
@@ -135,7 +173,8 @@ final class AttemptSender<Q, R> {
     ended(failure, isRead ? WriteOutcome.NOT_APPLIED : failure.outcome(examined()));
   }
 
-  private Object examined() {
+  /** Returns the request in its class of {@code client-wire}. */
+  Object examined() {
     return rpc.inWireClass().apply(request);
   }
 
@@ -143,7 +182,8 @@ final class AttemptSender<Q, R> {
   private AttemptFailure counted(AttemptFailure failure, CallAttempt attempt) {
     DropInSettings dropIn = calls.dropIn();
     boolean isUnsent = failure.isUnprocessed() && failure.endpoint() != null;
-    if (dropIn != null && attempt.evictionReason() == null && !isUnsent) {
+    boolean isCopy = attempt != currentAttempt;
+    if (dropIn != null && attempt.evictionReason() == null && !isUnsent && !isCopy) {
       Predicate<Code> limit =
           Objects.requireNonNullElseGet(
               retryLimit, () -> dropIn.retryLimit().apply(calls.scheduler()));

@@ -4,8 +4,9 @@
  *
  * <p>Start with {@link dev.rondo.etcd.balancer.call.UnaryCall}, the future of the caller. {@code
  * AttemptSender} makes its attempts, {@code AuthenticatedSender} adds the token, {@code
- * RetrySequence} orders the retries, and {@code FailedAttempts} adds up their outcomes. {@link
- * dev.rondo.etcd.balancer.call.RetryRules} decides whether an attempt is retried.
+ * RetrySequence} orders the retries, and {@code FailedAttempts} adds up their outcomes. {@code
+ * HedgedRead} sends a late read to a second member. {@link dev.rondo.etcd.balancer.call.RetryRules}
+ * decides whether an attempt is retried.
  *
  * <ul>
  *   <li>Why was a call retried, or not? {@code RetryRules}, {@code Code.category}, {@code

@@ -8,10 +8,13 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.liveness.ContextTimers;
 import dev.rondo.etcd.balancer.pick.EndpointPicker;
 import dev.rondo.etcd.balancer.pick.PickStrategy;
 import dev.rondo.etcd.balancer.pick.PickTargets;
+import dev.rondo.etcd.balancer.probe.LatencyActions;
+import dev.rondo.etcd.balancer.probe.LatencyMonitor;
 import dev.rondo.etcd.balancer.probe.LivenessActions;
 import dev.rondo.etcd.balancer.probe.LivenessMonitor;
 import dev.rondo.etcd.balancer.probe.MemberProbes;
@@ -48,6 +51,7 @@ final class EndpointBalancer extends LoadBalancer {
   private final MonitoredContext synchronization;
   private final ContextTimers timers;
   private final LivenessMonitor livenessMonitor;
+  private final LatencyMonitor latencyMonitor;
   private final BalancerContext context;
   private final LeaderProber leaderProber;
   private final Map<RequiredMember, PickStrategy> strategies = new EnumMap<>(RequiredMember.class);
@@ -58,9 +62,9 @@ final class EndpointBalancer extends LoadBalancer {
 
   private final AtomicBoolean isPickDue = new AtomicBoolean();
   private volatile boolean isShutDown;
+  private volatile @Nullable PickTargets published;
 
   // the following fields are only used in the synchronization context
-  private @Nullable PickTargets published;
   private Map<Endpoint, Status> publishedFailures = Map.of();
   private boolean isReplacing;
   private final Queue<EndpointConnector> toReplace = new ArrayDeque<>();
@@ -88,8 +92,9 @@ final class EndpointBalancer extends LoadBalancer {
     DropInSettings dropIn = channel.settings().dropIn();
     Duration usual = LivenessMonitor.KEEP_WARM_INTERVAL;
     Duration keepWarm = dropIn == null ? usual : Collections.min(List.of(usual, dropIn.keepWarm()));
-    livenessMonitor =
-        new LivenessMonitor(timers, channel.settings().liveness(), keepWarm, new Liveness());
+    MonitorActions actions = new MonitorActions();
+    livenessMonitor = new LivenessMonitor(timers, channel.settings().liveness(), keepWarm, actions);
+    latencyMonitor = new LatencyMonitor(timers, actions);
     ClusterAdmission admission =
         new ClusterAdmission(
             cluster, timers, channel.allowsNewCluster(), dropIn != null, this::clusterChanged);
@@ -113,7 +118,7 @@ final class EndpointBalancer extends LoadBalancer {
   private static PickStrategy strategy(PickPolicy policy, Scheduler scheduler) {
     return switch (policy) {
       case LEAST_BUSY -> PickStrategy.leastBusyOfTwo(scheduler);
-      case ROUND_ROBIN, LEADER_FIRST, LEADER_FOR_WRITES ->
+      case ROUND_ROBIN, LEADER_FIRST, LEADER_FOR_WRITES, QUICKEST ->
           PickStrategy.roundRobin(); // see pickTargets for the leader
     };
   }
@@ -175,6 +180,9 @@ final class EndpointBalancer extends LoadBalancer {
     List<EndpointConnector> connected =
         connectors.values().stream().filter(EndpointConnector::isConnected).toList();
     List<EndpointConnector> voters = connected.stream().filter(EndpointConnector::isVoter).toList();
+    if (channel.settings().policy() == PickPolicy.QUICKEST && !isShutDown) {
+      latencyMonitor.update(connections(connected), connections(voters));
+    }
     PickTargets targets = pickTargets(connected, voters);
     leaderProber.update(
         targets.leader().isEmpty() && !targets.voters().isEmpty()); // then calls wait for a leader
@@ -247,21 +255,30 @@ final class EndpointBalancer extends LoadBalancer {
     List<EndpointConnection> all = trusted(connected);
     // if there are only learners, use them: they refuse the calls with a clear error
     List<EndpointConnection> voting = voters.isEmpty() ? all : trusted(voters);
-    List<EndpointConnection> leader =
-        voters.isEmpty() ? all : trusted(leaderTracker.leaderTargets(voters));
+    List<EndpointConnection> leader = voters.isEmpty() ? all : forWrites(voters);
     return switch (channel.settings().policy()) {
       case ROUND_ROBIN, LEAST_BUSY -> new PickTargets(voting, voting, voting, all);
-      case LEADER_FOR_WRITES -> new PickTargets(leader, voting, voting, all);
+      case LEADER_FOR_WRITES, QUICKEST -> new PickTargets(leader, voting, voting, all);
       case LEADER_FIRST -> new PickTargets(leader, leader, voting, all);
     };
   }
 
+  /** A leader that may have lost its peers gets no writes, because each would wait for 7 s. */
+  private List<EndpointConnection> forWrites(List<EndpointConnector> voters) {
+    List<EndpointConnector> targets = leaderTracker.leaderTargets(voters);
+    boolean isLeaderAlone = targets.size() == 1 && voters.size() > 1;
+    return isLeaderAlone && targets.get(0).connection().isQuorumSuspect()
+        ? List.of()
+        : trusted(targets);
+  }
+
   /** Returns the connections without suspect ones, whose calls wait or go elsewhere. */
   private static List<EndpointConnection> trusted(List<EndpointConnector> connected) {
-    return connected.stream()
-        .map(EndpointConnector::connection)
-        .filter(connection -> !connection.isSuspect())
-        .toList();
+    return connections(connected).stream().filter(connection -> !connection.isSuspect()).toList();
+  }
+
+  private static List<EndpointConnection> connections(List<EndpointConnector> connected) {
+    return connected.stream().map(EndpointConnector::connection).toList();
   }
 
   private Map<Endpoint, Status> failures() {
@@ -285,7 +302,8 @@ final class EndpointBalancer extends LoadBalancer {
     boolean wasTermKnown = leaderTracker.term() != 0;
     if (leaderTracker.reportReceived(report)) {
       if (wasTermKnown) {
-        livenessMonitor.leaderChanged(); // before publish() lets waiting writes start
+        // before publish() lets waiting writes start
+        livenessMonitor.leaderChanged(report.leaderId() != 0);
       }
       if (report.leaderId() != 0) {
         channel
@@ -379,7 +397,16 @@ final class EndpointBalancer extends LoadBalancer {
         connection == null ? 0 : connection.inFlight(),
         said.filter(report -> report.memberId() != 0).map(report -> MemberId.of(report.memberId())),
         said.map(MemberReport::isLearner).orElse(false),
-        said.map(report -> leader != 0 && report.memberId() == leader).orElse(false));
+        said.map(report -> leader != 0 && report.memberId() == leader).orElse(false),
+        connection == null ? Optional.empty() : connection.slowBy());
+  }
+
+  /** Returns the endpoint that gets all writes, although there are others. Called on any thread. */
+  Optional<Endpoint> leader() {
+    PickTargets targets = published;
+    return targets != null && targets.leader().size() == 1 && targets.voters().size() > 1
+        ? Optional.of(targets.leader().get(0).endpoint())
+        : Optional.empty();
   }
 
   /** Returns whether no connected member sees a leader. Called on any thread. */
@@ -422,13 +449,27 @@ final class EndpointBalancer extends LoadBalancer {
     isShutDown = true; // first, because the rest may fail without memory
     connectors.values().forEach(EndpointConnector::close);
     livenessMonitor.stop();
+    latencyMonitor.stop();
     leaderProber.stop();
     context.admission().stop();
     onOver.run();
   }
 
-  /** Does what the liveness monitor requires. */
-  private final class Liveness implements LivenessActions {
+  /** Does what the monitors require. */
+  private final class MonitorActions implements LivenessActions, LatencyActions {
+    @Override
+    public void measure(EndpointConnection connection, ReadPath path) {
+      switch (path) {
+        case LOCAL -> context.probes().roundTrip(connection, LeaderProber.TIMEOUT);
+        case QUORUM -> probeQuorum(connection);
+      }
+    }
+
+    @Override
+    public void announce(ConnectionEvent event) {
+      channel.listener().onEvent(event);
+    }
+
     @Override
     public void probe(EndpointConnection connection) {
       EndpointConnector connector = connectors.get(connection.endpoint());

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
 import dev.rondo.etcd.balancer.liveness.ContextTimers;
 import dev.rondo.etcd.balancer.probe.MemberProbes;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaderProber {
   private static final Duration RELAXED_INTERVAL = Duration.ofSeconds(1);
   private static final Duration URGENT_INTERVAL = Duration.ofMillis(50);
-  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final ContextTimers timers;
   private final MemberProbes probes;
@@ -97,13 +98,15 @@ final class LeaderProber {
     probes.quorum(
         connection,
         TIMEOUT,
-        isThere ->
+        result ->
             timers
                 .context()
                 .execute(
                     () -> {
-                      connection.quorum().probeCompleted(isThere);
-                      if (isThere && wasMissing && term == leaderTracker.term()) {
+                      connection.quorum().probeCompleted(result);
+                      if (result == ProbeResult.ANSWERED
+                          && wasMissing
+                          && term == leaderTracker.term()) {
                         leaderTracker.quorumConfirmed();
                         onFound.run();
                       }

@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.endpoint;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.MemberId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,6 +20,19 @@ public interface ConnectionEvent {
    * @param failure the reason
    */
   record Disconnected(Endpoint endpoint, EndpointFailure failure) implements ConnectionEvent {}
+
+  /**
+   * A member answers so much later than others that reads avoid it; see {@link
+   * PickPolicy#QUICKEST}. It stays slow until {@link NoLongerSlow}, or until its connection ends.
+   *
+   * @param endpoint the endpoint of the member
+   * @param by how much longer than the quickest member it takes; {@link EndpointStatus#slowBy} has
+   *     later measurements
+   */
+  record Slow(Endpoint endpoint, Duration by) implements ConnectionEvent {}
+
+  /** A member that was {@link Slow} gets its share of the reads again. */
+  record NoLongerSlow(Endpoint endpoint) implements ConnectionEvent {}
 
   /**
    * A call or a stream failed on an endpoint, and moves to another one.

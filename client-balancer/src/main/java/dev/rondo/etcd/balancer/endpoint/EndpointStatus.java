@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.endpoint;
 
 import dev.rondo.etcd.api.MemberId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -19,6 +20,8 @@ import java.util.Optional;
  * @param isLeader whether that member is the leader, according to the latest reports of all
  *     members. Members are probed when they are connected, when another one is disconnected, and
  *     when a response shows a new term.
+ * @param slowBy how much longer than the quickest member this one takes, if reads avoid it for that
+ *     reason. Only {@link PickPolicy#QUICKEST} measures that.
  */
 public record EndpointStatus(
     Endpoint endpoint,
@@ -28,7 +31,30 @@ public record EndpointStatus(
     int inFlight,
     Optional<MemberId> member,
     boolean isLearner,
-    boolean isLeader) {
+    boolean isLeader,
+    Optional<Duration> slowBy) {
+  /** Creates the status of an endpoint that is not slow. */
+  public EndpointStatus(
+      Endpoint endpoint,
+      State state,
+      Instant since,
+      Optional<EndpointFailure> lastFailure,
+      int inFlight,
+      Optional<MemberId> member,
+      boolean isLearner,
+      boolean isLeader) {
+    this(
+        endpoint,
+        state,
+        since,
+        lastFailure,
+        inFlight,
+        member,
+        isLearner,
+        isLeader,
+        Optional.empty());
+  }
+
   /** The state of the connection to an endpoint. */
   public enum State {
     /** The endpoint can receive requests. */

@@ -34,5 +34,15 @@ public enum PickPolicy {
    * As {@link #LEADER_FOR_WRITES}, but linearizable reads go to the leader as well. All load is on
    * one member then, but a read needs no other one.
    */
-  LEADER_FIRST
+  LEADER_FIRST,
+
+  /**
+   * As {@link #LEADER_FOR_WRITES}, but reads and new watches go round robin to those members only
+   * that are about as quick as the quickest. A distant member counts as slow. Probes measure a slow
+   * member, and it is back in turn soon after it recovers.
+   *
+   * <p>A read that is late by the measure of recent reads is also sent to a second member, and the
+   * first response wins. A budget limits these copies to one for every 25 reads.
+   */
+  QUICKEST
 }

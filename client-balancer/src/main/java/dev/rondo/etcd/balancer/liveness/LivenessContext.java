@@ -4,5 +4,6 @@ package dev.rondo.etcd.balancer.liveness;
 public record LivenessContext(
     LivenessSettings limits,
     TickClock clock,
-    SlowReadThreshold slowReads,
+    SlowCallThreshold slowReads,
+    SlowCallThreshold slowWrites,
     RequestThroughput throughput) {}

@@ -19,6 +19,7 @@ public final class PendingWrite {
   private final int level;
   private boolean mayBeLost;
   private int probeDueAt = -1; // earlier probes do not count; -1 until the write is overdue
+  private int electedAt = -1; // the tick in which a later term first had a leader; -1 before
   private boolean wasOvertaken;
   private volatile boolean isLost;
 
@@ -53,6 +54,18 @@ public final class PendingWrite {
 
   public void leaderChanged() {
     mayBeLost = true;
+  }
+
+  /** Records that a later term has a leader. */
+  public void leaderElected(int now) {
+    if (electedAt < 0) {
+      electedAt = now;
+    }
+  }
+
+  /** Returns the ticks since a later term has had a leader; -1 if there is none. */
+  public int ticksSinceElection(int now) {
+    return electedAt < 0 ? -1 : now - electedAt;
   }
 
   /** Returns whether probes should decide about a write that has waited for {@code age} ticks. */

@@ -1,16 +1,22 @@
 package dev.rondo.etcd.balancer.liveness;
 
+import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
+import java.time.Duration;
+
 /**
  * When the member of one connection has last shown that it has a quorum. Used in gRPC's
  * synchronization context, except for {@link #confirm}.
  */
 public final class QuorumState {
+  private static final int PROBE_TICKS = LivenessSettings.ticks(Duration.ofMillis(100));
+
   private final TickClock clock;
   private volatile int confirmedAt = -1;
   private int probedSince = -1; // the tick of the first probe after confirmedAt
   private int probeStart; // the tick in which the latest probe began
   private int successfulProbeStart = -1;
   private boolean isProbeInFlight;
+  private int doubtedAt = -1; // -1 while there is no doubt
 
   public QuorumState(TickClock clock) {
     this.clock = clock;
@@ -29,19 +35,44 @@ public final class QuorumState {
     return may;
   }
 
-  public void probeCompleted(boolean hasQuorum) {
+  /** Records the end of a probe. A refusal ends a doubt too: the member will refuse writes. */
+  public void probeCompleted(ProbeResult result) {
     isProbeInFlight = false;
-    if (hasQuorum) {
+    if (result != ProbeResult.TIMED_OUT) {
+      doubtedAt = -1;
+    }
+    if (result == ProbeResult.ANSWERED) {
       successfulProbeStart = probeStart;
       confirm();
     }
   }
 
+  /** Records a call that needed a quorum. Called for each, so it avoids volatile writes. */
   public void confirm() {
-    confirmedAt = clock.now();
+    int now = clock.now();
+    if (confirmedAt != now) {
+      confirmedAt = now;
+    }
   }
 
-  /** Returns the tick in which a read or a probe last confirmed a quorum; -1 for none. */
+  /** Records that a write is overdue, so that the member may have lost its quorum unawares. */
+  public void doubt() {
+    if (!isInDoubt()) {
+      doubtedAt = clock.now();
+    }
+  }
+
+  /** Returns whether the member has neither confirmed nor denied a quorum since {@link #doubt}. */
+  public boolean isInDoubt() {
+    return doubtedAt > confirmedAt;
+  }
+
+  /** Returns whether the doubt has outlasted the time in which a probe is usually answered. */
+  public boolean isUnconfirmed() {
+    return isInDoubt() && clock.now() - doubtedAt >= PROBE_TICKS;
+  }
+
+  /** Returns the tick in which a call or a probe last confirmed a quorum; -1 for none. */
   public int confirmedAt() {
     return confirmedAt;
   }

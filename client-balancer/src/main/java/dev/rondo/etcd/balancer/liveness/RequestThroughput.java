@@ -12,7 +12,7 @@ public final class RequestThroughput {
   /**
    * Smaller requests fit into network buffers, so their timing says nothing about the throughput.
    */
-  private static final int LARGE = 64 * 1024;
+  public static final int LARGE = 64 * 1024;
 
   /** The initial estimate: 1 Mbit/s. */
   private static final double INITIAL_RATE = 125_000 * LivenessSettings.TICK.toMillis() / 1e3;

@@ -1,5 +1,5 @@
 /**
- * When a member counts as unresponsive, a read as slow and a write as lost. These classes weigh
+ * When a member counts as unresponsive, a call as stuck and a write as lost. These classes weigh
  * evidence, and do no I/O. Not for users.
  *
  * <p>{@code LivenessState} decides about a connection, within the limits of {@code

@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.pick;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.MemberProbe;
@@ -98,15 +99,25 @@ public final class EndpointPicker extends SubchannelPicker {
   private EndpointConnection choose(CallAttempt attempt, List<EndpointConnection> connections) {
     PickRequest request = attempt.request();
     if (request.previousAttempts() == 0 && request.avoided().isEmpty()) {
-      List<EndpointConnection> suitable = withFreeStream(connections, attempt);
+      List<EndpointConnection> suitable = inTurn(withFreeStream(connections, attempt), request);
       return suitable.size() == 1
           ? suitable.get(0)
           : strategy(request.requiredMember()).choose(suitable);
     }
     List<EndpointConnection> others =
         prefer(connections, connection -> !request.avoided().contains(connection.endpoint()));
-    List<EndpointConnection> suitable = withFreeStream(others, attempt);
+    List<EndpointConnection> suitable = inTurn(withFreeStream(others, attempt), request);
     return suitable.get(scheduler.random().nextInt(suitable.size()));
+  }
+
+  /** Returns the connections without slow members, unless all are slow. */
+  private static List<EndpointConnection> inTurn(
+      List<EndpointConnection> connections, PickRequest request) {
+    if (connections.size() == 1) {
+      return connections; // as for most writes
+    }
+    ReadPath path = request.requiredMember().path();
+    return prefer(connections, connection -> !connection.latency(path).isSlow());
   }
 
   /** Returns the connections where the attempt need not wait for a stream, or all if it has to. */

@@ -9,8 +9,8 @@
  *       see {@code docs/decisions/stream-limits.md}.
  *   <li>A new {@code PickPolicy} needs {@code EndpointBalancer.strategy}, which maps it to a
  *       strategy, and {@code pickTargets}, which says which endpoints take part. Retries go to a
- *       random endpoint. {@code EndpointConnection} knows the calls in flight; latency per endpoint
- *       is not measured. Tests: {@code SpreadTest}, {@code MemberIdentificationTest}.
+ *       random endpoint. {@code EndpointConnection} knows the calls in flight, and whether its
+ *       member is slow. Tests: {@code SpreadTest}, {@code MemberIdentificationTest}.
  * </ul>
  */
 @NullMarked

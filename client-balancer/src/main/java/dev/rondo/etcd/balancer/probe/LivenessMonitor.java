@@ -7,7 +7,7 @@ import dev.rondo.etcd.balancer.liveness.LivenessContext;
 import dev.rondo.etcd.balancer.liveness.LivenessSettings;
 import dev.rondo.etcd.balancer.liveness.LivenessState;
 import dev.rondo.etcd.balancer.liveness.RequestThroughput;
-import dev.rondo.etcd.balancer.liveness.SlowReadThreshold;
+import dev.rondo.etcd.balancer.liveness.SlowCallThreshold;
 import dev.rondo.etcd.balancer.liveness.TickClock;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
@@ -40,7 +40,7 @@ public final class LivenessMonitor {
   private final LivenessActions actions;
   private final Set<EndpointConnection> connections = new LinkedHashSet<>();
   private final LivenessContext context;
-  private final SlowReadMover slowReads;
+  private final IsolationDetector isolation;
   private final LostWriteDetector lostWrites;
   private @Nullable Timer warmTimer;
 
@@ -55,8 +55,13 @@ public final class LivenessMonitor {
     this.actions = actions;
     TickClock clock = new TickClock(timers, this::checkAll, this::isIdle);
     this.context =
-        new LivenessContext(limits, clock, new SlowReadThreshold(), new RequestThroughput());
-    this.slowReads = new SlowReadMover(context, connections, actions::probeQuorum);
+        new LivenessContext(
+            limits,
+            clock,
+            new SlowCallThreshold(),
+            new SlowCallThreshold(),
+            new RequestThroughput());
+    this.isolation = new IsolationDetector(context, connections, actions::probeQuorum);
     this.lostWrites = new LostWriteDetector(context, actions::probeQuorum);
   }
 
@@ -112,9 +117,13 @@ public final class LivenessMonitor {
     actions.probe(connection);
   }
 
-  /** Records that the writes in flight may have been lost with the previous leader. */
-  public void leaderChanged() {
-    connections.forEach(lostWrites::leaderChanged);
+  /**
+   * Records that the writes in flight may have been lost with the previous leader.
+   *
+   * @param hasLeader whether the next one is elected
+   */
+  public void leaderChanged(boolean hasLeader) {
+    connections.forEach(connection -> lostWrites.leaderChanged(connection, hasLeader));
   }
 
   /** Stops the ticks, because the channel is closed. */
@@ -154,7 +163,7 @@ public final class LivenessMonitor {
             connections.stream().filter(EndpointConnection::isFree).forEach(this::probe);
         case DISCONNECT -> unresponsive.add(connection);
       }
-      slowReads.check(connection, tick);
+      isolation.check(connection, tick);
       lostWrites.check(connection, tick);
     }
     updateSuspicion(tick);

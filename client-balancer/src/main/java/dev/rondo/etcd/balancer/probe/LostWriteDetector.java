@@ -27,11 +27,14 @@ final class LostWriteDetector {
     this.probeQuorum = probeQuorum;
   }
 
-  void leaderChanged(EndpointConnection connection) {
+  void leaderChanged(EndpointConnection connection, boolean hasLeader) {
     for (AttemptStream stream : connection.attempts()) {
       PendingWrite write = stream.attempt().write();
       if (write != null) {
         write.leaderChanged();
+        if (hasLeader) {
+          write.leaderElected(connection.now());
+        }
       }
     }
   }

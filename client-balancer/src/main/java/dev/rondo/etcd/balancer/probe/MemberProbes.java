@@ -5,6 +5,9 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.latency.ReadPath;
+import dev.rondo.etcd.balancer.latency.TimedProbe;
+import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.MemberProbe;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
@@ -25,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -156,14 +160,59 @@ public final class MemberProbes {
    * user without permission only after it has contacted the leader, so that refusal confirms the
    * quorum as well. Others do not: a learner, or a member that is starting, sends them by itself.
    */
-  public void quorum(EndpointConnection connection, Duration limit, Consumer<Boolean> then) {
-    send(
+  public void quorum(EndpointConnection connection, Duration limit, Consumer<ProbeResult> then) {
+    timed(connection, ReadPath.QUORUM, QUORUM_READ, EMPTY_READ, limit, answer -> true, then);
+  }
+
+  /**
+   * Measures the round trip to the member with a status request, or with its refusal without a
+   * login. A member that sees no leader counts as refusing: its data gets older and older.
+   */
+  public void roundTrip(EndpointConnection connection, Duration limit) {
+    timed(
         connection,
-        QUORUM_READ.method(),
-        EMPTY_READ,
-        QUORUM_READ.headers(),
+        ReadPath.LOCAL,
+        Rpcs.Maintenance.STATUS,
+        StatusRequest.getDefaultInstance(),
         limit,
-        (answer, status) -> then.accept(status.isOk() || AUTH_REFUSALS.contains(status.getCode())));
+        answer -> answer.getRaftTerm() == 0 || answer.getLeader() != 0,
+        result -> {});
+  }
+
+  /** Sends a probe, and records its time. Called in gRPC's synchronization context. */
+  private <Q, R> void timed(
+      EndpointConnection connection,
+      ReadPath path,
+      Rpc<Q, R> rpc,
+      Q request,
+      Duration limit,
+      Predicate<R> isServed,
+      Consumer<ProbeResult> then) {
+    TimedProbe probe = connection.latency(path).newProbe(scheduler.nanoTime());
+    scheduler.execute(
+        () -> {
+          probe.sent(scheduler.nanoTime());
+          sendNow(
+              connection,
+              rpc.method(),
+              request,
+              rpc.headers(),
+              limit,
+              (answer, status) -> {
+                ProbeResult result = result(answer != null && isServed.test(answer), status);
+                probe.ended(scheduler.nanoTime(), result);
+                then.accept(result);
+              });
+        });
+  }
+
+  private static ProbeResult result(boolean isServed, Status status) {
+    if (isServed || AUTH_REFUSALS.contains(status.getCode())) {
+      return ProbeResult.ANSWERED;
+    }
+    return status.getCode() == Status.Code.DEADLINE_EXCEEDED
+        ? ProbeResult.TIMED_OUT
+        : ProbeResult.REFUSED;
   }
 
   private <Q, R> void send(
@@ -173,15 +222,22 @@ public final class MemberProbes {
       Metadata headers,
       Duration limit,
       BiConsumer<@Nullable R, Status> then) {
-    Channel over = Objects.requireNonNull(channel);
-    scheduler.execute(
-        () -> {
-          if (scheduler.isClosed()) {
-            then.accept(null, Status.CANCELLED.withDescription("the client was closed"));
-          } else {
-            Deadline deadline = scheduler.deadline(limit.toNanos());
-            MemberProbe.send(over, connection, method, request, headers, deadline, then);
-          }
-        });
+    scheduler.execute(() -> sendNow(connection, method, request, headers, limit, then));
+  }
+
+  private <Q, R> void sendNow(
+      EndpointConnection connection,
+      MethodDescriptor<Q, R> method,
+      Q request,
+      Metadata headers,
+      Duration limit,
+      BiConsumer<@Nullable R, Status> then) {
+    if (scheduler.isClosed()) {
+      then.accept(null, Status.CANCELLED.withDescription("the client was closed"));
+    } else {
+      Deadline deadline = scheduler.deadline(limit.toNanos());
+      MemberProbe.send(
+          Objects.requireNonNull(channel), connection, method, request, headers, deadline, then);
+    }
   }
 }

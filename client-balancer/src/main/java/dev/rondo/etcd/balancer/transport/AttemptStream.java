@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.transport;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.latency.ReadPath;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -37,16 +38,19 @@ public final class AttemptStream extends ClientStreamTracer {
   private final EndpointConnection connection;
   private final int number;
   private final int start; // in ticks
+  private final long startNanos; // 0 without a hedge
   private volatile Progress progress = Progress.STARTED;
   private volatile int requestBytes; // 0 once the response begins
   private volatile int receivingSince = -1; // when the current message began to arrive; -1 for none
   private int evictions; // used in the synchronization context
+  private boolean isHedged; // likewise
 
   AttemptStream(CallAttempt attempt, EndpointConnection connection, int number) {
     this.attempt = attempt;
     this.connection = connection;
     this.number = number;
     this.start = connection.now();
+    this.startNanos = attempt.hedge() == null ? 0 : connection.nanoTime();
   }
 
   public CallAttempt attempt() {
@@ -88,6 +92,33 @@ public final class AttemptStream extends ClientStreamTracer {
     return kind() == CallAttempt.Kind.READ
         && attempt.request().pinned() == null
         && receivingTicks(now) < 0;
+  }
+
+  /** Returns whether this is a call that the leader has to commit. */
+  public boolean isWrite() {
+    return attempt.request().requiredMember() == RequiredMember.LEADER
+        && (kind() == CallAttempt.Kind.WRITE || kind() == CallAttempt.Kind.READ);
+  }
+
+  /** Returns whether this read may be copied, and has had no response since before this time. */
+  public boolean isReadWaitingSince(ReadPath path, long nanoTime) {
+    return attempt.hedge() != null
+        && nanoTime - startNanos >= 0
+        && progress != Progress.ANSWERED
+        && attempt.request().requiredMember().path() == path;
+  }
+
+  long startNanos() {
+    return startNanos;
+  }
+
+  /** Returns whether a copy was sent to another member. */
+  public boolean isHedged() {
+    return isHedged;
+  }
+
+  public void markHedged() {
+    isHedged = true;
   }
 
   /** Returns for how many ticks a message has been arriving; -1 for none. */

@@ -48,6 +48,7 @@ public final class CallAttempt {
   private final AtomicReference<Pick> pick = new AtomicReference<>(Pick.NEW);
   private @Nullable GuardedCall<?, ?> call; // set before the attempt starts
   private Runnable onEventLoopEnded = () -> {}; // set with the call
+  private @Nullable Hedge hedge; // set before the attempt starts
   private volatile @Nullable EndpointConnection streamSource;
   private volatile @Nullable AttemptStream stream; // the last one; null until a transport has it
   private volatile @Nullable Status evictionReason;
@@ -82,6 +83,16 @@ public final class CallAttempt {
   public void setCall(GuardedCall<?, ?> call, Runnable onEventLoopEnded) {
     this.call = call;
     this.onEventLoopEnded = onEventLoopEnded;
+  }
+
+  /** Makes this a read whose time is measured, and that may be copied. */
+  public void setHedge(Hedge given) {
+    hedge = given;
+  }
+
+  /** Returns how to copy this attempt; null if that is not allowed. */
+  public @Nullable Hedge hedge() {
+    return hedge;
   }
 
   /** Returns options that carry this attempt to the balancer. */

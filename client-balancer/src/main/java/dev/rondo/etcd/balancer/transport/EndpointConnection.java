@@ -1,10 +1,13 @@
 package dev.rondo.etcd.balancer.transport;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.latency.MemberLatency;
+import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.liveness.LivenessContext;
 import dev.rondo.etcd.balancer.liveness.LivenessSettings;
 import dev.rondo.etcd.balancer.liveness.LivenessState;
 import dev.rondo.etcd.balancer.liveness.QuorumState;
+import dev.rondo.etcd.balancer.liveness.RequestThroughput;
 import io.grpc.ClientStreamTracer;
 import io.grpc.LoadBalancer.PickResult;
 import io.grpc.LoadBalancer.Subchannel;
@@ -12,10 +15,13 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,19 +49,23 @@ public final class EndpointConnection {
       new AtomicInteger(); // the number of attempts that block the member
   private final LivenessState liveness;
   private final QuorumState quorum;
+  private final MemberLatency localLatency = new MemberLatency();
+  private final MemberLatency quorumLatency = new MemberLatency();
   private final Consumer<EndpointConnection> onUnresponsive;
   private final NettyView netty;
   private final EventLoopPulse pulse;
   private final Runnable onStreamFree;
   private volatile StreamPermits permits = new StreamPermits(Integer.MAX_VALUE);
+  private volatile @Nullable ReadObserver readObserver; // null unless reads are measured
   private volatile boolean hasReceivedData;
-  private volatile boolean isResponseDue; // to a message that a stream has sent
+  private volatile boolean isResponseDue; // although no call waits for it
 
   private volatile @Nullable Status end; // why the connection has ended; null before
   private volatile boolean isOpen = true; // until the subchannel is shut down
   private boolean isUnresponsive; // whether the end evicts all attempts, not only streams
   private boolean isReady;
   private boolean isSuspect;
+  private boolean isQuorumSuspect;
   private boolean isProbeInFlight;
 
   public EndpointConnection(
@@ -128,6 +138,21 @@ public final class EndpointConnection {
     return liveness;
   }
 
+  public MemberLatency latency(ReadPath path) {
+    return path == ReadPath.LOCAL ? localLatency : quorumLatency;
+  }
+
+  /** Returns by how much the member is slow, on the path where that is most. */
+  public Optional<Duration> slowBy() {
+    return Stream.of(localLatency, quorumLatency)
+        .flatMap(latency -> latency.slowBy().stream())
+        .max(Comparator.naturalOrder());
+  }
+
+  public void setReadObserver(ReadObserver observer) {
+    readObserver = observer;
+  }
+
   public EventLoopPulse pulse() {
     return pulse;
   }
@@ -164,9 +189,26 @@ public final class EndpointConnection {
     return false;
   }
 
+  /** Returns whether a large message has been on its way for more than a tick. */
+  public boolean isTransferring() {
+    int now = now();
+    for (AttemptStream attempt : attempts) {
+      boolean isSending =
+          attempt.kind() != CallAttempt.Kind.STREAM
+              && attempt.requestBytes() >= RequestThroughput.LARGE
+              && attempt.age(now) > 1;
+      if (isSending || attempt.receivingTicks(now) > 1) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns whether there is nothing to monitor. */
   public boolean isIdle() {
-    return attempts.isEmpty() && !(isReady && liveness.isProbing()) && !(isEnded() && isOpen);
+    boolean isAwaited =
+        liveness.isProbing() || isResponseDue || quorum.isInDoubt() || isQuorumSuspect;
+    return attempts.isEmpty() && !(isReady && isAwaited) && !(isEnded() && isOpen);
   }
 
   /** Returns whether a blocking request may keep the member from responding to others. */
@@ -179,11 +221,18 @@ public final class EndpointConnection {
     return isSuspect;
   }
 
-  /** Returns whether {@link #isSuspect} has changed since the last call. */
+  /** Returns whether the member lets a write and a quorum probe wait, so it may be isolated. */
+  public boolean isQuorumSuspect() {
+    return isQuorumSuspect;
+  }
+
+  /** Returns whether one of the two suspicions has changed since the last call. */
   public boolean updateSuspicion() {
-    boolean before = isSuspect;
+    boolean wasSuspect = isSuspect;
+    boolean wasQuorumSuspect = isQuorumSuspect;
     isSuspect = isReady && liveness.isSuspect();
-    return isSuspect != before;
+    isQuorumSuspect = isReady && quorum.isUnconfirmed();
+    return isSuspect != wasSuspect || isQuorumSuspect != wasQuorumSuspect;
   }
 
   /** Returns whether the member would respond to a probe if it were alive. */
@@ -200,6 +249,10 @@ public final class EndpointConnection {
       blocking.incrementAndGet();
     }
     context.clock().start();
+    ReadObserver observer = readObserver;
+    if (observer != null && attempt.hedge() != null) {
+      observer.readStarted();
+    }
     return stream;
   }
 
@@ -211,12 +264,34 @@ public final class EndpointConnection {
     if (permits.areLimited()) {
       releaseStream(attempt);
     }
-    if (status.isOk() && attempt.kind() == CallAttempt.Kind.READ) {
-      context.slowReads().readCompleted(stream.age(now()));
-      if (attempt.request().requiredMember() == RequiredMember.QUORUM) {
-        quorum.confirm();
-      }
+    if (status.isOk()) {
+      succeeded(stream);
     }
+  }
+
+  private void succeeded(AttemptStream stream) {
+    CallAttempt attempt = stream.attempt();
+    RequiredMember member = attempt.request().requiredMember();
+    if (attempt.kind() == CallAttempt.Kind.READ) {
+      context.slowReads().completed(stream.age(now()));
+    }
+    if (stream.isWrite()) {
+      context.slowWrites().completed(stream.age(now()));
+    }
+    if (stream.isWrite()
+        || (attempt.kind() == CallAttempt.Kind.READ && member == RequiredMember.QUORUM)) {
+      quorum.confirm();
+    }
+    ReadObserver observer = readObserver;
+    if (observer != null && attempt.hedge() != null) {
+      long nanos = nanoTime() - stream.startNanos();
+      latency(member.path()).readCompleted(nanos);
+      observer.readCompleted(member.path(), nanos);
+    }
+  }
+
+  long nanoTime() {
+    return context.clock().nanoTime();
   }
 
   /** Returns the current tick. */
@@ -242,6 +317,12 @@ public final class EndpointConnection {
   /** Records that a stream has sent a message. A response is due until data arrives. */
   public void expectResponse() {
     isResponseDue = true;
+  }
+
+  /** As {@link #expectResponse}, for a request that may not be among the attempts in flight. */
+  public void monitorResponse() {
+    expectResponse();
+    context.clock().start();
   }
 
   public boolean isResponseDue() {

@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
+import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
 import dev.rondo.etcd.balancer.liveness.ContextTimers;
 import dev.rondo.etcd.balancer.liveness.LivenessContext;
 import dev.rondo.etcd.balancer.liveness.LivenessSettings;
 import dev.rondo.etcd.balancer.liveness.PendingWrite;
 import dev.rondo.etcd.balancer.liveness.RequestThroughput;
-import dev.rondo.etcd.balancer.liveness.SlowReadThreshold;
+import dev.rondo.etcd.balancer.liveness.SlowCallThreshold;
 import dev.rondo.etcd.balancer.liveness.TickClock;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
@@ -45,7 +46,8 @@ class LostWriteDetectorTest {
                   synchronization, new ExecutorScheduler(time, time::nanoTime, () -> 0)),
               this::check,
               () -> false),
-          new SlowReadThreshold(),
+          new SlowCallThreshold(),
+          new SlowCallThreshold(),
           new RequestThroughput());
   private final EndpointConnection connection =
       new EndpointConnection(
@@ -69,7 +71,7 @@ class LostWriteDetectorTest {
 
   private void check(int tick) {
     if (tick == probeEnd) {
-      connection.quorum().probeCompleted(hasQuorum);
+      connection.quorum().probeCompleted(hasQuorum ? ProbeResult.ANSWERED : ProbeResult.REFUSED);
     }
     detector.check(connection, tick);
   }
@@ -143,7 +145,7 @@ class LostWriteDetectorTest {
   @Test
   void writesGetMoreTimeWhereCallsAreSlow() {
     for (int i = 0; i < 200; i++) {
-      context.slowReads().readCompleted(LivenessSettings.ticks(Duration.ofSeconds(1)));
+      context.slowReads().completed(LivenessSettings.ticks(Duration.ofSeconds(1)));
     }
 
     send(write);
@@ -171,12 +173,12 @@ class LostWriteDetectorTest {
   @Test
   void aPlainWriteIsLostOnlyIfTheLeaderChangesWhileItIsInFlight() {
     PendingWrite plain = PendingWrite.lostWithLeaderOnly(0);
-    detector.leaderChanged(connection);
+    detector.leaderChanged(connection, true);
     send(plain);
     assertThat(millisUntilLost(plain)).isEqualTo(NEVER);
     assertThat(probes).isZero();
 
-    detector.leaderChanged(connection);
+    detector.leaderChanged(connection, true);
 
     assertThat(millisUntilLost(plain)).isEqualTo(750);
   }

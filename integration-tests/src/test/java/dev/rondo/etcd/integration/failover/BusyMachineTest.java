@@ -1,13 +1,17 @@
 package dev.rondo.etcd.integration.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.BackgroundLoad;
+import dev.rondo.etcd.integration.FullRun;
 import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.Sleep;
@@ -21,7 +25,9 @@ import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +49,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class BusyMachineTest {
   private static final Duration LENGTH = Lengths.of(Duration.ofSeconds(8), Duration.ofSeconds(60));
   private static final int CALLERS = 8;
+  private static final int READS = 12_000;
   private static final Duration LEASE_TTL = Duration.ofSeconds(6);
 
   @Parameter EtcdBackend backend;
@@ -76,6 +83,31 @@ class BusyMachineTest {
       assertThat(events).noneMatch(ConnectionEvent.Disconnected.class::isInstance);
       assertThat(BackgroundLoad.failures(loadCalls, true)).isEmpty();
       assertThat(repeated).isLessThanOrEqualTo(loadCalls.size() / 100);
+    }
+  }
+
+  @Test
+  @FullRun
+  void equalMembersGetAThirdOfTheReadsEach() throws Exception {
+    try (EtcdCluster cluster = backend.cluster().members(3).start();
+        Connection connection = Connection.builder().endpoints(cluster.endpoints()).build()) {
+      await().until(() -> AllConnected.of(connection));
+      KvClient kv = KvClient.over(connection);
+      Map<MemberId, Integer> answered = new HashMap<>();
+      List<Process> others = takeAllProcessors(2);
+      try {
+        for (int i = 0; i < READS; i++) {
+          answered.merge(kv.get(KeyRange.key("a")).header().memberId(), 1, Integer::sum);
+        }
+      } finally {
+        end(others);
+      }
+
+      System.out.printf(
+          "[figure] %s, busy machine: reads by member %s%n", backend, answered.values());
+      assertThat(answered.values())
+          .hasSize(3)
+          .allSatisfy(reads -> assertThat(reads).isCloseTo(READS / 3, withinPercentage(5)));
     }
   }
 

@@ -1,25 +1,33 @@
 package dev.rondo.etcd.integration.failover;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.integration.AllConnected;
+import dev.rondo.etcd.integration.Sleep;
+import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.Timed;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -79,6 +87,33 @@ class IsolationTest {
                           new ConnectionEvent.Rotated("put", endpoint, Code.NO_LEADER)));
       Timed.check(
           () -> assertThat(events).noneMatch(ConnectionEvent.Disconnected.class::isInstance));
+    }
+  }
+
+  @Test
+  void aLeaderWithoutPeersGetsNoNewWritesAndThoseThatItHasEndEarly() {
+    try (EtcdCluster cluster = backend.cluster().members(3).partitionable().start();
+        Connection connection = Connection.builder().endpoints(cluster.endpoints()).build()) {
+      AsyncKvClient kv = KvClient.over(connection).async();
+      await().until(() -> AllConnected.of(connection));
+      EtcdMember leader = cluster.awaitLeader();
+      await().until(() -> connection.endpoints().stream().anyMatch(EndpointStatus::isLeader));
+
+      leader.isolate();
+      var taken = kv.put("taken", "value");
+      Sleep.of(Duration.ofMillis(700)); // less than an election timeout, so it still leads
+      var held = kv.put("held", "value");
+
+      assertThat(CompletableFuture.allOf(taken, held).exceptionally(failure -> null))
+          .succeedsWithin(PATIENCE);
+      Timed.check(
+          () -> {
+            assertThat(held).isCompleted();
+            assertThatThrownBy(taken::join)
+                .cause()
+                .isInstanceOf(OutcomeUnknownException.class)
+                .hasMessageContaining("the member has no quorum");
+          });
     }
   }
 

@@ -11,6 +11,7 @@ import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.Lengths;
@@ -77,10 +78,15 @@ class PartitionedMemberTest {
   }
 
   private Etcd connect(EtcdMember... members) {
+    return connect(PickPolicy.QUICKEST, members);
+  }
+
+  private Etcd connect(PickPolicy policy, EtcdMember... members) {
     List<String> urls = Arrays.stream(members).map(EtcdMember::endpoint).toList();
     Etcd client =
         Etcd.builder()
             .endpoints(urls)
+            .policy(policy)
             .listener(events::add)
             .grpc(GrpcTuning.builder().interceptor(attempts).build())
             .build();
@@ -292,7 +298,9 @@ class PartitionedMemberTest {
   void aMemberThatIsCutOffCostsSomeReadsOneMoreAttemptAndWritesNone() {
     int calls = Lengths.of(150, 1_500);
     EtcdMember member = follower();
-    Etcd client = connect(cluster.members().toArray(EtcdMember[]::new));
+    // the default policy would send probes and copies as well
+    Etcd client =
+        connect(PickPolicy.LEADER_FOR_WRITES, cluster.members().toArray(EtcdMember[]::new));
     KvClient kv = within(DEADLINE, client);
 
     isolate(member);

@@ -16,7 +16,6 @@ import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -54,18 +53,24 @@ class SpreadTest {
     return Connection.builder().endpoints(cluster.endpoints()).liveness(PATIENCE, PATIENCE);
   }
 
+  /** Leaves out the reads while a member is slow, which one can be on a busy machine. */
   private static Map<MemberId, Long> reads(Connection connection) {
     KvClient kv = KvClient.over(connection);
-    return count(() -> kv.get(KeyRange.key("a")).header().memberId());
+    return count(
+        Stream.generate(() -> kv.get(KeyRange.key("a")).header().memberId())
+            .filter(
+                member ->
+                    connection.endpoints().stream().allMatch(status -> status.slowBy().isEmpty())));
   }
 
   private static Map<MemberId, Long> writes(Connection connection) {
     KvClient kv = KvClient.over(connection);
-    return count(() -> kv.put(Bytes.utf8("a"), Bytes.utf8("b")).header().memberId());
+    return count(
+        Stream.generate(() -> kv.put(Bytes.utf8("a"), Bytes.utf8("b")).header().memberId()));
   }
 
-  private static Map<MemberId, Long> count(Supplier<MemberId> call) {
-    return Stream.generate(call)
+  private static Map<MemberId, Long> count(Stream<MemberId> answering) {
+    return answering
         .limit(CALLS)
         .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
   }

@@ -322,6 +322,15 @@ class GuideTest {
   }
 
   @Test
+  void slowMembers() {
+    for (EndpointStatus status : etcd.connection().endpoints()) {
+      status.slowBy().ifPresent(delay -> show(status.endpoint() + " is slow by " + delay));
+    }
+
+    assertThat(shown).as("one member is always in turn").hasSizeLessThan(endpoints.size());
+  }
+
+  @Test
   void etcdBugs() {
     var maintenance = etcd.maintenance().with(call -> call.timeout(Duration.ofSeconds(2)));
     for (EndpointStatus each : etcd.connection().endpoints()) {

@@ -45,6 +45,20 @@ class DrillTest {
   }
 
   @Test
+  @CiOnly
+  void rondoWithItsDefaultsLeavesAnIsolatedLeaderAndASlowFollower() throws Exception {
+    try (var drill =
+            ServerProcess.start(
+                "drill", "--faults=leader-isolated,follower-slow", "--limit=6500ms");
+        var etcd = Etcd.builder().endpoints(drill.endpoints()).build();
+        var load = BackgroundLoad.start(etcd.kv(), "drill/", 1, 1)) {
+      assertThat(drill.exitCode()).as(drill.output()).isZero();
+
+      assertThat(load.successes()).isPositive();
+    }
+  }
+
+  @Test
   void aClientThatStaysWithAFrozenMemberFails() throws Exception {
     try (var drill =
         ServerProcess.start("drill", "--faults=leader-frozen", "--length=4s", "--limit=2s")) {

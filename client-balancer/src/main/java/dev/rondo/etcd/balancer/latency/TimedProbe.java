@@ -1,0 +1,50 @@
+package dev.rondo.etcd.balancer.latency;
+
+import org.jspecify.annotations.Nullable;
+
+/** One probe, and how long it takes. One thread writes at a time, and any thread may read. */
+public final class TimedProbe {
+  /** How a probe has ended. */
+  public enum ProbeResult {
+    /** The member has served it. */
+    ANSWERED,
+    /** It has failed before its timeout, which says nothing about the speed of the member. */
+    REFUSED,
+    TIMED_OUT
+  }
+
+  private volatile long start;
+  private volatile long end;
+  private volatile @Nullable ProbeResult result; // null while in flight
+
+  TimedProbe(long now) {
+    this.start = now;
+  }
+
+  /** Starts the time again, because the probe has waited for a thread of this process so far. */
+  public void sent(long now) {
+    start = now;
+  }
+
+  public void ended(long now, ProbeResult how) {
+    end = now;
+    result = how;
+  }
+
+  boolean isInFlight() {
+    return result == null;
+  }
+
+  boolean isAnswered() {
+    return result == ProbeResult.ANSWERED;
+  }
+
+  boolean isRefused() {
+    return result == ProbeResult.REFUSED;
+  }
+
+  /** Returns how long the probe took, or how long it has taken so far. */
+  long nanos(long now) {
+    return (isInFlight() ? now : end) - start;
+  }
+}

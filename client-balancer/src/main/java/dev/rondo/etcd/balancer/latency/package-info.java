@@ -1,0 +1,14 @@
+/**
+ * When a member counts as slow, and a read as late. These classes weigh measurements, and do no
+ * I/O. Not for users.
+ *
+ * <p>Each connection has a {@code MemberLatency} for each {@code ReadPath}. Reads only raise a
+ * doubt, because their size is unknown. A {@code LatencyComparison} of equal probes decides. {@code
+ * RecentReads} says when a read is late, and the {@code HedgeBudget} whether it may be sent twice.
+ *
+ * <p>The reasons are in {@code docs/decisions/slow-members.md}.
+ */
+@NullMarked
+package dev.rondo.etcd.balancer.latency;
+
+import org.jspecify.annotations.NullMarked;

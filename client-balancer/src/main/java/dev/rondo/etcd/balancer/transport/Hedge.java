@@ -1,0 +1,12 @@
+package dev.rondo.etcd.balancer.transport;
+
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+
+/** The means to send a copy of a read to a second member. */
+public interface Hedge {
+  /** Returns whether the read is for one key, so that it cannot be much work for a member. */
+  boolean isSmall();
+
+  /** Sends the copy to another endpoint than {@code late}. Runs the application's interceptors. */
+  void send(Endpoint late);
+}
