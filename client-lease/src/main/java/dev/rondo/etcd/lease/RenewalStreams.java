@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamReopener;
@@ -49,6 +50,7 @@ final class RenewalStreams {
   private int window = Integer.MAX_VALUE;
 
   private @Nullable RenewalStream stream;
+  private @Nullable Endpoint triedLeader; // the latest leader at which a stream was, or was opened
 
   /** Creates an owner of streams that opens none before {@link #start}. */
   RenewalStreams(LeaseRenewer renewer, Calls calls, StreamReopener reopener) {
@@ -76,7 +78,28 @@ final class RenewalStreams {
   /** Sends a renewal as soon as a stream is ready. */
   void send(RenewedLease lease) {
     due.add(lease);
+    followLeader();
     flush();
+  }
+
+  /**
+   * Moves an idle stream to a new leader, because a follower forwards renewals one at a time. Each
+   * leader is tried once, so that a stream does not return to one where it has failed.
+   */
+  private void followLeader() {
+    Endpoint current = stream == null ? null : stream.endpoint().orElse(null);
+    Endpoint leader = calls.leader().orElse(null);
+    if (stream == null || current == null || leader == null || leader.equals(triedLeader)) {
+      return;
+    }
+    if (leader.equals(current)) {
+      triedLeader = leader;
+    } else if (stream.inFlight() == 0) {
+      triedLeader = leader;
+      stream.cancel("renewals move to the leader");
+      reopener.avoidNone();
+      open();
+    }
   }
 
   /** Sends another renewal of a lease whose last one was not answered yet. */

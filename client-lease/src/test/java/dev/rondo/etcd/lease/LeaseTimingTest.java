@@ -59,6 +59,26 @@ class LeaseTimingTest {
   }
 
   @Test
+  void renewalsFollowTheLeaderWithoutPuttingTheLeaseAtRisk() {
+    KeptLease lease = leases.keep(TTL);
+    List<LeaseState> told = new ArrayList<>();
+    lease.onStateChange(status -> told.add(status.state()));
+    cluster.advance(TTL);
+    SimulatedMember old = cluster.leader();
+    SimulatedMember next = cluster.followers().get(0);
+    assertThat(next.renewals()).isZero();
+
+    cluster.consensus().elect(next);
+    cluster.advance(TTL);
+    int atOld = old.renewals();
+    cluster.advance(ofMinutes(1));
+
+    assertThat(old.renewals()).isEqualTo(atOld);
+    assertThat(next.renewals()).isGreaterThanOrEqualTo(20);
+    assertThat(told).isEmpty();
+  }
+
+  @Test
   void aHolderWhoIsCutOffHearsOfItAsLongBeforeTheEndAsItHasAsked() {
     KeptLease lease = leases.keep(TTL);
     CompletableFuture<Void> warned = new CompletableFuture<>();

@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -123,6 +124,11 @@ public abstract class FakeCalls implements Calls {
   public final Calls avoiding(Set<Endpoint> failed) {
     avoided = Set.copyOf(failed);
     return this;
+  }
+
+  @Override
+  public final Optional<Endpoint> leader() {
+    return Optional.empty();
   }
 
   @Override

@@ -131,6 +131,11 @@ public record GrpcCalls(
   }
 
   @Override
+  public Optional<Endpoint> leader() {
+    return context.channel().leader();
+  }
+
+  @Override
   public <Q, R, T> CompletableFuture<T> call(
       Rpc<Q, R> rpc, Q request, Function<? super R, ? extends T> result) {
     UnaryCall<Q, R, T> call = new UnaryCall<>(this, rpc, request, result);

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.channel;
 
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.probe.MemberProbes;
 import io.grpc.LoadBalancer;
@@ -9,6 +10,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -137,6 +139,11 @@ final class BalancerProvider extends LoadBalancerProvider {
   List<FailureKind> failureKinds() {
     EndpointBalancer made = balancer;
     return made == null ? List.of() : made.failureKinds();
+  }
+
+  Optional<Endpoint> leader() {
+    EndpointBalancer made = balancer;
+    return made == null ? Optional.empty() : made.leader();
   }
 
   boolean isLeaderless() {

@@ -11,6 +11,7 @@ import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -116,6 +117,11 @@ public final class EndpointChannel extends Channel {
   /** Returns the status of all endpoints, in the order of the endpoint list. */
   public List<EndpointStatus> statuses() {
     return keeper.current().balancer().statuses();
+  }
+
+  /** Returns the endpoint to which all writes go; empty if there is none, or several. */
+  public Optional<Endpoint> leader() {
+    return keeper.current().balancer().leader();
   }
 
   /**

@@ -74,6 +74,9 @@ public interface Calls {
   /** Returns calls whose streams avoid {@code endpoints} while another endpoint is connected. */
   Calls avoiding(Set<Endpoint> endpoints);
 
+  /** Returns the endpoint of the leader, if that is connected and the policy prefers it. */
+  Optional<Endpoint> leader();
+
   /**
    * Calls {@code rpc}.
    *
