@@ -84,14 +84,16 @@ public final class DrillBenchmark {
   private void readVerdicts() throws IOException {
     List<String> header = List.of(skipTo("fault"));
     for (String[] row = nextRow(); row.length == header.size(); row = nextRow()) {
+      String slowCalls = row[header.indexOf("slow calls")];
       addCell(
           row[0],
-          "%s %s / %s / %s"
+          "%s %s / %s / %s%s"
               .formatted(
                   row[header.indexOf("verdict")].replace("FAIL", "**FAIL**"),
                   row[header.indexOf("no success")].replace(" s", ""),
                   row[header.indexOf("longest call")].replace(" s", ""),
-                  row[header.indexOf("failed")]));
+                  row[header.indexOf("failed")],
+                  slowCalls.equals("-") ? "" : "; " + slowCalls));
     }
   }
 
