@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.rondo.etcd.api.OutcomeUnknownException;
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.slow.SimulatedReaders.Period;
@@ -61,6 +63,21 @@ class IsolatedLeaderTimingTest {
           .cause()
           .isInstanceOf(OutcomeUnknownException.class)
           .hasMessageContaining("the member has no quorum");
+    }
+  }
+
+  @Test
+  void aWriteOfAJetcdProgramWaitsForEtcdsTimeout() {
+    try (SimulatedCluster cluster = new SimulatedCluster(1)) {
+      var asJetcd = new DropInSettings(ofSeconds(40), ofSeconds(30), null, time -> code -> false);
+      var builder = Connection.builder().dropIn(asJetcd).calls(call -> call.dropIn(true));
+      AsyncKvClient kv = KvClient.over(cluster.connect(cluster.newProcess(), builder)).async();
+      cluster.leader().isolate();
+
+      var write = kv.put("key", "value");
+
+      assertThat(cluster.runUntil("the write has ended", write::isDone))
+          .isGreaterThan(ofSeconds(7));
     }
   }
 
