@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
@@ -65,7 +66,8 @@ class ConnectionTest {
             server.on(
                 KVGrpc.getRangeMethod(),
                 (request, call) -> call.reply(RangeResponse.getDefaultInstance())));
-    try (Connection connection = connect()) {
+    try (Connection connection =
+        Connection.builder().endpoints(urls(servers)).policy(PickPolicy.ROUND_ROBIN).build()) {
       await().until(() -> connected(connection) == 3);
 
       IntStream.range(0, 300).forEach(i -> get(connection));

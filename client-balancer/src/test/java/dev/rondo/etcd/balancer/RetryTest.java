@@ -15,6 +15,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
@@ -53,6 +54,7 @@ class RetryTest {
   private final List<Integer> visits = new CopyOnWriteArrayList<>();
   private final Connection connection =
       Connection.builder()
+          .policy(PickPolicy.LEADER_FOR_WRITES) // no copies or probes among the attempts
           .endpoints(servers.stream().map(ScriptedServer::endpoint).toList())
           .listener(events::add)
           .build();

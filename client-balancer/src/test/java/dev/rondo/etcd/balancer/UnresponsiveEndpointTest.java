@@ -107,6 +107,13 @@ class UnresponsiveEndpointTest {
     return Calls.over(made);
   }
 
+  /** Returns how many reads a server has received, without the client's quorum probes. */
+  private static long reads(ScriptedServer server) {
+    return server.received(KVGrpc.getRangeMethod()).stream()
+        .filter(read -> !read.getCountOnly())
+        .count();
+  }
+
   private static ConnectionBuilder<Connection> patient() {
     return Connection.builder().calls(call -> call.timeout(Duration.ofMinutes(1)));
   }
@@ -121,9 +128,9 @@ class UnresponsiveEndpointTest {
 
   /** Makes calls until the next one goes to the first endpoint. */
   private void untilTheNextGoesToTheFirst(Calls calls) {
-    int before = first.received(KVGrpc.getRangeMethod()).size();
+    long before = reads(first);
     get(calls);
-    if (first.received(KVGrpc.getRangeMethod()).size() > before) {
+    if (reads(first) > before) {
       get(calls);
     }
   }
@@ -158,20 +165,20 @@ class UnresponsiveEndpointTest {
     untilTheNextGoesToTheFirst(calls);
     first.proxy().blackhole();
     get(calls); // has waited there, and makes it suspect
-    int before = second.received(KVGrpc.getRangeMethod()).size();
+    long before = reads(second);
 
     get(calls);
     get(calls);
     get(calls);
 
-    assertThat(second.received(KVGrpc.getRangeMethod())).hasSize(before + 3);
-    int waiting = first.received(KVGrpc.getRangeMethod()).size();
+    assertThat(reads(second)).isEqualTo(before + 3);
+    long waiting = reads(first);
     first.proxy().heal();
     await()
         .untilAsserted(
             () -> {
               get(calls);
-              assertThat(first.received(KVGrpc.getRangeMethod())).hasSizeGreaterThan(waiting + 1);
+              assertThat(reads(first)).isGreaterThan(waiting + 1);
             });
     assertThat(events).noneMatch(ConnectionEvent.Disconnected.class::isInstance);
   }
@@ -207,10 +214,10 @@ class UnresponsiveEndpointTest {
     first.proxy().heal();
 
     await().atMost(Duration.ofSeconds(15)).until(() -> connected(connection) == 2);
-    int before = first.received(KVGrpc.getRangeMethod()).size();
+    long before = reads(first);
     get(calls);
     get(calls);
-    assertThat(first.received(KVGrpc.getRangeMethod())).hasSize(before + 1);
+    assertThat(reads(first)).isEqualTo(before + 1);
   }
 
   @Test
