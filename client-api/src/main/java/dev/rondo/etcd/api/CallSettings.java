@@ -25,6 +25,7 @@ public final class CallSettings {
   private final Duration timeout;
   private final boolean idempotent;
   private final boolean exactlyOnce;
+  private final boolean batching;
   private final boolean waitForReady;
   private final boolean dropIn;
   private final @Nullable Executor executor;
@@ -33,6 +34,7 @@ public final class CallSettings {
     this.timeout = builder.timeout;
     this.idempotent = builder.idempotent;
     this.exactlyOnce = builder.exactlyOnce;
+    this.batching = builder.batching;
     this.waitForReady = builder.waitForReady;
     this.dropIn = builder.dropIn;
     this.executor = builder.executor;
@@ -49,6 +51,7 @@ public final class CallSettings {
     builder.timeout = timeout;
     builder.idempotent = idempotent;
     builder.exactlyOnce = exactlyOnce;
+    builder.batching = batching;
     builder.waitForReady = waitForReady;
     builder.dropIn = dropIn;
     builder.executor = executor;
@@ -69,6 +72,11 @@ public final class CallSettings {
   /** Returns whether writes of keys are retried like reads, and still applied only once. */
   public boolean isExactlyOnce() {
     return exactlyOnce;
+  }
+
+  /** Returns whether concurrent calls of single keys may be sent as one transaction. */
+  public boolean isBatching() {
+    return batching;
   }
 
   /** Returns whether a call waits, within its timeout, while no endpoint is reachable. */
@@ -101,6 +109,7 @@ public final class CallSettings {
         + ", idempotent="
         + idempotent
         + (exactlyOnce ? ", exactlyOnce" : "")
+        + (batching ? ", batching" : "")
         + ", waitForReady="
         + waitForReady
         + "]";
@@ -111,6 +120,7 @@ public final class CallSettings {
     private Duration timeout = Duration.ofSeconds(10);
     private boolean idempotent;
     private boolean exactlyOnce;
+    private boolean batching;
     private boolean waitForReady = true;
     private boolean dropIn;
     private @Nullable Executor executor;
@@ -153,6 +163,20 @@ public final class CallSettings {
      */
     public Builder exactlyOnce(boolean exactlyOnce) {
       this.exactlyOnce = exactlyOnce;
+      return this;
+    }
+
+    /**
+     * Sets whether concurrent gets, puts and deletes of single keys may be sent as one transaction,
+     * which costs etcd much less than the same calls one by one. False by default, because
+     * <b>writes that are sent together share a revision</b>. Do not set it for keys that you put in
+     * order by their revisions.
+     *
+     * <p>Each call still has its own result or failure. It is sent at once unless calls of its kind
+     * are in flight, and waits for them for 10 milliseconds at most.
+     */
+    public Builder batching(boolean batching) {
+      this.batching = batching;
       return this;
     }
 

@@ -297,6 +297,14 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
+   * Sends concurrent calls of single keys {@linkplain CallSettings.Builder#batching in batches}.
+   * The writes of a batch share a revision.
+   */
+  public ConnectionBuilder<T> batching() {
+    return calls(call -> call.batching(true));
+  }
+
+  /**
    * Sets where the slots of exactly-once writes are stored. No namespace is added to this prefix,
    * so namespaces do not see the slots unless it begins with theirs. Watches and caches of this
    * connection leave out all keys with this prefix, unless their range lies inside it.
@@ -327,7 +335,8 @@ public final class ConnectionBuilder<T> {
 
   /**
    * Tells the client the {@code --max-txn-ops} of the servers, which they do not report.
-   * Exactly-once writes and {@code transact} refuse larger transactions without sending them.
+   * Exactly-once writes and {@code transact} refuse larger transactions without sending them, and
+   * batches stay within the limit.
    *
    * @param limit at least 4; 128 by default, as in etcd
    */

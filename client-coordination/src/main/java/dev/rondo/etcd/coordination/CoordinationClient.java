@@ -46,7 +46,7 @@ public final class CoordinationClient {
         new Recipes(
             connection,
             kv,
-            kv.async().with(settings -> settings.executor(tasks).idempotent(false)),
+            kv.async().with(settings -> settings.executor(tasks).idempotent(false).batching(false)),
             tasks,
             connection.executor(),
             new SharedSession(connection, leases, TTL, tasks));

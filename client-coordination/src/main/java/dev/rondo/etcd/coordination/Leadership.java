@@ -13,6 +13,7 @@ public final class Leadership extends HeldLock {
 
   /** Replaces the value that {@link Election#leader} returns. */
   public void proclaim(String value) {
-    kv().put(key().key(), Bytes.utf8(value), put -> put.lease(key().session().lease()));
+    kv().with(call -> call.batching(false))
+        .put(key().key(), Bytes.utf8(value), put -> put.lease(key().session().lease()));
   }
 }

@@ -10,9 +10,9 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
-import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.kv.batch.KvSender;
 import dev.rondo.etcd.kv.cache.CacheOptions;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.kv.cache.sync.WatchedKeyCache;
@@ -26,10 +26,8 @@ import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.kv.watch.stream.WatchHandle;
 import dev.rondo.etcd.kv.write.Guards;
 import dev.rondo.etcd.kv.write.OpenEndedDeleteCheck;
-import dev.rondo.etcd.kv.write.WriteSender;
 import dev.rondo.etcd.wire.CompactionRequest;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
-import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import dev.rondo.etcd.wire.RequestOp;
@@ -60,13 +58,13 @@ public class AsyncKvClient {
   private final Requests requests;
   private final Results results;
   private final Guards guards;
-  private final WriteSender writes;
+  private final KvSender sender;
 
   AsyncKvClient(Calls calls, Namespace namespace, Guards guards) {
     this.calls = calls;
     this.namespace = namespace;
     this.guards = guards;
-    this.writes = new WriteSender(calls, guards);
+    this.sender = new KvSender(calls, guards);
     this.requests = new Requests(calls, namespace);
     this.results = new Results(namespace);
   }
@@ -134,10 +132,7 @@ public class AsyncKvClient {
 
   private <T> CompletableFuture<T> get(
       KeyRange range, RangeRequest options, Function<RangeResponse, T> result) {
-    return calls.call(
-        options.getSerializable() ? Rpcs.Kv.LOCAL_GET : Rpcs.Kv.GET,
-        requests.get(range, options),
-        result);
+    return sender.get(requests.get(range, options), result);
   }
 
   /** Writes a key and its value, both encoded in UTF-8. */
@@ -161,11 +156,7 @@ public class AsyncKvClient {
    * @throws IllegalArgumentException if the key is empty
    */
   public CompletableFuture<PutResult> put(Bytes key, Bytes value, Consumer<PutOptions> options) {
-    PutRequest request = requests.put(key, value, PutOptions.request(options));
-    return writes.isPlain()
-        ? calls.call(Rpcs.Kv.PUT, request, results::put)
-        : inTxn(
-            Rpcs.Kv.PUT, RequestOp.newBuilder().setRequestPut(request), result -> result.put(0));
+    return sender.put(requests.put(key, value, PutOptions.request(options)), results::put);
   }
 
   /** Writes a key, encoded in UTF-8, with a value in bytes. */
@@ -227,21 +218,7 @@ public class AsyncKvClient {
 
   /** Deletes all keys in a range with options. */
   public CompletableFuture<DeleteResult> delete(KeyRange range, Consumer<DeleteOptions> options) {
-    DeleteRangeRequest request = requests.delete(range, DeleteOptions.request(options));
-    return writes.isPlain()
-        ? calls.call(Rpcs.Kv.DELETE, request, results::delete)
-        : inTxn(
-            Rpcs.Kv.DELETE,
-            RequestOp.newBuilder().setRequestDeleteRange(request),
-            result -> result.delete(0));
-  }
-
-  private <T> CompletableFuture<T> inTxn(
-      Rpc<?, ?> plain, RequestOp.Builder write, Function<TxnResult, T> result) {
-    return writes.send(
-        plain.operation(),
-        TxnRequest.newBuilder().addSuccess(write).build(),
-        response -> result.apply(results.txn(response)));
+    return sender.delete(requests.delete(range, DeleteOptions.request(options)), results::delete);
   }
 
   /**
@@ -260,7 +237,7 @@ public class AsyncKvClient {
     return isReadOnly(request)
         ? calls.call(
             isSerializable(request) ? Rpcs.Kv.LOCAL_TXN : Rpcs.Kv.READ_TXN, request, results::txn)
-        : writes.send("txn", request, results::txn);
+        : sender.txn("txn", request, results::txn);
   }
 
   private static boolean isReadOnly(TxnRequest txn) {
@@ -391,7 +368,7 @@ public class AsyncKvClient {
   private CompletableFuture<ConditionalPutResult> putIf(
       String operation, Compare condition, Bytes key, Bytes value, Consumer<PutOptions> options) {
     Txn txn = Txn.when(condition).then(Op.put(key, value, options)).orElse(Op.get(key));
-    return writes.send(operation, requests.txn(txn), results::conditionalPut);
+    return sender.txn(operation, requests.txn(txn), results::conditionalPut);
   }
 
   /** Compacts the history before {@code revision}; see {@link #compact(Revision, Consumer)}. */

@@ -211,6 +211,11 @@ final class AttemptSender<Q, R> {
     return !withdraw() || failures.wasSent();
   }
 
+  /** Keeps the attempt in flight from being sent, unless it or an earlier one has been. */
+  boolean withdrawIfUnsent() {
+    return !failures.wasSent() && withdraw();
+  }
+
   /** Returns false if it is too late to keep the attempt in flight from being sent. */
   private boolean withdraw() {
     CallAttempt attempt = currentAttempt;

@@ -144,6 +144,11 @@ final class UnaryCall<Q, R, T> extends OperationFuture<T> implements AttemptCall
   }
 
   @Override
+  public boolean cancelIfUnsent() {
+    return sender.withdrawIfUnsent() && cancel(false);
+  }
+
+  @Override
   public long nanosLeft() {
     return sender.nanosLeft();
   }

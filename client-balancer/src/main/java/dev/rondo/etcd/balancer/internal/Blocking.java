@@ -117,6 +117,11 @@ public final class Blocking {
       return true;
     }
 
+    /** Cancels this future if no request has left this process, and returns whether it did. */
+    default boolean cancelIfUnsent() {
+      return false;
+    }
+
     /**
      * Returns the time until the deadline; {@link Long#MAX_VALUE} if the future has no deadline of
      * its own.

@@ -195,6 +195,10 @@ public final class Rpcs {
     public static final Rpc<TxnRequest, TxnResponse> LOCAL_TXN =
         rpc("txn", KVGrpc.getTxnMethod(), TxnResponse::getHeader, READ);
 
+    /** An empty transaction, which goes where writes go. Only a full store refuses it. */
+    public static final Rpc<TxnRequest, TxnResponse> SPACE_CHECK =
+        rpc("delete", KVGrpc.getTxnMethod(), TxnResponse::getHeader, REPEATABLE, LEADER);
+
     public static final Rpc<CompactionRequest, CompactionResponse> COMPACT =
         rpc(
             "compact",

@@ -76,6 +76,15 @@ final class WriteOperation<T> extends OperationFuture<T> {
     return !(step instanceof Blocking.Awaited call) || call.wasSent();
   }
 
+  @Override
+  public boolean cancelIfUnsent() {
+    Future<?> step = write;
+    if (step == null) {
+      return cancel(false);
+    }
+    return step != this && step instanceof Blocking.Awaited call && call.cancelIfUnsent();
+  }
+
   /** Continues after {@code step}. If that throws, the write fails. */
   <S> void then(CompletableFuture<S> step, Consumer<S> next, Consumer<Throwable> failed) {
     var unused =

@@ -3,6 +3,11 @@ package dev.rondo.etcd.kv.write;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.wire.Compare;
+import dev.rondo.etcd.wire.DeleteRangeRequest;
+import dev.rondo.etcd.wire.DeleteRangeResponse;
+import dev.rondo.etcd.wire.PutRequest;
+import dev.rondo.etcd.wire.PutResponse;
+import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.ResponseOp;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
@@ -15,6 +20,31 @@ public record WriteSender(Calls calls, Guards guards) {
   /** Returns whether nothing is added to writes, so that a put or a delete needs no transaction. */
   public boolean isPlain() {
     return guards.isEmpty() && !calls.settings().isExactlyOnce();
+  }
+
+  /** Sends a put; in a transaction, unless writes are plain. */
+  public <T> CompletableFuture<T> put(PutRequest put, Function<PutResponse, T> result) {
+    if (isPlain()) {
+      return calls.call(Rpcs.Kv.PUT, put, result);
+    }
+    return send(
+        Rpcs.Kv.PUT.operation(),
+        TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestPut(put)).build(),
+        response -> result.apply(TxnResults.put(response, 0)));
+  }
+
+  /** Sends a delete; in a transaction, unless writes are plain. */
+  public <T> CompletableFuture<T> delete(
+      DeleteRangeRequest delete, Function<DeleteRangeResponse, T> result) {
+    if (isPlain()) {
+      return calls.call(Rpcs.Kv.DELETE, delete, result);
+    }
+    return send(
+        Rpcs.Kv.DELETE.operation(),
+        TxnRequest.newBuilder()
+            .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(delete))
+            .build(),
+        response -> result.apply(TxnResults.delete(response, 0)));
   }
 
   /**

@@ -29,6 +29,7 @@ import io.etcd.jetcd.options.TxnOption;
 import io.etcd.jetcd.support.Requests;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
@@ -72,19 +73,30 @@ final class BridgedKv implements KV {
   private final JetcdCalls localReads;
 
   private final JetcdCalls idempotent;
-  private final ExactlyOnceTxns exactlyOnce;
+  private final ConvertedKv converted;
+  private final ConvertedKv convertedIdempotent;
+  private final boolean convertsGets;
+  private final boolean convertsWrites;
   private final ByteSequence namespace;
 
   BridgedKv(JetcdCalls unheld, WatchBarrier barrier, ByteSequence namespace) {
     this.calls = unheld.behind(barrier);
     this.localReads = unheld;
     this.idempotent = calls.with(call -> call.idempotent(true));
-    this.exactlyOnce = new ExactlyOnceTxns(calls);
+    AtomicBoolean hasWarned = new AtomicBoolean();
+    this.converted = new ConvertedKv(calls, hasWarned);
+    this.convertedIdempotent = new ConvertedKv(idempotent, hasWarned);
+    this.convertsGets = calls.direct().settings().isBatching();
+    this.convertsWrites = convertsGets || calls.direct().settings().isExactlyOnce();
     this.namespace = namespace;
   }
 
   private JetcdCalls writes(boolean isAutoRetry) {
     return isAutoRetry ? idempotent : calls;
+  }
+
+  private ConvertedKv converted(boolean isAutoRetry) {
+    return isAutoRetry ? convertedIdempotent : converted;
   }
 
   @Override
@@ -97,8 +109,11 @@ final class BridgedKv implements KV {
     RangeRequest get = Requests.mapRangeRequest(key, option, namespace);
     Function<io.etcd.jetcd.api.RangeResponse, GetResponse> result =
         response -> new GetResponse(response, namespace);
-    return option.isSerializable()
-        ? localReads.call(LOCAL_GET, get, result)
+    if (option.isSerializable()) {
+      return localReads.call(LOCAL_GET, get, result);
+    }
+    return convertsGets && get.getRangeEnd().isEmpty()
+        ? converted.get(get, result)
         : calls.call(GET, get, result);
   }
 
@@ -111,10 +126,11 @@ final class BridgedKv implements KV {
   public CompletableFuture<PutResponse> put(
       ByteSequence key, ByteSequence value, PutOption option) {
     PutRequest put = Requests.mapPutRequest(key, value, option, namespace);
-    return exactlyOnce.isOn()
-        ? exactlyOnce.put(put, namespace)
-        : writes(option.isAutoRetry())
-            .call(PUT, put, response -> new PutResponse(response, namespace));
+    Function<io.etcd.jetcd.api.PutResponse, PutResponse> result =
+        response -> new PutResponse(response, namespace);
+    return convertsWrites
+        ? converted(option.isAutoRetry()).put(put, result)
+        : writes(option.isAutoRetry()).call(PUT, put, result);
   }
 
   @Override
@@ -125,10 +141,11 @@ final class BridgedKv implements KV {
   @Override
   public CompletableFuture<DeleteResponse> delete(ByteSequence key, DeleteOption option) {
     DeleteRangeRequest delete = Requests.mapDeleteRequest(key, option, namespace);
-    return exactlyOnce.isOn()
-        ? exactlyOnce.delete(delete, namespace)
-        : writes(option.isAutoRetry())
-            .call(DELETE, delete, response -> new DeleteResponse(response, namespace));
+    Function<io.etcd.jetcd.api.DeleteRangeResponse, DeleteResponse> result =
+        response -> new DeleteResponse(response, namespace);
+    return convertsWrites
+        ? converted(option.isAutoRetry()).delete(delete, result)
+        : writes(option.isAutoRetry()).call(DELETE, delete, result);
   }
 
   @Override
@@ -165,8 +182,9 @@ final class BridgedKv implements KV {
       return calls.call(READ_TXN, txn, result);
     }
     JetcdCalls writes = writes(option.isAutoRetry());
-    return exactlyOnce.isOn()
-        ? exactlyOnce.txn(txn, result, () -> writes.direct().call(TXN, txn, result))
+    return convertsWrites
+        ? converted(option.isAutoRetry())
+            .txn(txn, result, () -> writes.direct().call(TXN, txn, result))
         : writes.call(TXN, txn, result);
   }
 

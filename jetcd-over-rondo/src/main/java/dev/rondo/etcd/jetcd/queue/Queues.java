@@ -60,7 +60,9 @@ public final class Queues {
   public Queues(Connection connection, JetcdCalls calls) {
     Executor tasks = new SerialExecutor(calls.threads());
     AsyncKvClient kv =
-        KvClient.over(connection).async().with(call -> call.executor(tasks).idempotent(false));
+        KvClient.over(connection)
+            .async()
+            .with(call -> call.executor(tasks).idempotent(false).batching(false));
     context = new QueueContext(kv, tasks, calls);
     leases = LeaseClient.over(connection).async().with(calls.forClients());
     removals = new KeyRemovals(context);

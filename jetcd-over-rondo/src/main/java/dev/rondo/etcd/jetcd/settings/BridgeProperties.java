@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 
 /** The system properties for what jetcd's builder has no method for. */
 final class BridgeProperties {
+  private static final String BATCHING = "rondo.jetcd.batching";
   private static final String EXACTLY_ONCE = "rondo.jetcd.exactlyOnce";
   private static final String SLOT_PREFIX = "rondo.jetcd.slotPrefix";
   private static final String TIMEOUT = "rondo.jetcd.timeout";
@@ -20,9 +21,17 @@ final class BridgeProperties {
   private BridgeProperties() {}
 
   static boolean isExactlyOnce() {
-    String text = System.getProperty(EXACTLY_ONCE, "false").strip();
+    return isSet(EXACTLY_ONCE);
+  }
+
+  static boolean isBatching() {
+    return isSet(BATCHING);
+  }
+
+  private static boolean isSet(String property) {
+    String text = System.getProperty(property, "false").strip();
     if (!text.matches("(?i)true|false|")) {
-      throw new IllegalArgumentException(EXACTLY_ONCE + " must be true or false, was " + text);
+      throw new IllegalArgumentException(property + " must be true or false, was " + text);
     }
     return !text.equalsIgnoreCase("false");
   }

@@ -103,6 +103,7 @@ public final class BuilderSettings {
   static void calls(ClientBuilder from, CallSettings.Builder to) {
     to.waitForReady(from.waitForReady())
         .exactlyOnce(BridgeProperties.isExactlyOnce())
+        .batching(BridgeProperties.isBatching())
         .executor(from.executorService());
   }
 

@@ -1,0 +1,243 @@
+package dev.rondo.etcd.kv.batch;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.Advice;
+import dev.rondo.etcd.balancer.internal.Blocking;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.MalformedResponse;
+import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.kv.write.Guards;
+import dev.rondo.etcd.kv.write.WriteSender;
+import dev.rondo.etcd.wire.Compare;
+import dev.rondo.etcd.wire.RequestOp;
+import dev.rondo.etcd.wire.TxnRequest;
+import dev.rondo.etcd.wire.TxnResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends calls of one kind as one transaction, and gives each its own result or failure. A single
+ * call is sent as itself. Safe for use by many threads.
+ *
+ * <p>The transaction is flat, and an ordinary one in every way: its retries, guards and slot are
+ * those of any other. It has the deadline of the youngest call.
+ */
+final class Batch {
+  private final BatchKind kind;
+  private final BatchLimits limits;
+  private final Runnable onResponse;
+  private volatile List<BatchedCall<?>> calls;
+  private volatile @Nullable CompletableFuture<?> sent; // null until it is
+
+  /**
+   * Creates a batch.
+   *
+   * @param calls in the order in which they began
+   * @param onResponse runs once, when the batch is no longer in flight, and before its calls end
+   */
+  Batch(BatchKind kind, BatchLimits limits, List<BatchedCall<?>> calls, Runnable onResponse) {
+    this.kind = kind;
+    this.limits = limits;
+    this.calls = calls;
+    this.onResponse = onResponse;
+  }
+
+  /**
+   * Sends the calls. Older versions of etcd refuse every transaction while they are full, with an
+   * error that they also send for applied ones. A plain delete succeeds there, so deletes are sent
+   * together only after an empty transaction has passed.
+   */
+  void start() {
+    if (calls.size() > 1 && kind.type() == RequestOp.RequestCase.REQUEST_DELETE_RANGE) {
+      var unused =
+          youngest()
+              .call(Rpcs.Kv.SPACE_CHECK, TxnRequest.getDefaultInstance(), response -> true)
+              .whenComplete((hasSpace, failure) -> spaceChecked(failure));
+    } else {
+      send();
+    }
+  }
+
+  private void spaceChecked(@Nullable Throwable failure) {
+    if (failure == null) {
+      send();
+      return;
+    }
+    onResponse.run();
+    failed(failure instanceof EtcdException known ? notApplied(known) : failure);
+  }
+
+  private static EtcdException notApplied(EtcdException check) {
+    return check.outcome() == WriteOutcome.NOT_APPLIED
+        ? check
+        : EtcdException.of(
+            check.code(),
+            WriteOutcome.NOT_APPLIED,
+            new EtcdException.Call(
+                check.operation(), check.endpoint().orElse(null), check.attempts()),
+            check.reason(),
+            check.getCause());
+  }
+
+  private Calls youngest() {
+    return calls.get(calls.size() - 1).calls();
+  }
+
+  private void send() {
+    List<BatchedCall<?>> joined = new ArrayList<>(calls.size());
+    for (BatchedCall<?> call : calls) {
+      if (call.join(this)) {
+        joined.add(call);
+      }
+    }
+    calls = joined;
+    switch (joined.size()) {
+      case 0 -> onResponse.run();
+      case 1 -> sendAlone(joined.get(0));
+      default -> await(this::sendTransaction, this::ended);
+    }
+  }
+
+  private <T> void sendAlone(BatchedCall<T> call) {
+    await(call::sendAlone, call::finish);
+  }
+
+  private CompletableFuture<TxnResponse> sendTransaction() {
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    List<Compare> conditions = new ArrayList<>(kind.guards());
+    for (BatchedCall<?> call : calls) {
+      txn.addSuccess(call.request().op());
+      conditions.addAll(call.request().conditions());
+    }
+    if (kind.isRead()) {
+      return youngest().call(Rpcs.Kv.READ_TXN, txn.build(), Function.identity());
+    }
+    return new WriteSender(youngest(), Guards.NONE.and(conditions))
+        .send(calls.get(0).operation(), txn.build(), Function.identity());
+  }
+
+  private <R> void await(
+      Supplier<CompletableFuture<R>> send, BiConsumer<@Nullable R, @Nullable Throwable> next) {
+    CompletableFuture<R> response;
+    try {
+      response = send.get();
+    } catch (RuntimeException | Error e) { // this may be the thread of another call
+      response = CompletableFuture.failedFuture(e);
+    }
+    sent = response;
+    var unused =
+        response.whenComplete(
+            (result, failure) -> {
+              try {
+                onResponse.run();
+              } finally {
+                next.accept(result, failure);
+              }
+            });
+    if (!response.isDone() && calls.stream().anyMatch(BatchedCall::isDone)) {
+      callAbandoned(); // before there was anything to cancel
+    }
+  }
+
+  private void ended(@Nullable TxnResponse response, @Nullable Throwable failure) {
+    if (failure instanceof CancellationException) {
+      String detail = "another call of its batch was cancelled";
+      EtcdException withdrawn = abandonment(Code.CANCELLED, detail, failure);
+      if (isUnapplied(withdrawn)) {
+        sendApart();
+      } else {
+        failAll(withdrawn);
+      }
+    } else if (failure != null) {
+      failed(failure);
+    } else {
+      succeeded(Objects.requireNonNull(response));
+    }
+  }
+
+  private void succeeded(TxnResponse response) {
+    if (kind.isRead()) {
+      limits.read(response);
+    }
+    if (response.getResponsesCount() < calls.size()) {
+      failAll(MalformedResponse.exception("txn", "the response to an operation is missing"));
+      return;
+    }
+    int index = 0;
+    for (BatchedCall<?> call : calls) {
+      call.succeed(response, index++);
+    }
+  }
+
+  private void failed(Throwable failure) {
+    if (!(failure instanceof EtcdException known)) {
+      calls.forEach(call -> call.fail(failure));
+    } else if (isRefusal(known) && (isUnapplied(known) || kind.isIdempotent())) {
+      if (!isUnapplied(known)) {
+        calls.forEach(BatchedCall::mayHaveBeenApplied);
+      }
+      limits.refused(known.code(), kind, calls.stream().map(BatchedCall::request).toList());
+      sendApart();
+    } else {
+      failAll(known);
+    }
+  }
+
+  /** Returns whether a failure may be the fault of one call, or of sending them together. */
+  private static boolean isRefusal(EtcdException failure) {
+    Code.Category category = failure.code().category();
+    return category != Code.Category.RETRY_LATER && category != Code.Category.CANCELLED;
+  }
+
+  private static boolean isUnapplied(EtcdException failure) {
+    return failure.outcome() == WriteOutcome.NOT_APPLIED;
+  }
+
+  private void sendApart() {
+    for (BatchedCall<?> call : calls) {
+      new Batch(kind, limits, List.of(call), () -> {}).send();
+    }
+  }
+
+  private void failAll(EtcdException failure) {
+    calls.forEach(call -> call.fail(call.own(failure)));
+  }
+
+  /**
+   * Cancels the request once no caller waits for it. If it has not left this process, one caller is
+   * enough: that call must not be sent later, and the others go on without it.
+   */
+  void callAbandoned() {
+    CompletableFuture<?> request = sent;
+    if (request != null && calls.stream().allMatch(BatchedCall::isDone)) {
+      request.cancel(false);
+    } else if (request instanceof Blocking.Awaited call) {
+      call.cancelIfUnsent();
+    }
+  }
+
+  /** Returns the exception for a caller that has stopped waiting. */
+  EtcdException abandonment(Code code, String detail, Throwable cause) {
+    CompletableFuture<?> request = sent;
+    if (request != null && request.isCancelled()) {
+      return Blocking.abandoned(request, code, detail, cause);
+    }
+    return kind.isRead()
+        ? EtcdException.of(code, WriteOutcome.NOT_APPLIED, "get", detail, cause)
+        : EtcdException.of(
+            code,
+            WriteOutcome.UNKNOWN,
+            "txn",
+            Advice.UnknownOutcome.EXACTLY_ONCE_WRITE.addTo(detail, code),
+            cause);
+  }
+}

@@ -1,0 +1,67 @@
+package dev.rondo.etcd.kv.batch;
+
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.kv.batch.BatchQueue.Departure;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * The queues of one connection, one for each kind of call that is under way. Safe for use by many
+ * threads.
+ *
+ * <p>A close needs nothing from it: calls wait only behind requests, and the close ends those.
+ */
+final class Batcher {
+  private final Scheduler scheduler;
+  private final BatchLimits limits;
+
+  // guarded by this
+  private final Map<BatchKind, BatchQueue> queues = new HashMap<>();
+  private final Set<BatchKind> withTimer = new HashSet<>();
+
+  private Batcher(Scheduler scheduler, BatchLimits limits) {
+    this.scheduler = scheduler;
+    this.limits = limits;
+  }
+
+  static Batcher of(Calls calls) {
+    BatchLimits limits = BatchLimits.of(calls);
+    return calls.shared(Batcher.class, () -> new Batcher(calls.scheduler(), limits));
+  }
+
+  /** Sends a call, now or with the next batch of its kind. */
+  void add(BatchKind kind, BatchedCall<?> call) {
+    update(kind, queue -> queue.add(call, scheduler.nanoTime()));
+  }
+
+  private void update(BatchKind kind, Function<BatchQueue, List<Departure>> change) {
+    List<Departure> departures;
+    synchronized (this) {
+      BatchQueue queue = queues.computeIfAbsent(kind, absent -> new BatchQueue(kind, limits));
+      departures = change.apply(queue);
+      if (queue.isIdle()) {
+        queues.remove(kind);
+      } else if (queue.hasWaitingCalls() && withTimer.add(kind)) {
+        scheduler.after(queue.nanosUntilDue(scheduler.nanoTime()), Runnable::run, () -> due(kind));
+      }
+    }
+    for (Departure each : departures) {
+      Runnable onResponse = () -> update(kind, queue -> queue.ended(each, scheduler.nanoTime()));
+      new Batch(kind, limits, each.calls, onResponse).start();
+    }
+  }
+
+  private void due(BatchKind kind) {
+    update(
+        kind,
+        queue -> {
+          withTimer.remove(kind);
+          return queue.due(scheduler.nanoTime());
+        });
+  }
+}

@@ -1,0 +1,83 @@
+package dev.rondo.etcd.kv.batch;
+
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.kv.write.Guards;
+import dev.rondo.etcd.kv.write.WriteSender;
+import dev.rondo.etcd.wire.DeleteRangeRequest;
+import dev.rondo.etcd.wire.DeleteRangeResponse;
+import dev.rondo.etcd.wire.PutRequest;
+import dev.rondo.etcd.wire.PutResponse;
+import dev.rondo.etcd.wire.RangeRequest;
+import dev.rondo.etcd.wire.RangeResponse;
+import dev.rondo.etcd.wire.TxnRequest;
+import dev.rondo.etcd.wire.TxnResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the gets and writes of one client: in batches if its settings say so, and otherwise each as
+ * itself. Keys are those of the whole store. Safe for use by many threads.
+ */
+public final class KvSender {
+  /** A larger call would delay the others of its batch, and gain little. */
+  private static final int MAX_CALL_BYTES = 32 * 1024;
+
+  private final Calls calls;
+  private final WriteSender writes;
+  private final @Nullable Batcher batcher; // null without batching
+
+  public KvSender(Calls calls, Guards guards) {
+    this.calls = calls;
+    this.writes = new WriteSender(calls, guards);
+    this.batcher = calls.settings().isBatching() ? Batcher.of(calls) : null;
+  }
+
+  /**
+   * Sends a get. A serializable one goes alone, because learners and the cache of {@code etcd
+   * grpc-proxy} answer no transactions.
+   */
+  public <T> CompletableFuture<T> get(RangeRequest get, Function<RangeResponse, T> result) {
+    if (get.getSerializable()) {
+      return calls.call(Rpcs.Kv.LOCAL_GET, get, result);
+    }
+    return batcher == null
+        ? calls.call(Rpcs.Kv.GET, get, result)
+        : send(batcher, KeyRequest.get(get, result));
+  }
+
+  public <T> CompletableFuture<T> put(PutRequest put, Function<PutResponse, T> result) {
+    return batcher == null ? writes.put(put, result) : send(batcher, KeyRequest.put(put, result));
+  }
+
+  public <T> CompletableFuture<T> delete(
+      DeleteRangeRequest delete, Function<DeleteRangeResponse, T> result) {
+    return batcher == null
+        ? writes.delete(delete, result)
+        : send(batcher, KeyRequest.delete(delete, result));
+  }
+
+  /** Sends a transaction that writes; see {@link WriteSender#send}. */
+  public <T> CompletableFuture<T> txn(
+      String operation, TxnRequest txn, Function<TxnResponse, T> result) {
+    return batcher != null && KeyRequest.isConditionalWrite(txn)
+        ? send(batcher, KeyRequest.conditional(operation, txn, result))
+        : writes.send(operation, txn, result);
+  }
+
+  private <T> CompletableFuture<T> send(Batcher queues, KeyRequest<T> request) {
+    if (!request.mayShare(writes) || request.bytes() > MAX_CALL_BYTES) {
+      return request.alone().apply(writes);
+    }
+    BatchedCall<T> call;
+    try {
+      call = new BatchedCall<>(writes, request);
+    } catch (EtcdException closed) {
+      return request.alone().apply(writes); // which fails as any call does
+    }
+    queues.add(BatchKind.of(writes, request), call);
+    return call;
+  }
+}

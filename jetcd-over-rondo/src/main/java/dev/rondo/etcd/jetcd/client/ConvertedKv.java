@@ -1,0 +1,108 @@
+package dev.rondo.etcd.jetcd.client;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.Operations;
+import dev.rondo.etcd.jetcd.call.JetcdCalls;
+import dev.rondo.etcd.jetcd.call.Messages;
+import dev.rondo.etcd.kv.batch.KvSender;
+import dev.rondo.etcd.kv.write.Guards;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.api.DeleteRangeRequest;
+import io.etcd.jetcd.api.DeleteRangeResponse;
+import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.PutResponse;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.TxnResponse;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends jetcd's requests in Rondo's own messages, as exactly-once writes and batches need them.
+ * Safe for use by many threads.
+ */
+final class ConvertedKv {
+  private static final Logger log = LoggerFactory.getLogger(Client.class);
+
+  private final JetcdCalls calls;
+  private final KvSender sender;
+  private final AtomicBoolean hasWarned;
+
+  /**
+   * Creates a sender.
+   *
+   * @param hasWarned whether the client has logged that a transaction had no room for a slot
+   */
+  ConvertedKv(JetcdCalls calls, AtomicBoolean hasWarned) {
+    this.calls = calls;
+    this.sender = new KvSender(calls.direct(), Guards.NONE);
+    this.hasWarned = hasWarned;
+  }
+
+  <T> CompletableFuture<T> get(RangeRequest get, Function<RangeResponse, T> result) {
+    return calls.start(
+        () ->
+            sender.get(
+                Messages.as(dev.rondo.etcd.wire.RangeRequest.parser(), get),
+                response -> result.apply(Messages.as(RangeResponse.parser(), response))));
+  }
+
+  <T> CompletableFuture<T> put(PutRequest put, Function<PutResponse, T> result) {
+    return calls.start(
+        () ->
+            sender.put(
+                Messages.as(dev.rondo.etcd.wire.PutRequest.parser(), put),
+                response -> result.apply(Messages.as(PutResponse.parser(), response))));
+  }
+
+  <T> CompletableFuture<T> delete(
+      DeleteRangeRequest delete, Function<DeleteRangeResponse, T> result) {
+    return calls.start(
+        () ->
+            sender.delete(
+                Messages.as(dev.rondo.etcd.wire.DeleteRangeRequest.parser(), delete),
+                response -> result.apply(Messages.as(DeleteRangeResponse.parser(), response))));
+  }
+
+  /**
+   * Sends a transaction.
+   *
+   * @param plain sends it if it has no room for a slot, since the program cannot choose that itself
+   */
+  <T> CompletableFuture<T> txn(
+      TxnRequest txn, Function<TxnResponse, T> result, Supplier<CompletableFuture<T>> plain) {
+    return calls.start(
+        () -> {
+          CompletableFuture<T> sent = send(txn, result);
+          return Operations.chain(
+              "txn", sent, (response, failure) -> hasNoRoom(failure) ? plain.get() : sent);
+        });
+  }
+
+  private boolean hasNoRoom(@Nullable Throwable failure) {
+    boolean isFull =
+        calls.direct().settings().isExactlyOnce()
+            && failure instanceof EtcdException known
+            && known.code() == Code.TOO_MANY_OPS
+            && known.outcome() == WriteOutcome.NOT_APPLIED;
+    if (isFull && !hasWarned.getAndSet(true)) {
+      log.warn("transactions that have no room for a slot are sent without exactlyOnce");
+    }
+    return isFull;
+  }
+
+  private <T> CompletableFuture<T> send(TxnRequest txn, Function<TxnResponse, T> result) {
+    return sender.txn(
+        "txn",
+        Messages.as(dev.rondo.etcd.wire.TxnRequest.parser(), txn),
+        response -> result.apply(Messages.as(TxnResponse.parser(), response)));
+  }
+}
