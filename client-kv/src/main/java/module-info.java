@@ -6,6 +6,7 @@ module dev.rondo.etcd.kv {
   requires org.slf4j;
 
   exports dev.rondo.etcd.kv;
+  exports dev.rondo.etcd.kv.bulk;
   exports dev.rondo.etcd.kv.cache;
   exports dev.rondo.etcd.kv.transact;
   exports dev.rondo.etcd.kv.watch;

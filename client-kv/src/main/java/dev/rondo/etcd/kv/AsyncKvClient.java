@@ -13,6 +13,7 @@ import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.kv.batch.KvSender;
+import dev.rondo.etcd.kv.bulk.BulkResult;
 import dev.rondo.etcd.kv.cache.CacheOptions;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.kv.cache.sync.WatchedKeyCache;
@@ -33,7 +34,9 @@ import dev.rondo.etcd.wire.RangeResponse;
 import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -219,6 +222,62 @@ public class AsyncKvClient {
   /** Deletes all keys in a range with options. */
   public CompletableFuture<DeleteResult> delete(KeyRange range, Consumer<DeleteOptions> options) {
     return sender.delete(requests.delete(range, DeleteOptions.request(options)), results::delete);
+  }
+
+  /** Writes keys and values, encoded in UTF-8; see {@link #putAll(Iterable, Consumer)}. */
+  public CompletableFuture<BulkResult> putAll(Map<String, String> entries) {
+    return putAll(entries, options -> {});
+  }
+
+  /** Writes keys and values, encoded in UTF-8; see {@link #putAll(Iterable, Consumer)}. */
+  public CompletableFuture<BulkResult> putAll(
+      Map<String, String> entries, Consumer<PutOptions> options) {
+    return bulk().putAll(entries, options).start();
+  }
+
+  /** Writes any number of keys; see {@link #putAll(Iterable, Consumer)}. */
+  public CompletableFuture<BulkResult> putAll(Iterable<? extends Map.Entry<Bytes, Bytes>> entries) {
+    return putAll(entries, options -> {});
+  }
+
+  /**
+   * Writes any number of keys, <b>not atomically</b>; see {@link KvClient#putAll(Iterable,
+   * Consumer)}. The entries are read on this client's executor, and must not change until the
+   * future is done. Cancelling it stops the call, without a report of the keys that are done.
+   */
+  public CompletableFuture<BulkResult> putAll(
+      Iterable<? extends Map.Entry<Bytes, Bytes>> entries, Consumer<PutOptions> options) {
+    return bulk().putAll(entries, options).start();
+  }
+
+  /** Reads keys, encoded in UTF-8; see {@link #getAll(Iterable)}. */
+  public CompletableFuture<Map<String, KeyValue>> getAll(Collection<String> keys) {
+    return bulk().getAll(keys, Bytes::utf8).start();
+  }
+
+  /**
+   * Reads any number of keys; see {@link KvClient#getAll(Iterable)}. They must not change until the
+   * future is done.
+   */
+  public CompletableFuture<Map<Bytes, KeyValue>> getAll(Iterable<Bytes> keys) {
+    return bulk().getAll(keys, Function.identity()).start();
+  }
+
+  /** Deletes keys, encoded in UTF-8; see {@link #deleteAll(Iterable)}. */
+  public CompletableFuture<BulkResult> deleteAll(Collection<String> keys) {
+    return bulk().deleteAll(keys, Bytes::utf8).start();
+  }
+
+  /**
+   * Deletes any number of keys, <b>not atomically</b>; see {@link KvClient#deleteAll(Iterable)}.
+   * They must not change until the future is done.
+   */
+  public CompletableFuture<BulkResult> deleteAll(Iterable<Bytes> keys) {
+    return bulk().deleteAll(keys, Function.identity()).start();
+  }
+
+  BulkCalls bulk() {
+    return new BulkCalls(calls, guards, requests, results);
   }
 
   /**

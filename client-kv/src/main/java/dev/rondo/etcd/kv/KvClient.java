@@ -13,6 +13,8 @@ import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
+import dev.rondo.etcd.kv.bulk.BulkException;
+import dev.rondo.etcd.kv.bulk.BulkResult;
 import dev.rondo.etcd.kv.cache.CacheOptions;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.kv.transact.TransactResult;
@@ -24,6 +26,8 @@ import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.kv.watch.stream.WatchHandle;
 import dev.rondo.etcd.kv.write.Guards;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -230,6 +234,68 @@ public class KvClient {
   /** Deletes all keys in a range with options. */
   public DeleteResult delete(KeyRange range, Consumer<DeleteOptions> options) {
     return Blocking.await(direct.delete(range, options));
+  }
+
+  /** Writes keys and values, encoded in UTF-8; see {@link #putAll(Iterable, Consumer)}. */
+  public BulkResult putAll(Map<String, String> entries) {
+    return putAll(entries, options -> {});
+  }
+
+  /** Writes keys and values, encoded in UTF-8; see {@link #putAll(Iterable, Consumer)}. */
+  public BulkResult putAll(Map<String, String> entries, Consumer<PutOptions> options) {
+    return direct.bulk().putAll(entries, options).run();
+  }
+
+  /** Writes any number of keys; see {@link #putAll(Iterable, Consumer)}. */
+  public BulkResult putAll(Iterable<? extends Map.Entry<Bytes, Bytes>> entries) {
+    return putAll(entries, options -> {});
+  }
+
+  /**
+   * Writes any number of keys, in transactions of which a few are in flight. <b>This is not
+   * atomic</b>: others see some keys before the rest, and a failure leaves some written. The keys
+   * of one transaction share a revision. Each transaction has the timeout of this client.
+   *
+   * <p>The entries are read on this thread as they are needed, so they need not fit into memory. If
+   * a key is given twice, its last value wins. A key that is refused, as for a missing permission
+   * or its size, does not stop the others. After any other failure, no more keys are sent.
+   *
+   * @param options for each put, such as a lease; not {@code prevKv}
+   * @throws BulkException if a key has failed; it says which keys are done
+   */
+  public BulkResult putAll(
+      Iterable<? extends Map.Entry<Bytes, Bytes>> entries, Consumer<PutOptions> options) {
+    return direct.bulk().putAll(entries, options).run();
+  }
+
+  /** Reads keys, encoded in UTF-8; see {@link #getAll(Iterable)}. */
+  public Map<String, KeyValue> getAll(Collection<String> keys) {
+    return direct.bulk().getAll(keys, Bytes::utf8).run();
+  }
+
+  /**
+   * Reads any number of keys, in the way of {@link #putAll(Iterable, Consumer)}. Returns those that
+   * exist, in the given order. Each read is linearizable, but <b>together they are no snapshot</b>.
+   *
+   * @throws BulkException if a key has failed
+   */
+  public Map<Bytes, KeyValue> getAll(Iterable<Bytes> keys) {
+    return direct.bulk().getAll(keys, Function.identity()).run();
+  }
+
+  /** Deletes keys, encoded in UTF-8; see {@link #deleteAll(Iterable)}. */
+  public BulkResult deleteAll(Collection<String> keys) {
+    return direct.bulk().deleteAll(keys, Bytes::utf8).run();
+  }
+
+  /**
+   * Deletes any number of keys, in the way of {@link #putAll(Iterable, Consumer)}. <b>This is not
+   * atomic</b>, unlike the delete of a range. Does not fail if a key does not exist.
+   *
+   * @throws BulkException if a key has failed; it says which keys are done
+   */
+  public BulkResult deleteAll(Iterable<Bytes> keys) {
+    return direct.bulk().deleteAll(keys, Function.identity()).run();
   }
 
   /**

@@ -188,8 +188,26 @@ final class Batch {
       limits.refused(known.code(), kind, calls.stream().map(BatchedCall::request).toList());
       sendApart();
     } else {
-      failAll(known);
+      failAll(isUnapplied(known) ? known : withoutBlame(known));
     }
+  }
+
+  /**
+   * An exactly-once batch keeps the code of its refusal if its slot cannot be closed afterwards.
+   * That code may be true for only one call.
+   */
+  private EtcdException withoutBlame(EtcdException unknown) {
+    if (!isRefusal(unknown) || unknown.code().outcome() == WriteOutcome.UNKNOWN) {
+      return unknown;
+    }
+    boolean isLate = calls.get(calls.size() - 1).nanosLeft() <= 0;
+    Code code = isLate ? Code.DEADLINE_EXCEEDED : Code.UNAVAILABLE;
+    return mayBeApplied(code, "no response said what became of its batch", unknown);
+  }
+
+  private static EtcdException mayBeApplied(Code code, String detail, Throwable cause) {
+    String reason = Advice.UnknownOutcome.EXACTLY_ONCE_WRITE.addTo(detail, code);
+    return EtcdException.of(code, WriteOutcome.UNKNOWN, "txn", reason, cause);
   }
 
   /** Returns whether a failure may be the fault of one call, or of sending them together. */
@@ -233,11 +251,6 @@ final class Batch {
     }
     return kind.isRead()
         ? EtcdException.of(code, WriteOutcome.NOT_APPLIED, "get", detail, cause)
-        : EtcdException.of(
-            code,
-            WriteOutcome.UNKNOWN,
-            "txn",
-            Advice.UnknownOutcome.EXACTLY_ONCE_WRITE.addTo(detail, code),
-            cause);
+        : mayBeApplied(code, detail, cause);
   }
 }

@@ -28,11 +28,11 @@ final class BatchedCall<T> extends OperationFuture<T> {
   private volatile boolean mayHaveBeenApplied; // by an earlier batch
 
   /**
-   * Begins a call, for which a graceful close waits from now on.
+   * Starts the timeout of a call.
    *
-   * @throws EtcdException if the connection accepts no more calls
+   * @param onEnd what {@link Calls#begin} has returned
    */
-  BatchedCall(WriteSender sender, KeyRequest<T> request) {
+  BatchedCall(WriteSender sender, KeyRequest<T> request, Runnable onEnd) {
     super(
         request.operation(),
         WriteOutcome.NOT_APPLIED,
@@ -41,7 +41,7 @@ final class BatchedCall<T> extends OperationFuture<T> {
     this.request = request;
     this.guards = sender.guards();
     this.deadline = new SharedDeadline(sender.calls().followUp());
-    this.onEnd = sender.calls().begin(request.operation());
+    this.onEnd = onEnd;
   }
 
   KeyRequest<T> request() {

@@ -32,13 +32,13 @@ import java.util.function.Function;
  * @param inBatch returns the result, given the response to a batch and the index of the call
  * @param alone sends the call as if there were no batches
  */
-record KeyRequest<T>(
+public record KeyRequest<T>(
     String operation,
     RequestOp op,
     List<Compare> conditions,
     BiFunction<TxnResponse, Integer, T> inBatch,
     Function<WriteSender, CompletableFuture<T>> alone) {
-  static <T> KeyRequest<T> get(RangeRequest get, Function<RangeResponse, T> result) {
+  public static <T> KeyRequest<T> get(RangeRequest get, Function<RangeResponse, T> result) {
     return new KeyRequest<>(
         Rpcs.Kv.GET.operation(),
         RequestOp.newBuilder().setRequestRange(get).build(),
@@ -47,7 +47,7 @@ record KeyRequest<T>(
         sender -> sender.calls().call(Rpcs.Kv.GET, get, result));
   }
 
-  static <T> KeyRequest<T> put(PutRequest put, Function<PutResponse, T> result) {
+  public static <T> KeyRequest<T> put(PutRequest put, Function<PutResponse, T> result) {
     return new KeyRequest<>(
         Rpcs.Kv.PUT.operation(),
         RequestOp.newBuilder().setRequestPut(put).build(),
@@ -56,7 +56,7 @@ record KeyRequest<T>(
         sender -> sender.put(put, result));
   }
 
-  static <T> KeyRequest<T> delete(
+  public static <T> KeyRequest<T> delete(
       DeleteRangeRequest delete, Function<DeleteRangeResponse, T> result) {
     return new KeyRequest<>(
         Rpcs.Kv.DELETE.operation(),

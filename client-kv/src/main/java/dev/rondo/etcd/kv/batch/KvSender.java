@@ -71,12 +71,13 @@ public final class KvSender {
     if (!request.mayShare(writes) || request.bytes() > MAX_CALL_BYTES) {
       return request.alone().apply(writes);
     }
-    BatchedCall<T> call;
+    Runnable onEnd;
     try {
-      call = new BatchedCall<>(writes, request);
+      onEnd = calls.begin(request.operation());
     } catch (EtcdException closed) {
       return request.alone().apply(writes); // which fails as any call does
     }
+    BatchedCall<T> call = new BatchedCall<>(writes, request, onEnd);
     queues.add(BatchKind.of(writes, request), call);
     return call;
   }

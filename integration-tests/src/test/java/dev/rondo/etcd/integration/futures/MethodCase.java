@@ -4,6 +4,7 @@ import static dev.rondo.etcd.integration.futures.Caller.LONG;
 import static dev.rondo.etcd.integration.futures.Caller.NAME;
 
 import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.OutageWait;
@@ -34,6 +35,7 @@ import io.etcd.jetcd.Txn;
 import io.etcd.jetcd.op.TxnImpl;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -51,6 +53,7 @@ record MethodCase(
     Function<Caller, Supplier<?>> receivers,
     int handOvers,
     String variant) {
+  private static final Bytes KEY = Bytes.utf8(NAME);
   private static final String WRITES =
       "put delete txn putIfAbsent compareAndSet transact transactWithRevision";
 
@@ -95,6 +98,9 @@ record MethodCase(
             WRITES + " get getWithHeader compact scan watch cache",
             caller -> plain(caller).kv().async()),
         on(AsyncKvClient.class, WRITES, MethodCase::withSlots).as("exactly once"),
+        on(AsyncKvClient.class, WRITES + " get", MethodCase::batching).as("batching"),
+        on(AsyncKvClient.class, "putAll", caller -> bulk(caller, Map.entry(KEY, KEY))),
+        on(AsyncKvClient.class, "getAll deleteAll", caller -> bulk(caller, KEY)),
         on(ScanPage.class, "next", MethodCase::firstPage),
         on(KeyCache.class, "whenAtLeast", MethodCase::cache),
         on(KeyCache.class, "whenAtLeast", caller -> cache(caller.with(Revision.of(1L << 40))))
@@ -105,6 +111,15 @@ record MethodCase(
     KvClient kv = plain(caller).kv().with(call -> call.exactlyOnce(true));
     kv.put(NAME, "opens the slots");
     return kv.async();
+  }
+
+  private static AsyncKvClient batching(Caller caller) {
+    return plain(caller).kv().async().with(call -> call.batching(true));
+  }
+
+  private static AsyncKvClient bulk(Caller caller, Object element) {
+    Iterable<Object> elements = List.of(element)::iterator;
+    return plain(caller.with(Map.of(NAME, NAME)).with(List.of(NAME)).with(elements)).kv().async();
   }
 
   /** A key that a caller puts with its lease is not held for nobody: it knows both. */

@@ -1,0 +1,244 @@
+package dev.rondo.etcd.kv.batch;
+
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.Blocking;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.OperationFuture;
+import dev.rondo.etcd.kv.write.Guards;
+import dev.rondo.etcd.kv.write.WriteSender;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends one request for each of any number of elements, in batches of which only a few are in
+ * flight. Elements are taken only as they are needed.
+ *
+ * <p>It is one loop: fill the window, then take the result of the oldest request. The loop runs the
+ * application's iterator, so it is on the caller's thread or on the application's executor.
+ */
+public final class BulkCall<E, R, T> {
+  private static final int MAX_IN_FLIGHT = 4;
+
+  private record Element<R>(Bytes key, KeyRequest<R> request) {}
+
+  private record SentElement<R>(Bytes key, BatchedCall<R> call, boolean isLastOfBatch) {}
+
+  private final String operation;
+  private final Calls calls;
+  private final WriteSender sender; // completes on I/O threads
+  private final BatchLimits limits;
+  private final Iterable<? extends E> elements;
+  private final BulkJob<E, R, T> job;
+  private final BulkProgress progress = new BulkProgress();
+  private final Queue<SentElement<R>> sent = new ArrayDeque<>();
+  private final Set<Bytes> keysInFlight = new HashSet<>();
+  private @Nullable Iterator<? extends E> source; // null until the first element is needed
+  private @Nullable Bytes nextKey; // taken from the source, but not sent
+  private @Nullable Element<R> next; // likewise, unless it is invalid
+  private int batchesInFlight;
+  private boolean isWrite;
+
+  /** Creates a call that has not begun. */
+  public BulkCall(
+      String operation,
+      Calls calls,
+      Guards guards,
+      Iterable<? extends E> elements,
+      BulkJob<E, R, T> job) {
+    this.operation = operation;
+    this.calls = calls;
+    this.sender = new WriteSender(calls.followUp(), guards);
+    this.limits = BatchLimits.of(calls);
+    this.elements = Objects.requireNonNull(elements);
+    this.job = job;
+  }
+
+  /** Runs the call on this thread. */
+  public T run() {
+    Runnable onEnd = begin();
+    try {
+      while (fill()) {
+        takeOldest();
+      }
+      return result();
+    } finally {
+      cancelRest();
+      onEnd.run();
+    }
+  }
+
+  /** Runs the call on the application's executor. */
+  public CompletableFuture<T> start() {
+    OperationFuture<T> future =
+        new OperationFuture<>(operation, WriteOutcome.UNKNOWN, null, calls.completion());
+    Runnable onEnd = begin();
+    calls.executor().execute(() -> resume(future, onEnd));
+    return future;
+  }
+
+  private Runnable begin() {
+    try {
+      return calls.begin(operation);
+    } catch (EtcdException closed) {
+      progress.stop(closed);
+      return () -> {};
+    }
+  }
+
+  private void resume(OperationFuture<T> future, Runnable onEnd) {
+    try {
+      while (!future.isDone() && fill()) {
+        BatchedCall<R> oldest = sent.element().call();
+        if (!oldest.isDone()) {
+          var unused =
+              future
+                  .step(oldest)
+                  .whenCompleteAsync((result, failure) -> resume(future, onEnd), calls.executor());
+          return;
+        }
+        takeOldest();
+      }
+      if (!future.isDone()) {
+        future.end(result(), null);
+      }
+    } catch (RuntimeException | Error e) {
+      future.end(null, e);
+    }
+    cancelRest();
+    onEnd.run();
+  }
+
+  /** Sends batches while there is room, and returns whether any request is in flight. */
+  private boolean fill() {
+    while (batchesInFlight < MAX_IN_FLIGHT && !progress.isStopped()) {
+      Element<R> first = peek();
+      if (first == null || mustWait(first)) {
+        break;
+      }
+      BatchKind kind = BatchKind.of(sender, first.request());
+      isWrite = !kind.isRead();
+      send(kind, takeBatch(kind));
+    }
+    return !sent.isEmpty();
+  }
+
+  /** Batches in flight have no order, but the last write of a key must win. */
+  private boolean mustWait(Element<R> element) {
+    return keysInFlight.contains(element.key());
+  }
+
+  private List<Element<R>> takeBatch(BatchKind kind) {
+    List<Element<R>> batch = new ArrayList<>();
+    BatchSpace space = new BatchSpace(limits, kind);
+    for (Element<R> element = peek(); element != null; element = peek()) {
+      boolean mayShare = element.request().mayShare(sender);
+      if (mustWait(element) || !(mayShare || batch.isEmpty()) || !space.take(element.request())) {
+        break;
+      }
+      batch.add(element);
+      next = null;
+      nextKey = null;
+      if (!mayShare) {
+        break;
+      }
+    }
+    return batch;
+  }
+
+  /** The timeout of a batch begins here, however long the source has taken. */
+  private void send(BatchKind kind, List<Element<R>> batch) {
+    List<BatchedCall<?>> members = new ArrayList<>(batch.size());
+    for (Element<R> element : batch) {
+      BatchedCall<R> call = new BatchedCall<>(sender, element.request(), () -> {});
+      members.add(call);
+      sent.add(new SentElement<>(element.key(), call, members.size() == batch.size()));
+      if (isWrite) {
+        keysInFlight.add(element.key());
+      }
+    }
+    batchesInFlight++;
+    new Batch(kind, limits, members, () -> {}).start();
+  }
+
+  private void takeOldest() {
+    SentElement<R> oldest = sent.remove();
+    keysInFlight.remove(oldest.key());
+    if (oldest.isLastOfBatch()) {
+      batchesInFlight--;
+    }
+    try {
+      job.add(Blocking.await(oldest.call()));
+      progress.done(oldest.key());
+    } catch (EtcdException e) {
+      progress.failed(oldest.key(), e);
+    } catch (IllegalArgumentException e) { // an exactly-once put of a key among the slots
+      progress.failed(oldest.key(), invalid(String.valueOf(e.getMessage()), e));
+    }
+  }
+
+  /** Returns the element that is to be sent next; null if there is none, or it is invalid. */
+  private @Nullable Element<R> peek() {
+    if (next == null && !progress.isStopped()) {
+      takeFromSource(this::prepare);
+    }
+    return next;
+  }
+
+  private void prepare(Bytes key, E element) {
+    nextKey = key;
+    try {
+      next = new Element<>(key, job.request(key, element));
+    } catch (IllegalArgumentException e) {
+      progress.stop(invalid(String.valueOf(e.getMessage()), e));
+    }
+  }
+
+  private T result() {
+    if (nextKey != null) {
+      progress.neverSent(nextKey);
+    }
+    while (takeFromSource((key, element) -> progress.neverSent(key))) {}
+    progress.check(operation, isWrite, job::found);
+    return job.result();
+  }
+
+  /** Passes on the next element, and returns false if there is none. */
+  private boolean takeFromSource(BiConsumer<Bytes, E> taker) {
+    try {
+      if (source == null) {
+        source = elements.iterator();
+      }
+      if (source.hasNext()) {
+        E element = source.next();
+        taker.accept(job.key(element), element);
+        return true;
+      }
+    } catch (RuntimeException e) { // its message may have a value
+      progress.stop(invalid("the rest could not be read: " + e.getClass().getName(), e));
+    }
+    source = Collections.emptyIterator();
+    return false;
+  }
+
+  private EtcdException invalid(String detail, RuntimeException cause) {
+    return EtcdException.of(
+        Code.INVALID_ARGUMENT, WriteOutcome.NOT_APPLIED, operation, detail, cause);
+  }
+
+  private void cancelRest() {
+    sent.forEach(each -> each.call().cancel(false));
+  }
+}
