@@ -54,7 +54,12 @@ public final class Guarded implements AutoCloseable {
   }
 
   public static Guarded start(EtcdClusterBuilder builder) {
-    Guarded guarded = new Guarded(unguarded(builder));
+    return guard(unguarded(builder));
+  }
+
+  /** Adds the users to a cluster, and turns its authentication on. */
+  public static Guarded guard(EtcdCluster cluster) {
+    Guarded guarded = new Guarded(cluster);
     try (Etcd etcd = Etcd.builder().endpoints(guarded.cluster.endpoints()).build()) {
       var auth = etcd.auth();
       auth.addUser(ROOT, ROOT_PASSWORD);

@@ -16,6 +16,7 @@ import dev.rondo.etcd.jetcd.RondoJetcd;
 import dev.rondo.etcd.jetcd.call.FailureStyle;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.testing.CapturedLog;
+import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.SystemProperty;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
@@ -35,6 +36,7 @@ import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.support.Util;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.grpc.Status;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -46,6 +48,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -248,6 +251,44 @@ class JetcdClientTest {
       assertThatThrownBy(client.getLeaseClient().revoke(lease)::join)
           .hasMessageContaining("NOT_FOUND");
     }
+  }
+
+  @Test
+  void withOneSystemPropertyConcurrentCallsAreBatched() {
+    RequestCounter batches =
+        RequestCounter.ofMessages(
+            message ->
+                message instanceof io.etcd.jetcd.api.TxnRequest txn && txn.getSuccessCount() > 1);
+    List<ByteSequence> keys = IntStream.range(0, 500).mapToObj(i -> bytes("key" + i)).toList();
+    try (var isOn = SystemProperty.set("rondo.jetcd.batching", "true");
+        Client client = builder().namespace(bytes("batched/")).interceptor(batches).build()) {
+      KV kv = client.getKVClient();
+      Function<ByteSequence, Txn> swap =
+          key ->
+              kv.txn()
+                  .If(new Cmp(key, Cmp.Op.EQUAL, CmpTarget.version(1)))
+                  .Then(Op.put(key, key, PutOption.DEFAULT));
+
+      assertThat(inBatches(keys, key -> kv.put(key, KEY), batches))
+          .allMatch(put -> put.getHeader().getMemberId() != 0);
+      assertThat(inBatches(keys, key -> swap.apply(key).commit(), batches))
+          .allMatch(txn -> txn.isSucceeded() && txn.getPutResponses().size() == 1);
+      assertThat(inBatches(keys, kv::get, batches))
+          .extracting(get -> get.getKvs().get(0).getValue())
+          .isEqualTo(keys);
+      assertThat(inBatches(keys, kv::delete, batches)).allMatch(delete -> delete.getDeleted() == 1);
+    }
+  }
+
+  private static <T> List<T> inBatches(
+      List<ByteSequence> keys,
+      Function<ByteSequence, CompletableFuture<T>> call,
+      RequestCounter batches) {
+    batches.reset();
+    List<CompletableFuture<T>> calls = keys.stream().map(call).toList();
+    List<T> results = calls.stream().map(CompletableFuture::join).toList();
+    assertThat(batches.count()).isPositive();
+    return results;
   }
 
   @Test
