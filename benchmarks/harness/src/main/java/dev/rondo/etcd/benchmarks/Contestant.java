@@ -81,7 +81,8 @@ public record Contestant(String name, Path program, List<String> arguments, bool
     return variant(policy, "-D" + POLICY + "=" + policy);
   }
 
-  private Contestant variant(String title, String flag) {
+  /** Returns this program with one more JVM flag, and with {@code title} after its name. */
+  public Contestant variant(String title, String flag) {
     List<String> flagged = new ArrayList<>(List.of(flag));
     flagged.addAll(arguments);
     return new Contestant(name + ", " + title, program, flagged, isJvm);

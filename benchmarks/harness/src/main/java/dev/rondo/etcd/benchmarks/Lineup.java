@@ -67,7 +67,7 @@ public final class Lineup {
       String port = serving.answer();
       for (Contestant client : clients) {
         if (wants(client)) {
-          children.add(Child.start(client, flags(client), port));
+          children.add(start(client, port));
         }
       }
       for (Child child : children) {
@@ -79,6 +79,11 @@ public final class Lineup {
     }
   }
 
+  /** Starts one client, which the caller must close. Does not wait until it is ready. */
+  public Child start(Contestant client, String... arguments) throws IOException {
+    return Child.start(client, flags(client), arguments);
+  }
+
   private boolean wants(Contestant client) {
     return wanted.stream().anyMatch(client.name()::startsWith);
   }
@@ -87,7 +92,7 @@ public final class Lineup {
   private List<String> flags(Contestant client) {
     List<String> flags = new ArrayList<>(FLAGS);
     profiles
-        .map(folder -> folder.resolve(client.name().replace(' ', '-') + ".jfr"))
+        .map(folder -> folder.resolve(client.name().replaceAll("[ ,]+", "-") + ".jfr"))
         .map(file -> "-XX:StartFlightRecording=settings=profile,filename=" + file)
         .ifPresent(flags::add);
     return flags;

@@ -4,7 +4,6 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.benchmarks.Spread;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
-import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -62,7 +61,7 @@ public final class ExactlyOnceBenchmark {
                 rounds,
                 turn.toMillis()));
     for (int members : MEMBERS) {
-      try (EtcdCluster cluster = withFsync(backend).members(members).start();
+      try (EtcdCluster cluster = SyncedDisks.cluster(backend).members(members).start();
           PutLoad plain = PutLoad.of(Etcd.builder().endpoints(cluster.endpoints()));
           PutLoad once = PutLoad.of(Etcd.builder().endpoints(cluster.endpoints()).exactlyOnce());
           PutLoad two = PutLoad.withSecondPut(Etcd.builder().endpoints(cluster.endpoints()))) {
@@ -72,12 +71,6 @@ public final class ExactlyOnceBenchmark {
       }
     }
     return table.toString();
-  }
-
-  private static EtcdClusterBuilder withFsync(EtcdBackend backend) {
-    return backend.isReal() && backend.version().isAtLeast(3, 5)
-        ? backend.cluster().flag("--unsafe-no-fsync=false")
-        : backend.cluster();
   }
 
   private String row(int members, int inFlight, List<PutLoad> loads) {

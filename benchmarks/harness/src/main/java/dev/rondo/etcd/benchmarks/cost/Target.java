@@ -3,8 +3,9 @@ package dev.rondo.etcd.benchmarks.cost;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of one client, made as in an application: each call builds its request from {@link
- * Sample} and reads the response. Thread-safe. It is never closed, because the JVM ends with it.
+ * The calls of one client, made as in an application: each call builds its request from a fixed key
+ * and value, such as those of {@link Sample}, and reads the response. Thread-safe. It is never
+ * closed, because the JVM ends with it.
  */
 public interface Target {
   /** Reads the sample key, and returns the size of its value. */

@@ -11,20 +11,26 @@ import java.time.Duration;
 
 /** Rondo with its default settings. */
 public final class RondoTarget implements Target {
-  private final Bytes key = Bytes.of(Sample.key());
-  private final Bytes value = Bytes.of(Sample.value());
+  private final Bytes key;
+  private final Bytes value;
   private final KvClient kv;
   private final AsyncKvClient async;
 
-  private RondoTarget(int port) {
+  RondoTarget(KvClient kv, byte[] key, byte[] value) {
+    this.key = Bytes.of(key);
+    this.value = Bytes.of(value);
+    this.kv = kv;
+    this.async = kv.async();
+  }
+
+  private static RondoTarget open(int port) {
     Connection connection = Connection.builder().endpoints("http://127.0.0.1:" + port).build();
     connection.awaitReady(Duration.ofSeconds(10));
-    kv = KvClient.over(connection);
-    async = kv.async();
+    return new RondoTarget(KvClient.over(connection), Sample.key(), Sample.value());
   }
 
   public static void main(String[] arguments) {
-    CostWorker.serve(arguments, RondoTarget::new);
+    CostWorker.serve(arguments, RondoTarget::open);
   }
 
   @Override

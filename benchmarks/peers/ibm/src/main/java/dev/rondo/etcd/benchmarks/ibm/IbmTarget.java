@@ -15,17 +15,23 @@ import java.util.function.ToIntFunction;
 
 /** IBM's etcd-java with its default settings. */
 public final class IbmTarget implements Target {
-  private final ByteString key = ByteString.copyFrom(Sample.key());
-  private final ByteString value = ByteString.copyFrom(Sample.value());
+  private final ByteString key;
+  private final ByteString value;
   private final KvClient kv;
 
-  private IbmTarget(int port) {
+  IbmTarget(KvClient kv, byte[] key, byte[] value) {
+    this.key = ByteString.copyFrom(key);
+    this.value = ByteString.copyFrom(value);
+    this.kv = kv;
+  }
+
+  private static IbmTarget open(int port) {
     KvStoreClient client = EtcdClient.forEndpoint("127.0.0.1", port).withPlainText().build();
-    kv = client.getKvClient();
+    return new IbmTarget(client.getKvClient(), Sample.key(), Sample.value());
   }
 
   public static void main(String[] arguments) {
-    CostWorker.serve(arguments, IbmTarget::new);
+    CostWorker.serve(arguments, IbmTarget::open);
   }
 
   @Override

@@ -11,17 +11,23 @@ import java.util.concurrent.ExecutionException;
 
 /** jetcd with its default settings. It has no blocking calls, so a caller waits for the future. */
 public final class JetcdTarget implements Target {
-  private final ByteSequence key = ByteSequence.from(Sample.key());
-  private final ByteSequence value = ByteSequence.from(Sample.value());
+  private final ByteSequence key;
+  private final ByteSequence value;
   private final KV kv;
 
-  private JetcdTarget(int port) {
+  JetcdTarget(KV kv, byte[] key, byte[] value) {
+    this.key = ByteSequence.from(key);
+    this.value = ByteSequence.from(value);
+    this.kv = kv;
+  }
+
+  private static JetcdTarget open(int port) {
     Client client = Client.builder().endpoints("http://127.0.0.1:" + port).build();
-    kv = client.getKVClient();
+    return new JetcdTarget(client.getKVClient(), Sample.key(), Sample.value());
   }
 
   public static void main(String[] arguments) {
-    CostWorker.serve(arguments, JetcdTarget::new);
+    CostWorker.serve(arguments, JetcdTarget::open);
   }
 
   @Override
