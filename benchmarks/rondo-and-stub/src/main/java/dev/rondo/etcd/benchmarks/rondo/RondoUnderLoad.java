@@ -1,0 +1,29 @@
+package dev.rondo.etcd.benchmarks.rondo;
+
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.ConnectionBuilder;
+import dev.rondo.etcd.benchmarks.load.LoadClient;
+import dev.rondo.etcd.benchmarks.load.LoadWorker;
+import dev.rondo.etcd.kv.KvClient;
+import java.util.List;
+
+/**
+ * Rondo with all endpoints and its default settings. The system properties {@code
+ * benchmark.batching} and {@code benchmark.exactlyOnce} turn these two settings on.
+ */
+public final class RondoUnderLoad {
+  private RondoUnderLoad() {}
+
+  public static void main(String[] arguments) {
+    LoadWorker.serve(arguments, RondoUnderLoad::open);
+  }
+
+  private static LoadClient open(List<String> endpoints) {
+    ConnectionBuilder<Connection> builder = Connection.builder().endpoints(endpoints);
+    if (Boolean.getBoolean("benchmark.exactlyOnce")) {
+      builder.exactlyOnce();
+    }
+    KvClient kv = KvClient.over(builder.build());
+    return (key, value) -> new RondoTarget(kv, key, value);
+  }
+}
