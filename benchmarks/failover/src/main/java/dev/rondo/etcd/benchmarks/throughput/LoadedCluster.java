@@ -1,0 +1,61 @@
+package dev.rondo.etcd.benchmarks.throughput;
+
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.benchmarks.failover.SyncedDisks;
+import dev.rondo.etcd.benchmarks.load.LoadShape;
+import dev.rondo.etcd.kv.CompactOptions;
+import dev.rondo.etcd.testing.Closing;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/** Three members that sync their disks, with a Rondo client that prepares them for each turn. */
+final class LoadedCluster implements AutoCloseable {
+  private static final Duration COMPACTION_TIMEOUT = Duration.ofMinutes(2);
+
+  private final EtcdCluster cluster;
+  private final Etcd etcd;
+
+  LoadedCluster(EtcdBackend backend) {
+    this.cluster = SyncedDisks.cluster(backend).members(3).start();
+    this.etcd = Etcd.builder().endpoints(cluster.endpoints()).build();
+  }
+
+  List<String> endpoints() {
+    return cluster.endpoints();
+  }
+
+  /** Writes the keys of this many callers, so that gets find them. */
+  void fill(int callers) {
+    Bytes value = Bytes.of(LoadShape.value());
+    IntStream.range(0, callers)
+        .mapToObj(caller -> etcd.kv().async().put(Bytes.of(LoadShape.key(caller)), value))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+
+  /** Moves the leadership to {@code member}, unless it is the leader already. */
+  void lead(long member) {
+    if (cluster.awaitLeader().id() != member) {
+      etcd.maintenance().moveLeader(MemberId.of(member));
+      cluster.awaitHealthy(Duration.ofSeconds(10));
+    }
+  }
+
+  /** Removes all old revisions, and waits until one member has deleted them from its disk. */
+  void compact() {
+    // The put makes a new revision, because etcd refuses to compact the same one twice.
+    var now = etcd.kv().put(Bytes.utf8("compacted"), Bytes.utf8("")).header().revision();
+    etcd.kv().with(call -> call.timeout(COMPACTION_TIMEOUT)).compact(now, CompactOptions::physical);
+  }
+
+  @Override
+  public void close() {
+    Closing.all(List.of(etcd::close, cluster::close));
+  }
+}

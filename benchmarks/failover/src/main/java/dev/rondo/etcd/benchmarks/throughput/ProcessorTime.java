@@ -1,0 +1,42 @@
+package dev.rondo.etcd.benchmarks.throughput;
+
+import java.time.Duration;
+import java.util.List;
+
+/** Reads the processor time of processes that this JVM has started, in steps of up to 10 ms. */
+final class ProcessorTime {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(60);
+  private static final Duration IDLE_USE = Duration.ofMillis(10); // in one interval
+  private static final int MAX_POLLS = 100;
+
+  private final List<ProcessHandle> processes;
+
+  private ProcessorTime(List<ProcessHandle> processes) {
+    this.processes = processes;
+  }
+
+  /** Selects the processes that have been started so far. */
+  static ProcessorTime ofChildren() {
+    return new ProcessorTime(ProcessHandle.current().descendants().toList());
+  }
+
+  /** Returns the sum since the processes began. */
+  Duration total() {
+    return processes.stream().map(ProcessorTime::of).reduce(Duration.ZERO, Duration::plus);
+  }
+
+  private static Duration of(ProcessHandle process) {
+    return process.info().totalCpuDuration().orElse(Duration.ZERO);
+  }
+
+  /** Waits until the processes are nearly idle, but only for some seconds. */
+  void awaitIdle() throws InterruptedException {
+    for (int i = 0; i < MAX_POLLS; i++) {
+      Duration before = total();
+      Thread.sleep(POLL_INTERVAL.toMillis());
+      if (total().minus(before).compareTo(IDLE_USE) <= 0) {
+        return;
+      }
+    }
+  }
+}

@@ -1,0 +1,177 @@
+package dev.rondo.etcd.benchmarks.throughput;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.etcd.benchmarks.Child;
+import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.load.LoadReport;
+import dev.rondo.etcd.benchmarks.load.LoadShape;
+import dev.rondo.etcd.benchmarks.load.LoadShape.LoadOperation;
+import dev.rondo.etcd.testing.MissingPrerequisite;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Measures each row once per round and client, and prints the table. One client runs at a time, and
+ * each round begins with another one.
+ */
+public final class ThroughputBenchmark {
+  /** Enough callers for the many calls that the JIT compiler needs. */
+  private static final int WARM_UP_CALLERS = 64;
+
+  private final ThroughputSettings settings;
+  private final LoadedCluster cluster;
+  private final ProcessorTime members;
+  private final Map<ThroughputClient, Child> clients = new EnumMap<>(ThroughputClient.class);
+
+  private ThroughputBenchmark(ThroughputSettings settings, LoadedCluster cluster) {
+    this.settings = settings;
+    this.cluster = cluster;
+    this.members = ProcessorTime.ofChildren(); // no client runs yet
+  }
+
+  /**
+   * Runs the benchmark. The first argument is the directory of the benchmarks, the others are
+   * options.
+   */
+  public static void main(String[] arguments) throws InterruptedException {
+    List<String> options = Arrays.asList(arguments).subList(1, arguments.length);
+    if (options.contains("--help")) {
+      System.out.print(ThroughputSettings.USAGE);
+      return;
+    }
+    try {
+      System.out.print(run(Path.of(arguments[0]), options));
+    } catch (IOException | IllegalArgumentException | MissingPrerequisite e) {
+      System.err.println(e.getMessage());
+      System.exit(1);
+    }
+  }
+
+  /**
+   * Returns the table in Markdown.
+   *
+   * @param folder the directory of all benchmarks
+   * @param options as on the command line
+   * @throws IllegalArgumentException if an option is invalid
+   * @throws IOException if a client has ended, as it does when a call fails
+   */
+  static String run(Path folder, List<String> options) throws IOException, InterruptedException {
+    ThroughputSettings settings = ThroughputSettings.parse(options);
+    EtcdBackend backend = EtcdBackend.any();
+    try (LoadedCluster cluster = new LoadedCluster(backend)) {
+      ThroughputBenchmark benchmark = new ThroughputBenchmark(settings, cluster);
+      try {
+        benchmark.start(folder);
+        benchmark.warmUp();
+        return title(backend, settings) + benchmark.measure().markdown();
+      } finally {
+        benchmark.clients.values().forEach(Child::close);
+      }
+    }
+  }
+
+  private static String title(EtcdBackend backend, ThroughputSettings settings) {
+    return "Three members of %s, %d processors, Java %d. Medians of %d rounds of %d ms. No call failed.%n%n"
+        .formatted(
+            backend,
+            Runtime.getRuntime().availableProcessors(),
+            Runtime.version().feature(),
+            settings.rounds(),
+            settings.roundMillis());
+  }
+
+  private void start(Path folder) throws IOException {
+    String endpoints = String.join(",", cluster.endpoints());
+    for (ThroughputClient client : settings.clients()) {
+      Optional<Contestant> program = client.program(folder);
+      if (program.isPresent()) {
+        clients.put(client, settings.lineup().start(program.get(), endpoints));
+      }
+    }
+    for (Child child : clients.values()) {
+      child.answer(); // wait until it is ready
+    }
+    cluster.fill(
+        settings.rows().stream().mapToInt(LoadShape::callers).reduce(WARM_UP_CALLERS, Math::max));
+  }
+
+  /**
+   * Spends most of the time with many callers. The rows of the table come first, so that the JIT
+   * compiler knows all paths before it optimizes, and again at the end.
+   */
+  private void warmUp() throws IOException {
+    int sixth = settings.warmUpMillis() / 6;
+    for (var client : clients.entrySet()) {
+      settings.lineup().tell("warming up " + client.getKey().title());
+      warmUp(client.getKey(), settings.rows(), sixth);
+      if (client.getValue().contestant().isJvm()) {
+        warmUp(client.getKey(), settings.rows(List.of(WARM_UP_CALLERS)), 4 * sixth);
+        warmUp(client.getKey(), settings.rows(), sixth);
+      }
+      cluster.compact();
+    }
+  }
+
+  private void warmUp(ThroughputClient client, List<LoadShape> rows, int millis)
+      throws IOException {
+    List<LoadShape> own = rows.stream().filter(client::runs).toList();
+    for (LoadShape row : own) {
+      var unused = turn(client, row, millis / own.size());
+    }
+  }
+
+  private ThroughputTable measure() throws IOException, InterruptedException {
+    ThroughputTable table = new ThroughputTable();
+    for (int round = 0; round < settings.rounds(); round++) {
+      settings.lineup().tell("round " + (round + 1) + " of " + settings.rounds());
+      for (LoadShape row : settings.rows()) {
+        takeTurns(row, round).forEach((client, turn) -> table.add(row, client, turn));
+      }
+    }
+    return table;
+  }
+
+  /** Gives each client one turn, and removes the revisions that they have written. */
+  private Map<ThroughputClient, TurnFigures> takeTurns(LoadShape row, int round)
+      throws IOException, InterruptedException {
+    favourIbm();
+    List<ThroughputClient> order = new ArrayList<>(clients.keySet());
+    order.removeIf(client -> !client.runs(row));
+    Collections.rotate(order, round);
+    Map<ThroughputClient, TurnFigures> turns = new EnumMap<>(ThroughputClient.class);
+    ProcessorTime all = ProcessorTime.ofChildren();
+    all.awaitIdle();
+    for (ThroughputClient client : order) {
+      Duration before = members.total();
+      LoadReport report = turn(client, row, settings.roundMillis());
+      all.awaitIdle(); // followers still apply writes, and the JIT compiler may be busy
+      turns.put(client, new TurnFigures(report, members.total().minus(before)));
+    }
+    if (row.operation() == LoadOperation.PUT) {
+      cluster.compact();
+    }
+    return turns;
+  }
+
+  private LoadReport turn(ThroughputClient client, LoadShape row, int millis) throws IOException {
+    return LoadReport.parse(requireNonNull(clients.get(client)).ask(millis + " " + row));
+  }
+
+  /** IBM's client sends all calls to one member, and is fastest if that is the leader. */
+  private void favourIbm() throws IOException {
+    Child ibm = clients.get(ThroughputClient.IBM);
+    if (ibm != null) {
+      cluster.lead(Long.parseLong(ibm.ask("member")));
+    }
+  }
+}

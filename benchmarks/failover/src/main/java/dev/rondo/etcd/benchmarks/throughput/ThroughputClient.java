@@ -1,0 +1,68 @@
+package dev.rondo.etcd.benchmarks.throughput;
+
+import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.load.LoadShape;
+import dev.rondo.etcd.benchmarks.load.LoadShape.LoadOperation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** The clients that are compared, in the order of the table. */
+enum ThroughputClient {
+  RONDO(Contestant.RONDO),
+  BATCHING(Contestant.RONDO + ", batching"),
+  EXACTLY_ONCE(Contestant.RONDO + ", batching, exactly once"),
+  JETCD_OVER_RONDO(Contestant.JETCD_OVER_RONDO + ", batching"),
+  JETCD(Contestant.JETCD),
+  IBM(Contestant.IBM),
+  GO(Contestant.GO);
+
+  private final String title;
+
+  ThroughputClient(String title) {
+    this.title = title;
+  }
+
+  String title() {
+    return title;
+  }
+
+  /** Returns whether this client has no Rondo in it. */
+  boolean isOther() {
+    return this == JETCD || this == IBM || this == GO;
+  }
+
+  boolean runs(LoadShape shape) {
+    return this != EXACTLY_ONCE || shape.operation() == LoadOperation.PUT;
+  }
+
+  /**
+   * Returns the program. It is empty for Go's client if that was not built.
+   *
+   * @param folder the directory of all benchmarks
+   */
+  Optional<Contestant> program(Path folder) throws IOException {
+    return switch (this) {
+      case RONDO -> Optional.of(rondo(folder));
+      case BATCHING -> Optional.of(batching(folder));
+      case EXACTLY_ONCE ->
+          Optional.of(batching(folder).variant("exactly once", "-Dbenchmark.exactlyOnce=true"));
+      case JETCD_OVER_RONDO ->
+          Optional.of(
+              Contestant.jetcdOverRondo(folder, "jetcd.JetcdUnderLoad")
+                  .variant("batching", "-Drondo.jetcd.batching=true"));
+      case JETCD ->
+          Optional.of(Contestant.built(folder, title, "peers/jetcd", "jetcd.JetcdUnderLoad"));
+      case IBM -> Optional.of(Contestant.built(folder, title, "peers/ibm", "ibm.IbmUnderLoad"));
+      case GO -> Contestant.withGo(folder, "load").stream().findFirst();
+    };
+  }
+
+  private static Contestant rondo(Path folder) throws IOException {
+    return Contestant.built(folder, Contestant.RONDO, "rondo-and-stub", "rondo.RondoUnderLoad");
+  }
+
+  private static Contestant batching(Path folder) throws IOException {
+    return rondo(folder).variant("batching", "-Dbenchmark.batching=true");
+  }
+}

@@ -1,0 +1,92 @@
+package dev.rondo.etcd.benchmarks.throughput;
+
+import static dev.rondo.etcd.benchmarks.failover.OptionValues.list;
+import static dev.rondo.etcd.benchmarks.failover.OptionValues.number;
+import static dev.rondo.etcd.benchmarks.failover.OptionValues.some;
+
+import dev.rondo.etcd.benchmarks.Lineup;
+import dev.rondo.etcd.benchmarks.load.LoadShape;
+import dev.rondo.etcd.benchmarks.load.LoadShape.LoadOperation;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/** The settings of a run, parsed from the command line. */
+final class ThroughputSettings {
+  static final String USAGE =
+      """
+      options:
+        --rounds=5              how often each row is measured
+        --round-millis=700      how long each client's turn in a row lasts
+        --warm-up-millis=24000  how long each Java client runs before anything counts
+        --callers=1,8,64,512    how many calls at a time
+        --operations=put,get    what the callers do
+        --clients=NAME,NAME     rondo, batching, exactly-once, jetcd-over-rondo, jetcd, ibm, go; all by default
+        --profiles=FOLDER       leave a flight recording of each Java client there; costs time of its own
+      """;
+
+  private int rounds = 5;
+  private int roundMillis = 700;
+  private int warmUpMillis = 24_000;
+  private List<Integer> callers = List.of(1, 8, 64, 512);
+  private Set<LoadOperation> operations = EnumSet.allOf(LoadOperation.class);
+  private Set<ThroughputClient> clients = EnumSet.allOf(ThroughputClient.class);
+  private final Lineup lineup = new Lineup();
+
+  private ThroughputSettings() {}
+
+  static ThroughputSettings parse(List<String> options) {
+    ThroughputSettings settings = new ThroughputSettings();
+    options.forEach(settings::set);
+    return settings;
+  }
+
+  private void set(String option) {
+    String[] nameAndValue = option.split("=", 2);
+    String name = nameAndValue[0];
+    String value = nameAndValue[nameAndValue.length - 1];
+    switch (name) {
+      case "--rounds" -> rounds = number(name, value);
+      case "--round-millis" -> roundMillis = number(name, value);
+      case "--warm-up-millis" -> warmUpMillis = number(name, value);
+      case "--callers" ->
+          callers = list(value).stream().map(word -> number(name, word)).distinct().toList();
+      case "--operations" -> operations = some(EnumSet.allOf(LoadOperation.class), name, value);
+      case "--clients" -> clients = some(EnumSet.allOf(ThroughputClient.class), name, value);
+      case "--profiles" -> lineup.set(name, value);
+      default -> throw new IllegalArgumentException("unknown option " + option + "\n" + USAGE);
+    }
+  }
+
+  int rounds() {
+    return rounds;
+  }
+
+  int roundMillis() {
+    return roundMillis;
+  }
+
+  int warmUpMillis() {
+    return warmUpMillis;
+  }
+
+  /** Returns each selected operation with each selected number of callers. */
+  List<LoadShape> rows() {
+    return rows(callers);
+  }
+
+  /** Returns each selected operation with each of these numbers of callers. */
+  List<LoadShape> rows(List<Integer> numbers) {
+    return operations.stream()
+        .flatMap(operation -> numbers.stream().map(number -> new LoadShape(operation, number)))
+        .toList();
+  }
+
+  Set<ThroughputClient> clients() {
+    return clients;
+  }
+
+  Lineup lineup() {
+    return lineup;
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * Compares how many calls per second the clients get from one cluster. {@link
+ * dev.rondo.etcd.benchmarks.throughput.ThroughputBenchmark} lets the clients take turns.
+ */
+@NullMarked
+package dev.rondo.etcd.benchmarks.throughput;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,30 @@
+package dev.rondo.etcd.benchmarks.throughput;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.testing.CiOnly;
+import dev.rondo.etcd.testing.Slow;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests that the benchmark still works. It checks no times. */
+@Timeout(120)
+@Slow
+@CiOnly
+class ThroughputBenchmarkTest {
+  @Test
+  void measuresPutsAndGets() throws Exception {
+    List<String> brief =
+        List.of(
+            "--rounds=1",
+            "--round-millis=20",
+            "--warm-up-millis=1",
+            "--callers=8",
+            "--clients=batching");
+
+    assertThat(ThroughputBenchmark.run(Path.of(".."), brief))
+        .contains("| put | 8 | Rondo, batching |", "| get | 8 | Rondo, batching |");
+  }
+}
