@@ -20,6 +20,9 @@ public final class RondoUnderLoad {
 
   private static LoadClient open(List<String> endpoints) {
     ConnectionBuilder<Connection> builder = Connection.builder().endpoints(endpoints);
+    if (Boolean.getBoolean("benchmark.batching")) {
+      builder.batching();
+    }
     if (Boolean.getBoolean("benchmark.exactlyOnce")) {
       builder.exactlyOnce();
     }
