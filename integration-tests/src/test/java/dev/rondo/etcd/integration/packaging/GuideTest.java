@@ -7,6 +7,7 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Tls;
@@ -26,6 +27,7 @@ import dev.rondo.etcd.companion.activity.RecordedCall;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.PutResult;
+import dev.rondo.etcd.kv.bulk.BulkException;
 import dev.rondo.etcd.kv.cache.CacheSnapshot;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.kv.watch.Watch;
@@ -40,8 +42,11 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
@@ -102,6 +107,35 @@ class GuideTest {
     }
 
     assertThat(kv.get("orders/17")).isPresent();
+  }
+
+  @Test
+  void batching() {
+    KvClient kv = etcd.kv().with(call -> call.batching(true));
+    List<CompletableFuture<PutResult>> puts = new ArrayList<>();
+    for (int i = 0; i < 1000; i++) {
+      puts.add(kv.async().put("orders/" + i, "paid"));
+    }
+    puts.forEach(CompletableFuture::join); // each has its own result or failure
+
+    assertThat(kv.delete(KeyRange.prefix("orders/")).deleted()).isGreaterThanOrEqualTo(1000);
+  }
+
+  @Test
+  void manyKeysAtOnce() {
+    KvClient kv = etcd.kv();
+    try {
+      kv.putAll(Map.of("prices/apple", "3", "prices/pear", "4"));
+    } catch (BulkException e) {
+      show(e.done().size() + " written, " + e.unknown().size() + " perhaps");
+      e.notDone().forEach(key -> show("not written: " + key.utf8()));
+    }
+    Map<String, KeyValue> prices =
+        kv.getAll(List.of("prices/apple", "prices/plum")); // only those that exist
+    long deleted = kv.deleteAll(prices.keySet()).count();
+
+    assertThat(deleted).isOne();
+    assertThat(kv.delete("prices/pear").deleted()).isOne();
   }
 
   @Test
