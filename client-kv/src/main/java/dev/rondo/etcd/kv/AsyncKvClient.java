@@ -232,7 +232,13 @@ public class AsyncKvClient {
   /** Writes keys and values, encoded in UTF-8; see {@link #putAll(Iterable, Consumer)}. */
   public CompletableFuture<BulkResult> putAll(
       Map<String, String> entries, Consumer<PutOptions> options) {
-    return bulk().putAll(entries, options).start();
+    return bulk().putAll(entries, Bytes::utf8, options).start();
+  }
+
+  /** Writes keys, encoded in UTF-8, with values that {@code codec} encodes. */
+  public <T> CompletableFuture<BulkResult> putAll(
+      Map<String, ? extends T> entries, Codec<T> codec) {
+    return bulk().putAll(entries, codec::encode, options -> {}).start();
   }
 
   /** Writes any number of keys; see {@link #putAll(Iterable, Consumer)}. */

@@ -26,11 +26,12 @@ import java.util.function.Function;
 
 /** Makes the calls behind {@code putAll}, {@code getAll} and {@code deleteAll}. */
 record BulkCalls(Calls calls, Guards guards, Requests requests, Results results) {
-  BulkCall<?, ?, BulkResult> putAll(Map<String, String> entries, Consumer<PutOptions> options) {
+  <V> BulkCall<?, ?, BulkResult> putAll(
+      Map<String, ? extends V> entries, Function<V, Bytes> encode, Consumer<PutOptions> options) {
     return putAll(
         entries.entrySet(),
         entry -> Bytes.utf8(entry.getKey()),
-        entry -> Bytes.utf8(entry.getValue()),
+        entry -> encode.apply(entry.getValue()),
         options);
   }
 

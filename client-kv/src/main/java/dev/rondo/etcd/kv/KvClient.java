@@ -243,7 +243,12 @@ public class KvClient {
 
   /** Writes keys and values, encoded in UTF-8; see {@link #putAll(Iterable, Consumer)}. */
   public BulkResult putAll(Map<String, String> entries, Consumer<PutOptions> options) {
-    return direct.bulk().putAll(entries, options).run();
+    return direct.bulk().putAll(entries, Bytes::utf8, options).run();
+  }
+
+  /** Writes keys, encoded in UTF-8, with values that {@code codec} encodes. */
+  public <T> BulkResult putAll(Map<String, ? extends T> entries, Codec<T> codec) {
+    return direct.bulk().putAll(entries, codec::encode, options -> {}).run();
   }
 
   /** Writes any number of keys; see {@link #putAll(Iterable, Consumer)}. */
@@ -256,9 +261,10 @@ public class KvClient {
    * atomic</b>: others see some keys before the rest, and a failure leaves some written. The keys
    * of one transaction share a revision. Each transaction has the timeout of this client.
    *
-   * <p>The entries are read on this thread as they are needed, so they need not fit into memory. If
-   * a key is given twice, its last value wins. A key that is refused, as for a missing permission
-   * or its size, does not stop the others. After any other failure, no more keys are sent.
+   * <p>The entries are read on this thread as they are needed, so they need not fit into memory. A
+   * transaction is sent when it is full or they end. If a key is given twice, its last value wins.
+   * A key that is refused, as for a missing permission or its size, does not stop the others. After
+   * any other failure, no more keys are sent.
    *
    * @param options for each put, such as a lease; not {@code prevKv}
    * @throws BulkException if a key has failed; it says which keys are done

@@ -11,7 +11,6 @@ import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.kv.write.Guards;
 import dev.rondo.etcd.kv.write.WriteSender;
 import dev.rondo.etcd.wire.Compare;
-import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
 import java.util.ArrayList;
@@ -51,17 +50,11 @@ final class Batch {
     this.onResponse = onResponse;
   }
 
-  /**
-   * Sends the calls. Older versions of etcd refuse every transaction while they are full, with an
-   * error that they also send for applied ones. A plain delete succeeds there, so deletes are sent
-   * together only after an empty transaction has passed.
-   */
+  /** Sends the calls. */
   void start() {
-    if (calls.size() > 1 && kind.type() == RequestOp.RequestCase.REQUEST_DELETE_RANGE) {
-      var unused =
-          youngest()
-              .call(Rpcs.Kv.SPACE_CHECK, TxnRequest.getDefaultInstance(), response -> true)
-              .whenComplete((hasSpace, failure) -> spaceChecked(failure));
+    if (calls.size() > 1 && kind.isDelete()) {
+      Calls connection = youngest();
+      SpaceCheck.of(connection).run(connection, this::spaceChecked);
     } else {
       send();
     }
@@ -70,22 +63,10 @@ final class Batch {
   private void spaceChecked(@Nullable Throwable failure) {
     if (failure == null) {
       send();
-      return;
+    } else {
+      onResponse.run();
+      failed(failure);
     }
-    onResponse.run();
-    failed(failure instanceof EtcdException known ? notApplied(known) : failure);
-  }
-
-  private static EtcdException notApplied(EtcdException check) {
-    return check.outcome() == WriteOutcome.NOT_APPLIED
-        ? check
-        : EtcdException.of(
-            check.code(),
-            WriteOutcome.NOT_APPLIED,
-            new EtcdException.Call(
-                check.operation(), check.endpoint().orElse(null), check.attempts()),
-            check.reason(),
-            check.getCause());
   }
 
   private Calls youngest() {
@@ -149,6 +130,11 @@ final class Batch {
   }
 
   private void ended(@Nullable TxnResponse response, @Nullable Throwable failure) {
+    if (kind.isDelete()) {
+      SpaceCheck.of(youngest()).deletesEnded(failure == null);
+    } else if (kind.isRead() && failure instanceof EtcdException known) {
+      limits.notRead(known.code());
+    }
     if (failure instanceof CancellationException) {
       String detail = "another call of its batch was cancelled";
       EtcdException withdrawn = abandonment(Code.CANCELLED, detail, failure);

@@ -43,6 +43,10 @@ record BatchKind(
     return type == RequestOp.RequestCase.REQUEST_RANGE;
   }
 
+  boolean isDelete() {
+    return type == RequestOp.RequestCase.REQUEST_DELETE_RANGE;
+  }
+
   /** Returns how many of a transaction's operations the guards and the slot take. */
   int reservedOperations() {
     return guards.size() + (isExactlyOnce ? 1 : 0);

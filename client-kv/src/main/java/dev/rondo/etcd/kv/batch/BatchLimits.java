@@ -21,9 +21,17 @@ final class BatchLimits {
 
   private static final long RESPONSE_BYTES = 1024 * 1024;
 
+  /** The size of values is unknown before they are read, so batches of gets begin small. */
+  private static final int FIRST_GETS = 8;
+
+  private static final int GETS_GROWTH = 4;
+
+  /** Only a batch can show that more would fit. */
+  private static final int MIN_GETS = 2;
+
   private final AtomicInteger operations;
   private final AtomicInteger bytes = new AtomicInteger(MAX_BYTES);
-  private volatile int gets = MAX_OPERATIONS;
+  private volatile int gets = FIRST_GETS;
 
   private BatchLimits(int maxTxnOps) {
     operations = new AtomicInteger(Math.min(MAX_OPERATIONS, maxTxnOps));
@@ -63,6 +71,14 @@ final class BatchLimits {
       }
     }
     long fitting = RESPONSE_BYTES * response.getResponsesCount() / received;
-    gets = (int) Math.max(2, Math.min(MAX_OPERATIONS, fitting)); // only batches correct it
+    int most = Math.min(MAX_OPERATIONS, gets * GETS_GROWTH);
+    gets = (int) Math.max(MIN_GETS, Math.min(most, fitting));
+  }
+
+  /** Notes that a batch of gets has failed, perhaps because its values are too large together. */
+  void notRead(Code code) {
+    if (code == Code.DEADLINE_EXCEEDED || code == Code.RESPONSE_TOO_LARGE) {
+      gets = MIN_GETS;
+    }
   }
 }

@@ -1,25 +1,22 @@
 package dev.rondo.etcd.kv.batch;
 
 import dev.rondo.etcd.api.Bytes;
-import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
+import dev.rondo.etcd.kv.batch.BulkSource.Element;
 import dev.rondo.etcd.kv.write.Guards;
 import dev.rondo.etcd.kv.write.WriteSender;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,22 +29,18 @@ import org.jspecify.annotations.Nullable;
 public final class BulkCall<E, R, T> {
   private static final int MAX_IN_FLIGHT = 4;
 
-  private record Element<R>(Bytes key, KeyRequest<R> request) {}
-
   private record SentElement<R>(Bytes key, BatchedCall<R> call, boolean isLastOfBatch) {}
 
   private final String operation;
   private final Calls calls;
   private final WriteSender sender; // completes on I/O threads
   private final BatchLimits limits;
-  private final Iterable<? extends E> elements;
   private final BulkJob<E, R, T> job;
-  private final BulkProgress progress = new BulkProgress();
+  private final BulkProgress progress;
+  private final BulkSource<E, R> source;
   private final Queue<SentElement<R>> sent = new ArrayDeque<>();
   private final Set<Bytes> keysInFlight = new HashSet<>();
-  private @Nullable Iterator<? extends E> source; // null until the first element is needed
-  private @Nullable Bytes nextKey; // taken from the source, but not sent
-  private @Nullable Element<R> next; // likewise, unless it is invalid
+  private BooleanSupplier isAbandoned = () -> Thread.currentThread().isInterrupted();
   private int batchesInFlight;
   private boolean isWrite;
 
@@ -62,7 +55,8 @@ public final class BulkCall<E, R, T> {
     this.calls = calls;
     this.sender = new WriteSender(calls.followUp(), guards);
     this.limits = BatchLimits.of(calls);
-    this.elements = Objects.requireNonNull(elements);
+    this.progress = new BulkProgress(operation);
+    this.source = new BulkSource<>(elements, job, progress);
     this.job = job;
   }
 
@@ -84,6 +78,7 @@ public final class BulkCall<E, R, T> {
   public CompletableFuture<T> start() {
     OperationFuture<T> future =
         new OperationFuture<>(operation, WriteOutcome.UNKNOWN, null, calls.completion());
+    isAbandoned = future::isDone;
     Runnable onEnd = begin();
     calls.executor().execute(() -> resume(future, onEnd));
     return future;
@@ -130,7 +125,12 @@ public final class BulkCall<E, R, T> {
       }
       BatchKind kind = BatchKind.of(sender, first.request());
       isWrite = !kind.isRead();
-      send(kind, takeBatch(kind));
+      List<Element<R>> batch = takeBatch(first, kind);
+      if (isAbandoned.getAsBoolean()) {
+        batch.forEach(element -> progress.neverSent(element.key()));
+      } else {
+        send(kind, batch);
+      }
     }
     return !sent.isEmpty();
   }
@@ -140,17 +140,16 @@ public final class BulkCall<E, R, T> {
     return keysInFlight.contains(element.key());
   }
 
-  private List<Element<R>> takeBatch(BatchKind kind) {
+  private List<Element<R>> takeBatch(Element<R> first, BatchKind kind) {
     List<Element<R>> batch = new ArrayList<>();
     BatchSpace space = new BatchSpace(limits, kind);
-    for (Element<R> element = peek(); element != null; element = peek()) {
+    for (Element<R> element = first; element != null; element = peek()) {
       boolean mayShare = element.request().mayShare(sender);
       if (mustWait(element) || !(mayShare || batch.isEmpty()) || !space.take(element.request())) {
         break;
       }
       batch.add(element);
-      next = null;
-      nextKey = null;
+      source.take();
       if (!mayShare) {
         break;
       }
@@ -185,57 +184,27 @@ public final class BulkCall<E, R, T> {
     } catch (EtcdException e) {
       progress.failed(oldest.key(), e);
     } catch (IllegalArgumentException e) { // an exactly-once put of a key among the slots
-      progress.failed(oldest.key(), invalid(String.valueOf(e.getMessage()), e));
+      progress.invalid(oldest.key(), e);
     }
   }
 
-  /** Returns the element that is to be sent next; null if there is none, or it is invalid. */
+  /** Returns the element that is to be sent next; null if there is none. */
   private @Nullable Element<R> peek() {
-    if (next == null && !progress.isStopped()) {
-      takeFromSource(this::prepare);
-    }
-    return next;
+    stopIfAbandoned();
+    Element<R> next = source.peek();
+    stopIfAbandoned(); // the source may have taken long
+    return progress.isStopped() ? null : next;
   }
 
-  private void prepare(Bytes key, E element) {
-    nextKey = key;
-    try {
-      next = new Element<>(key, job.request(key, element));
-    } catch (IllegalArgumentException e) {
-      progress.stop(invalid(String.valueOf(e.getMessage()), e));
+  private void stopIfAbandoned() {
+    if (isAbandoned.getAsBoolean()) {
+      progress.cancelled();
     }
   }
 
   private T result() {
-    if (nextKey != null) {
-      progress.neverSent(nextKey);
-    }
-    while (takeFromSource((key, element) -> progress.neverSent(key))) {}
-    progress.check(operation, isWrite, job::found);
+    progress.check(isWrite, source.skipRest(), job::found);
     return job.result();
-  }
-
-  /** Passes on the next element, and returns false if there is none. */
-  private boolean takeFromSource(BiConsumer<Bytes, E> taker) {
-    try {
-      if (source == null) {
-        source = elements.iterator();
-      }
-      if (source.hasNext()) {
-        E element = source.next();
-        taker.accept(job.key(element), element);
-        return true;
-      }
-    } catch (RuntimeException e) { // its message may have a value
-      progress.stop(invalid("the rest could not be read: " + e.getClass().getName(), e));
-    }
-    source = Collections.emptyIterator();
-    return false;
-  }
-
-  private EtcdException invalid(String detail, RuntimeException cause) {
-    return EtcdException.of(
-        Code.INVALID_ARGUMENT, WriteOutcome.NOT_APPLIED, operation, detail, cause);
   }
 
   private void cancelRest() {

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.kv.batch;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.ResultLostException;
@@ -18,12 +19,17 @@ final class BulkProgress {
   /** So many refusals are no longer the fault of single keys. */
   private static final int MAX_REFUSALS = 1000;
 
+  private final String operation;
   private final PackedKeys done = new PackedKeys();
   private final PackedKeys notDone = new PackedKeys();
   private final PackedKeys unknown = new PackedKeys();
   private final Map<Bytes, EtcdException> failures = new LinkedHashMap<>();
   private @Nullable EtcdException cause;
   private boolean isStopped;
+
+  BulkProgress(String operation) {
+    this.operation = operation;
+  }
 
   void done(Bytes key) {
     done.add(key);
@@ -47,6 +53,25 @@ final class BulkProgress {
     }
   }
 
+  void invalid(Bytes key, IllegalArgumentException why) {
+    failed(key, notApplied(Code.INVALID_ARGUMENT, String.valueOf(why.getMessage()), why));
+  }
+
+  /** Stops because the iterator has thrown an exception, whose message may have a value. */
+  void unreadable(Exception thrown) {
+    stop(
+        notApplied(
+            Code.INVALID_ARGUMENT, "their iterator threw " + thrown.getClass().getName(), thrown));
+  }
+
+  void cancelled() {
+    stop(notApplied(Code.CANCELLED, "interrupted", null));
+  }
+
+  private EtcdException notApplied(Code code, String detail, @Nullable Throwable why) {
+    return EtcdException.of(code, WriteOutcome.NOT_APPLIED, operation, detail, why);
+  }
+
   private static boolean isAboutKey(EtcdException failure) {
     return switch (failure.code()) {
       case PERMISSION_DENIED, KEY_NOT_FOUND, REQUEST_TOO_LARGE, RESPONSE_TOO_LARGE ->
@@ -68,7 +93,7 @@ final class BulkProgress {
   }
 
   /** Throws a {@link BulkException} if anything has failed. */
-  void check(String operation, boolean isWrite, Supplier<List<KeyValue>> found) {
+  void check(boolean isWrite, boolean hasAllKeys, Supplier<List<KeyValue>> found) {
     if (cause != null) {
       boolean mayHaveWritten = isWrite && !(done.isEmpty() && unknown.isEmpty());
       throw new BulkException(
@@ -78,6 +103,7 @@ final class BulkProgress {
           done.toCollection(),
           notDone.toCollection(),
           unknown.toCollection(),
+          !hasAllKeys,
           Collections.unmodifiableMap(failures),
           found.get());
     }

@@ -10,9 +10,8 @@ import java.util.Map;
 
 /**
  * Thrown when {@code putAll}, {@code getAll} or {@code deleteAll} has failed for some keys. Each
- * key that was given is in one of {@link #done}, {@link #notDone} and {@link #unknown}, in the
- * order in which it was given, once for each time. Only if their iterator has thrown an exception,
- * the keys after that are in none.
+ * key is in one of {@link #done}, {@link #notDone} and {@link #unknown}, once for each time that it
+ * was given, unless there are {@linkplain #hasUnreadKeys unread keys}. The keys are not serialized.
  *
  * <p>The code is that of the cause: the failure that has stopped the call, or else the first
  * refusal. The {@link #outcome} is {@code NOT_APPLIED} only if no key at all was written.
@@ -23,10 +22,11 @@ public final class BulkException extends EtcdException {
   private final transient Collection<Bytes> done;
   private final transient Collection<Bytes> notDone;
   private final transient Collection<Bytes> unknown;
+  private final boolean hasUnreadKeys;
   private final transient Map<Bytes, EtcdException> failures;
   private final transient List<KeyValue> found;
 
-  /** Creates an exception; each collection is what the method of its name returns. */
+  /** Creates an exception; each value is what the method of its name returns. */
   public BulkException(
       String operation,
       WriteOutcome outcome,
@@ -34,6 +34,7 @@ public final class BulkException extends EtcdException {
       Collection<Bytes> done,
       Collection<Bytes> notDone,
       Collection<Bytes> unknown,
+      boolean hasUnreadKeys,
       Map<Bytes, EtcdException> failures,
       List<KeyValue> found) {
     super(
@@ -46,12 +47,13 @@ public final class BulkException extends EtcdException {
             + notDone.size()
             + ", unknown: "
             + unknown.size()
-            + "; "
+            + (hasUnreadKeys ? ", and the rest not read; " : "; ")
             + cause.reason(),
         cause);
     this.done = done;
     this.notDone = notDone;
     this.unknown = unknown;
+    this.hasUnreadKeys = hasUnreadKeys;
     this.failures = failures;
     this.found = found;
   }
@@ -72,6 +74,15 @@ public final class BulkException extends EtcdException {
   /** Returns the keys whose writes may have been applied, or may still be. */
   public Collection<Bytes> unknown() {
     return unknown;
+  }
+
+  /**
+   * Returns whether the call has stopped before the end of its keys, so that the rest is not done
+   * and in none of the collections. A {@code Map} or a {@code Collection} is read to its end,
+   * unless its iterator throws an exception. Any other {@code Iterable} is not.
+   */
+  public boolean hasUnreadKeys() {
+    return hasUnreadKeys;
   }
 
   /** Returns why each key has failed. Keys that were never tried have no entry. */

@@ -24,6 +24,7 @@ import dev.rondo.etcd.testing.Patience;
 import dev.rondo.etcd.testing.Polling;
 import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.wire.TxnRequest;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -369,6 +370,32 @@ class BatchedCallsTest extends BatchingClient {
     gathering.burst(20, i -> kv.get(key(0)));
 
     assertThat(gathering.batches()).isNotEmpty().allMatch(txn -> txn.getSuccessCount() <= 5);
+  }
+
+  @Test
+  void batchesOfGetsBeginSmallAndBecomeSmallAfterATimeout() {
+    assertThat(gathering.batches().get(0).getSuccessCount()).as("of the first getAll").isEqualTo(8);
+    gathering.loseResponseOfBatch(
+        () -> gathering.advance(Duration.ofMinutes(1)), Status.DEADLINE_EXCEEDED);
+    gathering.burst(CALLS, i -> kv.get(key(i)));
+
+    gathering.burst(10, i -> kv.get(key(i)));
+
+    assertThat(gathering.batches()).isNotEmpty().allMatch(txn -> txn.getSuccessCount() == 2);
+  }
+
+  @Test
+  void onlyTheFirstBatchOfDeletesWaitsForACheckOfTheSpace() {
+    gathering.burst(CALLS, i -> kv.delete(key(i)));
+    assertThat(gathering.transactions())
+        .extracting(TxnRequest::getSuccessCount)
+        .first()
+        .isEqualTo(0);
+    gathering.advance(Duration.ofMinutes(-1)); // however long this machine takes
+
+    gathering.burst(CALLS, i -> kv.delete(key(i)));
+
+    assertThat(gathering.transactions()).hasSize(1);
   }
 
   @Test

@@ -12,6 +12,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -43,7 +44,7 @@ abstract class BatchingClient {
     plain = server.root.kv();
     plain.delete(KeyRange.all());
     etcd = gathering.connect(server.client());
-    etcd.kv().get("a/connected");
+    etcd.kv().getAll(Collections.nCopies(CALLS, "a/connected")); // batches of gets begin small
     kv = etcd.kv().async();
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Revision;
@@ -17,12 +18,14 @@ import dev.rondo.etcd.kv.bulk.BulkException;
 import dev.rondo.etcd.kv.bulk.BulkResult;
 import dev.rondo.etcd.testing.Patience;
 import dev.rondo.etcd.testing.Polling;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -68,7 +71,9 @@ class BulkTest extends BatchingClient {
     keys.add(ODD, "a/missing");
 
     BulkResult put = etcd.kv().with(call -> call.batching(false)).putAll(entries);
-    assertThat(gathering.batches()).hasSize(16);
+    assertThat(gathering.batches())
+        .filteredOn(txn -> txn.getSuccess(0).hasRequestPut())
+        .hasSize(16);
     assertThat(put)
         .isEqualTo(new BulkResult(MANY, plain.getWithHeader("a/any").header().revision()));
 
@@ -155,6 +160,7 @@ class BulkTest extends BatchingClient {
     assertThat(failure.code()).isEqualTo(Code.LEASE_NOT_FOUND);
     assertThat(failure.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
     assertThat(failure.notDone()).hasSize(MANY);
+    assertThat(failure.hasUnreadKeys()).isFalse();
     assertThat(failure.failures()).hasSizeLessThanOrEqualTo(4 * 128);
   }
 
@@ -162,7 +168,7 @@ class BulkTest extends BatchingClient {
   void aLostResponseLeavesOneTransactionUnknown() {
     gathering.loseResponseOfBatch(() -> {});
 
-    BulkException failure = bulkFailure(() -> etcd.kv().putAll(lazily(MANY, BatchingClient::key)));
+    BulkException failure = bulkFailure(() -> etcd.kv().putAll(entries(MANY)));
 
     assertThat(failure.outcome()).isEqualTo(WriteOutcome.UNKNOWN);
     assertThat(failure.unknown()).hasSize(128);
@@ -171,22 +177,47 @@ class BulkTest extends BatchingClient {
   }
 
   @Test
-  void anInterruptStopsTheCallAndTellsTheTruth() {
-    IntFunction<String> interrupting =
+  void anInterruptStopsTheCallEvenIfItNeverWaits() {
+    IntFunction<String> slow =
         i -> {
-          if (i == 700) {
-            gathering.gather(0, none -> null);
+          if (i == 300) {
+            Polling.await("the batches", Patience.PATIENCE, () -> stored().size() == 256);
             Thread.currentThread().interrupt();
           }
           return key(i);
         };
 
-    BulkException failure = bulkFailure(() -> etcd.kv().putAll(lazily(MANY, interrupting)));
+    BulkException failure = bulkFailure(() -> etcd.kv().putAll(lazily(Integer.MAX_VALUE, slow)));
 
     assertThat(Thread.interrupted()).isTrue();
     assertThat(failure.code()).isEqualTo(Code.CANCELLED);
-    assertThat(failure.notDone()).hasSizeGreaterThan(500);
-    assertTruthful(failure, MANY);
+    assertThat(failure.hasUnreadKeys()).isTrue();
+    assertThat(stored()).hasSize(256);
+    assertTruthful(failure, 301);
+  }
+
+  @Test
+  void aCancelledCallSendsNoMoreKeys() {
+    CompletableFuture<CompletableFuture<?>> call = new CompletableFuture<>();
+    IntFunction<String> cancelling =
+        i -> {
+          if (i == 100) {
+            call.join().cancel(true);
+          }
+          return key(i);
+        };
+
+    call.complete(kv.putAll(lazily(Integer.MAX_VALUE, cancelling)));
+
+    assertThat(etcd.close(Patience.PATIENCE)).isTrue();
+    assertThat(stored()).isEmpty();
+  }
+
+  @Test
+  void valuesAreEncodedByACodec() {
+    etcd.kv().putAll(Map.of(key(1), 17L), Codec.int64());
+
+    assertThat(stored().get(0).value(Codec.int64())).isEqualTo(17L);
   }
 
   @Test
@@ -201,24 +232,31 @@ class BulkTest extends BatchingClient {
         bulkFailure(() -> etcd.kv().putAll(lazily(MANY, i -> i == 700 ? "" : key(i))));
     assertThat(failure.code()).isEqualTo(Code.INVALID_ARGUMENT);
     assertThat(failure.done()).hasSize(700);
-    assertTruthful(failure, MANY);
+    assertThat(failure.failures()).containsOnlyKeys(Bytes.EMPTY);
+    assertTruthful(failure, 701);
   }
 
   @Test
   void aSourceThatFailsLeavesAReportOfWhatItHasGiven() {
-    RuntimeException broken = new IllegalStateException("the file is cut short");
+    Exception broken = new IOException("the file is cut short");
     IntFunction<String> failing =
         i -> {
           if (i == 700) {
-            throw broken;
+            BulkTest.<RuntimeException>throwUnchecked(broken);
           }
           return key(i);
         };
 
-    BulkException failure = bulkFailure(() -> etcd.kv().putAll(lazily(MANY, failing)));
+    BulkException failure = (BulkException) failure(kv.putAll(lazily(MANY, failing)));
 
     assertThat(failure).hasRootCause(broken);
+    assertThat(failure.hasUnreadKeys()).isTrue();
     assertTruthful(failure, 700);
+  }
+
+  @SuppressWarnings("unchecked") // as code in Kotlin does
+  private static <X extends Exception> void throwUnchecked(Exception checked) throws X {
+    throw (X) checked;
   }
 
   @Test

@@ -48,6 +48,7 @@ final class Gathering implements Environment, ClientInterceptor {
   private final Queue<TxnRequest> transactions = new ConcurrentLinkedQueue<>();
   private volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
   private volatile Runnable onLostResponse; // null if none is to be lost
+  private volatile Status lossStatus;
   private long offset; // guarded by this
   private Long stoppedAt; // likewise; null while the clock runs
 
@@ -90,9 +91,19 @@ final class Gathering implements Environment, ClientInterceptor {
     return () -> earlier.complete(null);
   }
 
-  /** Loses the response to the next batch of writes, and runs {@code meanwhile} before it ends. */
+  /** Loses the response to the next batch, and runs {@code meanwhile} before it ends. */
   void loseResponseOfBatch(Runnable meanwhile) {
+    loseResponseOfBatch(meanwhile, Status.UNAVAILABLE);
+  }
+
+  void loseResponseOfBatch(Runnable meanwhile, Status as) {
+    lossStatus = as;
     onLostResponse = meanwhile;
+  }
+
+  /** Returns all transactions since the last burst began. */
+  List<TxnRequest> transactions() {
+    return List.copyOf(transactions);
   }
 
   /** Returns the transactions with several keys of the application since the last burst began. */
@@ -209,7 +220,7 @@ final class Gathering implements Environment, ClientInterceptor {
                       ? mayEnd.thenRun(() -> listener.onClose(status, trailers))
                       : mayEnd
                           .thenRunAsync(beforeLoss)
-                          .thenRun(() -> listener.onClose(Status.UNAVAILABLE, trailers));
+                          .thenRun(() -> listener.onClose(lossStatus, trailers));
             }
           },
           headers);

@@ -324,6 +324,7 @@ class ArchitectureTest {
             ROOT + ".balancer",
             ROOT + ".balancer.endpoint",
             ROOT + ".kv",
+            ROOT + ".kv.bulk",
             ROOT + ".kv.cache",
             ROOT + ".kv.transact",
             ROOT + ".kv.watch",
