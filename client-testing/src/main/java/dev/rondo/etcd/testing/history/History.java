@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * the recording, not even to other keys, because each revision must have its write, unless it is
  * passed to {@link #changedOtherKeys}. If the cluster itself changes keys, for example when a lease
  * expires, record an operation that begins before the change is possible and never ends.
+ *
+ * <p>Each write needs a revision of its own. If the clients batch their calls, use {@link
+ * #checkBatched} or {@link #requireLinearizableBatched}.
  */
 public final class History {
   private final Baseline baseline;
@@ -82,6 +85,23 @@ public final class History {
 
   /** Checks the operations so far. Those that have not ended may or may not have been applied. */
   public Verdict check() {
+    return new Checker(baseline, recorded(), Set.copyOf(otherRevisions)).check();
+  }
+
+  /**
+   * Checks the operations so far, and lets concurrent writes share a revision as a batch does.
+   *
+   * <p>They must write one key each, not the same one, and not ask for its previous state. All must
+   * be puts, or deletes, or conditional puts, or conditional deletes. No read may see only some.
+   *
+   * @param changes all changes of the history's keys since it began, up to the last response. A
+   *     revision without any needs no write.
+   */
+  public Verdict checkBatched(List<WatchedChange> changes) {
+    return new BatchChecker(baseline, recorded(), changes).check();
+  }
+
+  private List<RecordedOperation> recorded() {
     // a thread may be suspended between the start of an operation and its entry in the list
     var begun = new ArrayList<>(openOperations);
     begun.sort(comparingLong(openOperation -> openOperation.began));
@@ -89,12 +109,20 @@ public final class History {
     for (var call : begun) {
       recorded.add(call.recorded(recorded.size() + 1));
     }
-    return new Checker(baseline, recorded, Set.copyOf(otherRevisions)).check();
+    return recorded;
   }
 
   /** Throws an {@link AssertionError} unless {@link #check} finds the history linearizable. */
   public void requireLinearizable() {
-    var verdict = check();
+    require(check());
+  }
+
+  /** Throws an {@link AssertionError} unless {@link #checkBatched} finds it linearizable. */
+  public void requireLinearizableBatched(List<WatchedChange> changes) {
+    require(checkBatched(changes));
+  }
+
+  private static void require(Verdict verdict) {
     if (verdict instanceof Verdict.Violation violation) {
       throw new AssertionError(violation.explanation());
     }

@@ -49,8 +49,11 @@ final class StoreModel {
   }
 
   void apply(Effect effect) {
-    effect
-        .changes()
+    apply(effect.changes());
+  }
+
+  void apply(Map<String, Optional<KeyState>> changes) {
+    changes
         .forEach(
             (key, entry) ->
                 entry.ifPresentOrElse(put -> entries.put(key, put), () -> entries.remove(key)));

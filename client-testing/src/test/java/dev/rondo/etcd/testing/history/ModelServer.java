@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,22 @@ final class ModelServer {
   /** Returns whether the bug has occurred. */
   synchronized boolean erred() {
     return erred;
+  }
+
+  /** Returns what a watch of all keys reports. */
+  synchronized List<WatchedChange> changes() {
+    var changes = new ArrayList<WatchedChange>();
+    for (long revision = 2; revision <= revision(); revision++) {
+      var keys = new TreeSet<>(state(revision - 1).keySet());
+      keys.addAll(state(revision).keySet());
+      for (var key : keys) {
+        var now = Optional.ofNullable(state(revision).get(key));
+        if (!now.equals(Optional.ofNullable(state(revision - 1).get(key)))) {
+          changes.add(new WatchedChange(revision, key, now));
+        }
+      }
+    }
+    return changes;
   }
 
   /** Rejects a request. */
