@@ -64,7 +64,7 @@ final class Application {
         process.connect(
             Etcd.builder()
                 .policy(policy)
-                .calls(settings -> settings.exactlyOnce(isExactlyOnce).idempotent(isIdempotent))
+                .calls(settings -> settings.exactlyOnce(isExactlyOnce).idempotent(isIdempotent).batching(run.isBatching()))
                 .listener(this::onEvent));
   }
 

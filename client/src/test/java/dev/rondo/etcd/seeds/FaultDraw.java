@@ -134,6 +134,12 @@ final class FaultDraw {
     }
   }
 
+  /** Cuts all connections of an application within the time that a few requests take. */
+  void cutSoon(Application application) {
+    strike("cut");
+    lane.after(loop.millis(2, 12), () -> application.process.links().forEach(NetworkLink::cut));
+  }
+
   private Duration momentWithin(Duration length) {
     return Duration.ofNanos(loop.random().nextLong(length.toNanos()));
   }

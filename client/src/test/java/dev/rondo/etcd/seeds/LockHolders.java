@@ -50,6 +50,11 @@ final class LockHolders implements SeededWorkload {
           queue(run.history.current(), entry.revision()).stream().limit(permits).toList();
       checks.after(HAND_OVER, () -> front.forEach(this::checkServed));
     }
+    long contenders =
+        entry.changes().stream()
+            .filter(change -> change.key().startsWith(KEYS) && change.kv().isPresent())
+            .count();
+    run.check(contenders <= 1, "contenders share a token: %s", entry);
     for (Epoch.KeyChange change : entry.changes()) {
       if (change.key().equals(GUARDED)) {
         long token = change.kv().orElseThrow().value(Codec.int64());

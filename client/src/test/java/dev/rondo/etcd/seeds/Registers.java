@@ -62,14 +62,15 @@ final class Registers implements SeededWorkload {
           application.checkCalm(ending, timeout);
           application.checkPersisted(ending, timeout);
           if (ending.isSuccess()) {
-            checkRead(ending, key, ending.value().header(), ending.value().kv());
+            checkRead(run, ending, key, ending.value().header(), ending.value().kv());
           }
           next.run();
         });
   }
 
-  private void checkRead(
-      Ending<?> ending, String key, ResponseHeader header, Optional<KeyValue> found) {
+  /** Checks that the store was at this revision during the call, and had what was found. */
+  static void checkRead(
+      SeededRun run, Ending<?> ending, String key, ResponseHeader header, Optional<KeyValue> found) {
     long revision = header.revision().value();
     boolean isTrue =
         run.history.since(ending.start()).stream()
@@ -128,7 +129,7 @@ final class Registers implements SeededWorkload {
                           && modRevision(epoch.get(key, revision - 1)).equals(expected));
             } else {
               write.denied();
-              checkRead(ending, key, put.header(), put.existing());
+              checkRead(run, ending, key, put.header(), put.existing());
               run.check(
                   !modRevision(put.existing()).equals(expected), "the condition of %s held", value);
             }
@@ -150,7 +151,7 @@ final class Registers implements SeededWorkload {
         ending -> {
           if (ending.isSuccess()) {
             DeleteResult deleted = ending.value();
-            checkRead(ending, key, deleted.header(), Optional.empty());
+            checkRead(run, ending, key, deleted.header(), Optional.empty());
             long revision = deleted.header().revision().value();
             boolean isTrue =
                 deleted.deleted() == 0

@@ -87,7 +87,10 @@ final class SeededRun {
 
   private void live() {
     faults.startApplications();
-    List<SeededWorkload> workloads = drawWorkloads();
+    List<SeededWorkload> workloads = new ArrayList<>(drawWorkloads());
+    if (isBatching()) {
+      workloads.add(new Bursts(this));
+    }
     applications.forEach(application -> workloads.forEach(workload -> workload.start(application)));
 
     Duration length = loop.millis(2_000, 12_000);
@@ -139,6 +142,11 @@ final class SeededRun {
     }
   }
 
+  /** Returns whether the clients batch their calls, as those of every fourth seed do. */
+  boolean isBatching() {
+    return seed % 4 == 0;
+  }
+
   /** Returns whether nothing has happened yet that a client could blame. */
   boolean isCalm() {
     return faults.isCalm();
@@ -146,6 +154,10 @@ final class SeededRun {
 
   void callBegins() {
     faults.callBegins();
+  }
+
+  void cutSoon(Application application) {
+    faults.cutSoon(application);
   }
 
   /** Returns whether the workloads are to start further calls. */

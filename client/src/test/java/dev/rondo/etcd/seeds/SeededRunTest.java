@@ -66,6 +66,21 @@ class SeededRunTest {
   }
 
   @Test
+  void theFirstSeedsWithBatchingFormEveryKindOfBatch() {
+    Set<String> missing =
+        new TreeSet<>(List.of("batch of gets", "batch with guards", "batch with a missing lease"));
+    for (String kind : List.of("puts", "deletes", "conditional puts", "conditional deletes")) {
+      missing.addAll(List.of("batch of " + kind, "batch of exactly-once " + kind));
+    }
+
+    for (long seed = 4; seed <= 100 && !missing.isEmpty(); seed += 4) {
+      missing.removeAll(new SeededRun(seed).run().reached());
+    }
+
+    assertThat(missing).isEmpty();
+  }
+
+  @Test
   void aFailureHasItsSeedTheLastEventsAndTheCommandThatReplaysIt() {
     SeededRun run = new SeededRun(7);
     run.history.onCommit(

@@ -21,9 +21,15 @@ final class WriteLedger {
     private final String name;
     private final List<Epoch.Entry> effects = new ArrayList<>();
     private @Nullable Epoch deniedIn;
+    private boolean mayRepeat;
 
     private Write(String name) {
       this.name = name;
+    }
+
+    /** The caller has declared the write idempotent. */
+    void allowRepeats() {
+      mayRepeat = true;
     }
 
     /** The caller was told that the write was not applied. */
@@ -67,7 +73,7 @@ final class WriteLedger {
 
     private void check() {
       List<Epoch.Entry> lasting = effects.stream().filter(run.history.current()::has).toList();
-      run.check(lasting.size() <= 1, "write %s was applied twice: %s", name, lasting);
+      run.check(mayRepeat || lasting.size() <= 1, "write %s was applied twice: %s", name, lasting);
       run.check(
           !run.history.current().equals(deniedIn) || lasting.isEmpty(),
           "write %s was said not to be applied, but was: %s",

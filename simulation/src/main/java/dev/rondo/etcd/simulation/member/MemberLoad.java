@@ -7,6 +7,7 @@ import dev.rondo.etcd.simulation.loop.Lane;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.StatusRequest;
 import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Counts the reads and probes that reach one member, and makes them take time if a test asks. */
@@ -16,6 +17,7 @@ public final class MemberLoad {
   private final EventLoop loop;
   private Duration turn = Duration.ZERO;
   private Function<String, Duration> work = key -> Duration.ZERO;
+  private Consumer<MessageLite> listener = request -> {};
   private long busyUntil;
   private int reads;
   private int probes;
@@ -34,6 +36,11 @@ public final class MemberLoad {
     work = byKey;
   }
 
+  /** Calls {@code given} with each unary request that arrives, in place of an earlier listener. */
+  public void onRequest(Consumer<MessageLite> given) {
+    listener = given;
+  }
+
   /** Returns the number of gets so far, without the client's own probes. */
   public int reads() {
     return reads;
@@ -46,6 +53,7 @@ public final class MemberLoad {
 
   /** Runs {@code serve} once the member has done its work for a unary request. */
   void admit(MessageLite request, Lane lane, Runnable serve) {
+    listener.accept(request);
     Duration time = Duration.ZERO;
     if (request instanceof RangeRequest range && !range.getKey().equals(PROBE_KEY)) {
       reads++;

@@ -1,0 +1,101 @@
+package dev.rondo.etcd.seeds;
+
+import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.simulation.loop.EventLoop;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Many calls of one application at nearly the same time, so that it sends them in batches. Some
+ * bursts have guards, use a key twice, or have a call that etcd refuses.
+ */
+final class Bursts implements SeededWorkload {
+  static final String KEYS = DATA + "burst/";
+  private static final int KEY_COUNT = 24;
+
+  private interface CallKind {
+    void make(Burst burst, String key, Runnable next);
+  }
+
+  private final SeededRun run;
+  private final EventLoop loop;
+  private final BurstCalls calls;
+  private final List<CallKind> kinds;
+
+  Bursts(SeededRun run) {
+    this.run = run;
+    this.loop = run.loop;
+    this.calls = new BurstCalls(run);
+    this.kinds = List.of(calls::get, calls::put, calls::delete, calls::putIf, calls::deleteIf);
+    BatchCensus census = new BatchCensus(run);
+    run.cluster.members().forEach(member -> member.load().onRequest(census::count));
+  }
+
+  @Override
+  public void start(Application application) {
+    application.repeat(next -> burst(application, () -> rest(application, next)));
+  }
+
+  /** Keeps the number of calls in a run small. */
+  private void rest(Application application, Runnable next) {
+    application.process.after(loop.millis(100, 1_000), next);
+  }
+
+  private void burst(Application application, Runnable next) {
+    int first = loop.random().nextInt(KEY_COUNT);
+    int size = 4 + loop.random().nextInt(12);
+    boolean isIdempotent = !application.isExactlyOnce() && loop.chance(0.2);
+    Map<String, Revision> guards = drawGuards(first + size - 2);
+    Burst burst = new Burst(application, application.drawTimeout(), isIdempotent, guards);
+    List<CallKind> mix = isIdempotent ? List.of(calls::put) : drawKinds();
+    if (!run.isCalm() && loop.chance(0.1)) { // few of the other faults hit a batch in flight
+      run.cutSoon(application);
+    }
+    double spread = loop.oneOf(List.of(0.01, 1.0, 30.0));
+    AtomicInteger open = new AtomicInteger(size);
+    Runnable ended =
+        () -> {
+          if (open.decrementAndGet() == 0) {
+            next.run();
+          }
+        };
+    for (int i = 0; i < size; i++) {
+      String key = key(first + (loop.chance(0.05) ? loop.random().nextInt(size) : i));
+      CallKind kind = loop.chance(0.03) ? calls::putWithMissingLease : loop.oneOf(mix);
+      Duration delay = loop.millis(0.001, spread);
+      application.process.after(delay, () -> make(kind, burst, key, ended));
+    }
+  }
+
+  private List<CallKind> drawKinds() {
+    CallKind kind = loop.oneOf(kinds);
+    return loop.chance(0.3) ? List.of(kind, loop.oneOf(kinds)) : List.of(kind);
+  }
+
+  private static void make(CallKind kind, Burst burst, String key, Runnable next) {
+    if (burst.application().isClosed()) {
+      next.run();
+    } else {
+      kind.make(burst, key, next);
+    }
+  }
+
+  /** Mostly returns none, or else guards on two keys, which the burst itself may write. */
+  private Map<String, Revision> drawGuards(int written) {
+    Map<String, Revision> guards = new TreeMap<>();
+    if (loop.chance(0.25)) {
+      int first = loop.chance(0.3) ? written : written + 2;
+      for (String key : List.of(key(first), key(first + 1))) {
+        guards.put(key, Registers.modRevision(run.history.current().get(key)));
+      }
+    }
+    return guards;
+  }
+
+  private static String key(int number) {
+    return KEYS + number % KEY_COUNT;
+  }
+}
