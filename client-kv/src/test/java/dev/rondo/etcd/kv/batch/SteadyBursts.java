@@ -1,0 +1,58 @@
+package dev.rondo.etcd.kv.batch;
+
+import dev.rondo.etcd.simulation.SimulatedCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Makes bursts of calls at a fixed rate on simulated time, however long earlier calls take. Their
+ * sizes vary, or round robin would send each batch to the same member.
+ */
+final class SteadyBursts {
+  static final int LARGEST = 12;
+  private static final Duration PAUSE = Duration.ofMillis(40);
+
+  private final SimulatedCluster cluster;
+  private final Random sizes; // not that of the simulation, whose draws depend on the client
+  private final Function<String, CompletableFuture<?>> call;
+  private final List<Long> waits = new ArrayList<>(); // in nanoseconds
+  private int begun;
+  private int failed;
+
+  /** Prepares calls, each of which is given a key. */
+  SteadyBursts(SimulatedCluster cluster, long seed, Function<String, CompletableFuture<?>> call) {
+    this.cluster = cluster;
+    this.sizes = new Random(seed);
+    this.call = call;
+  }
+
+  void runFor(Duration time) {
+    for (long i = time.dividedBy(PAUSE); i > 0; i--) {
+      cluster.advance(PAUSE);
+      burst();
+    }
+  }
+
+  private void burst() {
+    long start = cluster.loop().now();
+    for (int i = 1 + sizes.nextInt(LARGEST); i > 0; i--) {
+      var unused =
+          call.apply("key-" + begun++)
+              .whenComplete(
+                  (result, failure) -> {
+                    waits.add(cluster.loop().now() - start);
+                    failed += failure == null ? 0 : 1;
+                  });
+    }
+  }
+
+  /** Waits for the end of all calls. */
+  CallWaits finish() {
+    cluster.runUntil("all calls have ended", () -> waits.size() == begun);
+    return new CallWaits(waits, failed);
+  }
+}
