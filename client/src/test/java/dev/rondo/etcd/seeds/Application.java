@@ -64,7 +64,12 @@ final class Application {
         process.connect(
             Etcd.builder()
                 .policy(policy)
-                .calls(settings -> settings.exactlyOnce(isExactlyOnce).idempotent(isIdempotent).batching(run.isBatching()))
+                .calls(
+                    settings ->
+                        settings
+                            .exactlyOnce(isExactlyOnce)
+                            .idempotent(isIdempotent)
+                            .batching(run.isBatching()))
                 .listener(this::onEvent));
   }
 

@@ -13,7 +13,8 @@ import java.util.Map;
  * @param isIdempotent whether its writes may be applied twice. Then all are plain puts.
  * @param guards the mod revisions that keys must have for a write to be applied, in a fixed order
  */
-record Burst(Application application, Duration timeout, boolean isIdempotent, Map<String, Revision> guards) {
+record Burst(
+    Application application, Duration timeout, boolean isIdempotent, Map<String, Revision> guards) {
   /** Returns a new client each time: equal settings must be enough to share a batch. */
   AsyncKvClient kv() {
     AsyncKvClient kv = application.kv(timeout).with(call -> call.idempotent(isIdempotent));

@@ -70,7 +70,11 @@ final class Registers implements SeededWorkload {
 
   /** Checks that the store was at this revision during the call, and had what was found. */
   static void checkRead(
-      SeededRun run, Ending<?> ending, String key, ResponseHeader header, Optional<KeyValue> found) {
+      SeededRun run,
+      Ending<?> ending,
+      String key,
+      ResponseHeader header,
+      Optional<KeyValue> found) {
     long revision = header.revision().value();
     boolean isTrue =
         run.history.since(ending.start()).stream()

@@ -136,7 +136,8 @@ final class BatchChecker {
       if (change.state().isPresent()) {
         var writer = provenance.writerOf(change.state().get());
         if (writer.isEmpty()) {
-          throw new Contradiction("revision " + revision + " has " + change + ", which nobody wrote");
+          throw new Contradiction(
+              "revision " + revision + " has " + change + ", which nobody wrote");
         }
         if (writers.add(writer.get())) {
           checkUnanswered(writer.get(), revision);
@@ -162,7 +163,10 @@ final class BatchChecker {
 
   /** Returns the time at which a response first showed that the revision existed. */
   private long provenBy(long revision) {
-    return timeline.firstProofOf(revision).map(proof -> proof.call().ended()).orElse(Long.MAX_VALUE);
+    return timeline
+        .firstProofOf(revision)
+        .map(proof -> proof.call().ended())
+        .orElse(Long.MAX_VALUE);
   }
 
   private static void checkSharing(Collection<RecordedOperation> writers, long revision)

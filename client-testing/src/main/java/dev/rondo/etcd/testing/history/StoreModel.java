@@ -53,10 +53,9 @@ final class StoreModel {
   }
 
   void apply(Map<String, Optional<KeyState>> changes) {
-    changes
-        .forEach(
-            (key, entry) ->
-                entry.ifPresentOrElse(put -> entries.put(key, put), () -> entries.remove(key)));
+    changes.forEach(
+        (key, entry) ->
+            entry.ifPresentOrElse(put -> entries.put(key, put), () -> entries.remove(key)));
   }
 
   private Result run(
