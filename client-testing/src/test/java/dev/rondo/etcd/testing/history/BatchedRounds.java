@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** A client that sends batches of writes and single operations in turn, some without a response. */
 final class BatchedRounds {
   private static final int KEYS = 6;
+  private static final List<SharingKind> KINDS = List.of(SharingKind.values());
 
   private final Random random;
   private final double trouble; // the share of requests and of callers without a response
@@ -51,7 +52,7 @@ final class BatchedRounds {
   }
 
   private void sendBatch() {
-    var kind = SharingKind.values()[random.nextInt(SharingKind.values().length)];
+    var kind = KINDS.get(random.nextInt(KINDS.size()));
     var writes = new ArrayList<Operation>();
     for (int key = random.nextInt(3); key < KEYS; key += 1 + random.nextInt(2)) {
       writes.add(write(kind, String.format(Locale.ROOT, "k%04d", key)));

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class BatchedHistory {
   private static final int KEYS = 128;
   private static final int STEPS_OF_A_KIND = 96;
+  private static final List<WriteKind> KINDS = List.of(WriteKind.values());
 
   private enum WriteKind {
     PUT,
@@ -60,7 +61,7 @@ final class BatchedHistory {
 
   private void write(RecordedKv kv, String key) {
     int step = steps.getAndIncrement();
-    WriteKind kind = WriteKind.values()[step / STEPS_OF_A_KIND % WriteKind.values().length];
+    WriteKind kind = KINDS.get(step / STEPS_OF_A_KIND % KINDS.size());
     Operation put = Operation.put(key, "step-" + step);
     var response =
         switch (kind) {
@@ -93,7 +94,7 @@ final class BatchedHistory {
 
   /** Returns whether writes of each kind have shared a revision. */
   boolean hasAllKindsOfBatches() {
-    return joined.size() == WriteKind.values().length;
+    return joined.size() == KINDS.size();
   }
 
   /** Checks all responses, and all changes that a watch reports. The threads must have ended. */
