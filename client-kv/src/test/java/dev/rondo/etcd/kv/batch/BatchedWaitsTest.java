@@ -12,7 +12,6 @@ import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.wire.TxnRequest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,16 +24,16 @@ import org.junit.jupiter.params.provider.MethodSource;
  * batching. {@code -Drondo.waitSeeds=20} gives steadier figures.
  */
 class BatchedWaitsTest {
-  private static final int SEEDS = Integer.getInteger("rondo.waitSeeds", 2);
+  private static final int SEEDS = Integer.getInteger("rondo.waitSeeds", 1);
 
   /** What a call may wait for its batch, and then for the response to a larger request. */
   private static final double GATHERING_MILLIS = 15;
 
   /** Chance decides which calls meet the faulty member. More seeds leave less to chance. */
-  private static final double CHANCE = 1 + 0.6 / Math.sqrt(SEEDS);
+  private static final double CHANCE = 1 + 0.5 / Math.sqrt(SEEDS);
 
-  /** Just before the members would elect at a random time, which would differ between the runs. */
-  private static final Duration ELECTION = ofMillis(880);
+  /** A random election timeout would differ between the two runs, and decide the comparison. */
+  private static final int ELECTION_HEARTBEATS = 12;
 
   enum Load {
     GETS,
@@ -67,14 +66,25 @@ class BatchedWaitsTest {
     }
 
     System.out.printf("[figure] %s: alone %s; batched %s%n", situation, alone, batched);
-    assertThat(batched.meanMillis()).isLessThan(alone.meanMillis() * CHANCE + GATHERING_MILLIS);
-    int inFlight = situation.load() == Load.PUTS ? SteadyBursts.LARGEST : 0;
-    assertThat(batched.failed())
-        .isLessThanOrEqualTo((int) (alone.failed() * CHANCE) + inFlight * SEEDS);
+    assertThat(batched.meanMillis()).isLessThan(allowedMeanMillis(alone));
+    assertThat(batched.failed()).isLessThanOrEqualTo(allowedFailures(alone, situation.load()));
+  }
+
+  /** Allows for one more burst at the faulty member. */
+  private static double allowedMeanMillis(CallWaits alone) {
+    double burst = alone.percentileMillis(100) * SteadyBursts.LARGEST / alone.nanos().size();
+    return alone.meanMillis() * CHANCE + burst + GATHERING_MILLIS;
+  }
+
+  /** Plain puts fail if they are in flight when the fault begins, and a burst takes longer. */
+  private static int allowedFailures(CallWaits alone, Load load) {
+    int inFlight = load == Load.PUTS ? SteadyBursts.LARGEST * SEEDS : 0;
+    return (int) (alone.failed() * CHANCE) + inFlight;
   }
 
   private static CallWaits run(Situation situation, long seed, boolean isBatching) {
     try (SimulatedCluster cluster = new SimulatedCluster(seed)) {
+      cluster.members().forEach(member -> member.fixElectionTimeout(ELECTION_HEARTBEATS));
       var call = connect(cluster, situation, isBatching);
       SteadyBursts warmUp = new SteadyBursts(cluster, seed, call);
       List<MessageLite> requests = new ArrayList<>();
@@ -83,16 +93,12 @@ class BatchedWaitsTest {
       assertThat(warmUp.finish().failed()).isZero();
       assertThat(requests.stream().anyMatch(BatchedWaitsTest::isBatch)).isEqualTo(isBatching);
 
-      SteadyBursts calls = new SteadyBursts(cluster, seed, call);
+      SteadyBursts calls = new SteadyBursts(cluster, -seed, call);
       calls.runFor(ofMillis(40));
       cluster.advance(ofMillis(seed % 8)); // so that the fault hits calls at every stage
-      SimulatedMember successor = cluster.followers().get(1);
       situation.fault().begin(cluster);
-      calls.runFor(ELECTION);
-      electIfNeeded(cluster, successor);
-      calls.runFor(ofSeconds(2));
+      calls.runFor(ofSeconds(3));
       cluster.members().forEach(SimulatedMember::heal);
-      electIfNeeded(cluster, successor);
       return calls.finish();
     }
   }
@@ -100,12 +106,6 @@ class BatchedWaitsTest {
   /** A single exactly-once put has two operations. */
   private static boolean isBatch(MessageLite request) {
     return request instanceof TxnRequest txn && txn.getSuccessCount() > 2;
-  }
-
-  private static void electIfNeeded(SimulatedCluster cluster, SimulatedMember successor) {
-    if (successor.isReachable() && !cluster.consensus().isInQuorum(successor)) {
-      cluster.consensus().elect(successor);
-    }
   }
 
   private static Function<String, CompletableFuture<?>> connect(

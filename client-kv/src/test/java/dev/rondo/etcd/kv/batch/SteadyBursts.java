@@ -9,8 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Makes bursts of calls at a fixed rate on simulated time, however long earlier calls take. Their
- * sizes vary, or round robin would send each batch to the same member.
+ * Makes bursts of calls at a fixed rate on simulated time, however long earlier calls take. Most
+ * bursts become three requests, so round robin would send all batches to the same member if there
+ * were not a varying number of calls in between.
  */
 final class SteadyBursts {
   static final int LARGEST = 12;
@@ -32,14 +33,16 @@ final class SteadyBursts {
 
   void runFor(Duration time) {
     for (long i = time.dividedBy(PAUSE); i > 0; i--) {
-      cluster.advance(PAUSE);
-      burst();
+      cluster.advance(PAUSE.dividedBy(2));
+      begin(sizes.nextInt(3));
+      cluster.advance(PAUSE.dividedBy(2));
+      begin(1 + sizes.nextInt(LARGEST));
     }
   }
 
-  private void burst() {
+  private void begin(int calls) {
     long start = cluster.loop().now();
-    for (int i = 1 + sizes.nextInt(LARGEST); i > 0; i--) {
+    for (int i = 0; i < calls; i++) {
       var unused =
           call.apply("key-" + begun++)
               .whenComplete(

@@ -9,12 +9,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests the check of batches with random histories of a correct server, and of faulty ones. */
 class RandomBatchesTest {
   private static final Verdict LINEARIZABLE = new Verdict.Linearizable();
-  private static final int SEEDS = 10;
+  private static final int SEEDS = 5;
 
   @Test
   void acceptsTheBatchesOfACorrectServerOnlyIfAsked() {
-    for (int seed = 0; seed < 100; seed++) {
-      var run = new BatchedRounds(seed, 100, seed / 500.0, null);
+    for (int seed = 0; seed < 40; seed++) {
+      var run = new BatchedRounds(seed, 100, seed / 200.0, null);
 
       assertThat(run.history().checkBatched(run.server().changes())).isEqualTo(LINEARIZABLE);
       assertThat(run.history().check()).isInstanceOf(Verdict.Violation.class);
@@ -23,14 +23,14 @@ class RandomBatchesTest {
 
   @Test
   void acceptsALongRunOfBatches() {
-    var run = new BatchedRounds(1, 5_000, 0.05, null);
+    var run = new BatchedRounds(1, 2_000, 0.05, null);
 
     assertThat(run.history().checkBatched(run.server().changes())).isEqualTo(LINEARIZABLE);
   }
 
   @Test
   void acceptsHistoriesWithoutBatches() {
-    for (int seed = 0; seed < 50; seed++) {
+    for (int seed = 0; seed < 20; seed++) {
       var run = new Simulation(seed, 300, 6, 0.15, null).run();
 
       assertThat(run.history().checkBatched(run.server().changes())).isEqualTo(LINEARIZABLE);

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,7 @@ public final class SimulatedMember {
   private long term = 1;
   private int missedHeartbeats;
   private int patience = ELECTION_HEARTBEATS; // in heartbeats
+  private OptionalInt fixedPatience = OptionalInt.empty();
 
   @SuppressWarnings("NullAway.Init") // by loseData
   SimulatedMember(EventLoop loop, ConsensusModel consensus, int id, String version) {
@@ -151,6 +153,11 @@ public final class SimulatedMember {
           }
         });
     clock.after(period, () -> throttle(clock, number, running, period));
+  }
+
+  /** Has this member give up its leader after this many missed heartbeats, not a random number. */
+  public void fixElectionTimeout(int heartbeats) {
+    fixedPatience = OptionalInt.of(heartbeats);
   }
 
   /** Returns the reads and probes that clients have sent here. */
@@ -254,7 +261,8 @@ public final class SimulatedMember {
     term = electedTerm;
     copy.headers.term(term);
     missedHeartbeats = 0;
-    patience = ELECTION_HEARTBEATS + loop.random().nextInt(ELECTION_HEARTBEATS);
+    patience =
+        fixedPatience.orElse(ELECTION_HEARTBEATS + loop.random().nextInt(ELECTION_HEARTBEATS));
     catchUp();
     askLeader();
   }
