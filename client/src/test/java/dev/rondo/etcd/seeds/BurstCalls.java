@@ -108,7 +108,7 @@ final class BurstCalls {
   }
 
   void delete(Burst burst, String key, Runnable next) {
-    DeleteLedger.Deletion deletion = deletes.begin(key);
+    DeleteLedger.LedgerDelete deletion = deletes.begin(key);
     write(
         burst,
         "delete " + key,
@@ -127,7 +127,7 @@ final class BurstCalls {
 
   void deleteIf(Burst burst, String key, Runnable next) {
     Revision expected = drawExpected(key);
-    DeleteLedger.Deletion deletion = deletes.begin(key);
+    DeleteLedger.LedgerDelete deletion = deletes.begin(key);
     Txn txn = Txn.when(Compare.modRevision(key).isEqualTo(expected)).then(Op.delete(key));
     write(
         burst,

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeleteLedger {
   /** One call that deletes a key. */
-  final class Deletion {
+  final class LedgerDelete {
     private final String key;
     private final long start = run.loop.now();
     private boolean isSettled;
     private Epoch.@Nullable Entry effect;
 
-    private Deletion(String key) {
+    private LedgerDelete(String key) {
       this.key = key;
     }
 
@@ -59,15 +59,15 @@ final class DeleteLedger {
   }
 
   private final SeededRun run;
-  private final Map<String, List<Deletion>> calls = new HashMap<>(); // by key, the oldest first
+  private final Map<String, List<LedgerDelete>> calls = new HashMap<>(); // by key, the oldest first
   private final Map<String, List<Epoch.Entry>> effects = new HashMap<>(); // likewise
 
   DeleteLedger(SeededRun run) {
     this.run = run;
   }
 
-  Deletion begin(String key) {
-    Deletion deletion = new Deletion(key);
+  LedgerDelete begin(String key) {
+    LedgerDelete deletion = new LedgerDelete(key);
     calls.computeIfAbsent(key, any -> new ArrayList<>()).add(deletion);
     return deletion;
   }
@@ -83,7 +83,7 @@ final class DeleteLedger {
   }
 
   private void check(String key) {
-    var open = calls.getOrDefault(key, List.of()).stream().filter(Deletion::isOpen).iterator();
+    var open = calls.getOrDefault(key, List.of()).stream().filter(LedgerDelete::isOpen).iterator();
     for (Epoch.Entry entry : effects.getOrDefault(key, List.of())) {
       if (run.history.current().has(entry) && !isCounted(key, entry)) {
         run.check(

@@ -35,18 +35,18 @@ class BatchedWaitsTest {
   /** A random election timeout would differ between the two runs, and decide the comparison. */
   private static final int ELECTION_HEARTBEATS = 12;
 
-  enum Load {
+  enum CallMix {
     GETS,
     PUTS,
     EXACTLY_ONCE_PUTS
   }
 
-  record Situation(PassingFault fault, Load load, PickPolicy policy) {}
+  record Situation(PassingFault fault, CallMix load, PickPolicy policy) {}
 
   static List<Situation> situations() {
     List<Situation> all = new ArrayList<>();
     for (PassingFault fault : PassingFault.values()) {
-      for (Load load : Load.values()) {
+      for (CallMix load : CallMix.values()) {
         all.add(new Situation(fault, load, PickPolicy.QUICKEST));
         all.add(new Situation(fault, load, PickPolicy.ROUND_ROBIN));
       }
@@ -77,8 +77,8 @@ class BatchedWaitsTest {
   }
 
   /** Plain puts fail if they are in flight when the fault begins, and a burst takes longer. */
-  private static int allowedFailures(CallWaits alone, Load load) {
-    int inFlight = load == Load.PUTS ? SteadyBursts.LARGEST * SEEDS : 0;
+  private static int allowedFailures(CallWaits alone, CallMix load) {
+    int inFlight = load == CallMix.PUTS ? SteadyBursts.LARGEST * SEEDS : 0;
     return (int) (alone.failed() * CHANCE) + inFlight;
   }
 
@@ -110,12 +110,12 @@ class BatchedWaitsTest {
 
   private static Function<String, CompletableFuture<?>> connect(
       SimulatedCluster cluster, Situation situation, boolean isBatching) {
-    boolean isExactlyOnce = situation.load() == Load.EXACTLY_ONCE_PUTS;
+    boolean isExactlyOnce = situation.load() == CallMix.EXACTLY_ONCE_PUTS;
     var builder =
         Connection.builder()
             .policy(situation.policy())
             .calls(call -> call.exactlyOnce(isExactlyOnce).batching(isBatching));
     AsyncKvClient kv = KvClient.over(cluster.connect(cluster.newProcess(), builder)).async();
-    return key -> situation.load() == Load.GETS ? kv.get(key) : kv.put(key, "value");
+    return key -> situation.load() == CallMix.GETS ? kv.get(key) : kv.put(key, "value");
   }
 }
