@@ -142,9 +142,9 @@ final class SeededRun {
     }
   }
 
-  /** Returns whether the clients batch their calls, as those of every fourth seed do. */
+  /** Returns whether the clients batch their calls, as those of every eighth seed do. */
   boolean isBatching() {
-    return seed % 4 == 0;
+    return seed % 8 == 0;
   }
 
   /** Returns whether nothing has happened yet that a client could blame. */

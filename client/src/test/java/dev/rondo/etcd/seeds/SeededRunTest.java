@@ -73,7 +73,7 @@ class SeededRunTest {
       missing.addAll(List.of("batch of " + kind, "batch of exactly-once " + kind));
     }
 
-    for (long seed = 4; seed <= 100 && !missing.isEmpty(); seed += 4) {
+    for (long seed = 8; seed <= 200 && !missing.isEmpty(); seed += 8) {
       missing.removeAll(new SeededRun(seed).run().reached());
     }
 
