@@ -41,7 +41,7 @@ final class Batch {
    * Creates a batch.
    *
    * @param calls in the order in which they began
-   * @param onResponse runs once, when the batch is no longer in flight, and before its calls end
+   * @param onResponse runs once, when its calls have ended or been sent apart
    */
   Batch(BatchKind kind, BatchLimits limits, List<BatchedCall<?>> calls, Runnable onResponse) {
     this.kind = kind;
@@ -64,8 +64,8 @@ final class Batch {
     if (failure == null) {
       send();
     } else {
-      onResponse.run();
       failed(failure);
+      onResponse.run();
     }
   }
 
@@ -119,9 +119,9 @@ final class Batch {
         response.whenComplete(
             (result, failure) -> {
               try {
-                onResponse.run();
-              } finally {
                 next.accept(result, failure);
+              } finally {
+                onResponse.run();
               }
             });
     if (!response.isDone() && calls.stream().anyMatch(BatchedCall::isDone)) {

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when the calls of one kind are sent. Not safe for use by many threads.
  *
- * <p>A call waits only while {@link #MAX_IN_FLIGHT} requests are in flight, behind which it would
- * queue at the server as well. It leaves with all that have gathered when one of these ends, or
- * when its batch is full. A request that takes longer than {@link #maxWait} holds back no calls,
- * because its member may be frozen or far away.
+ * <p>A call waits only while {@link #MAX_IN_FLIGHT} calls are in flight, behind which it would
+ * queue at the server as well. It leaves with all that have gathered when fewer are left, or when
+ * its batch is full. A request that takes longer than {@link #maxWait} holds back no calls, because
+ * its member may be frozen or far away.
  */
 final class BatchQueue {
   private static final int MAX_IN_FLIGHT = 2;
@@ -38,6 +38,7 @@ final class BatchQueue {
   private final BatchLimits limits;
   private final long maxWait; // in nanoseconds, like all times here
   private final Deque<Departure> inFlight = new ArrayDeque<>(4); // those that hold calls back
+  private int callsInFlight;
   private List<BatchedCall<?>> waiting = new ArrayList<>();
   private @Nullable BatchSpace space; // null while no call waits
   private long waitingSince;
@@ -68,7 +69,9 @@ final class BatchQueue {
 
   /** Notes that a request has ended, and returns what must be sent now. */
   List<Departure> ended(Departure request, long now) {
-    inFlight.remove(request);
+    if (inFlight.remove(request)) {
+      callsInFlight -= request.calls.size();
+    }
     return due(now);
   }
 
@@ -81,14 +84,15 @@ final class BatchQueue {
 
   private boolean isHeldBack(long now) {
     while (!inFlight.isEmpty() && now - inFlight.getFirst().time >= maxWait) {
-      inFlight.removeFirst();
+      callsInFlight -= inFlight.removeFirst().calls.size();
     }
-    return inFlight.size() >= MAX_IN_FLIGHT;
+    return callsInFlight >= MAX_IN_FLIGHT;
   }
 
   private Departure depart(long now) {
     Departure request = new Departure(waiting, now);
     inFlight.add(request);
+    callsInFlight += waiting.size();
     waiting = new ArrayList<>();
     space = null;
     return request;

@@ -51,9 +51,27 @@ final class Batcher {
       }
     }
     for (Departure each : departures) {
-      Runnable onResponse = () -> update(kind, queue -> queue.ended(each, scheduler.nanoTime()));
-      new Batch(kind, limits, each.calls, onResponse).start();
+      new Batch(kind, limits, each.calls, () -> ended(kind, each)).start();
     }
+  }
+
+  /**
+   * Lets the next batch go, but behind the callbacks of this one. Their next calls then join it.
+   * Otherwise the first of them would leave alone, and callers would never come together. A single
+   * caller is spared the change of threads.
+   */
+  private void ended(BatchKind kind, Departure request) {
+    Runnable next = () -> update(kind, queue -> queue.ended(request, scheduler.nanoTime()));
+    if (request.calls.size() == 1 && !hasWaitingCalls(kind)) {
+      next.run();
+    } else {
+      scheduler.callbacks().execute(next);
+    }
+  }
+
+  private synchronized boolean hasWaitingCalls(BatchKind kind) {
+    BatchQueue queue = queues.get(kind);
+    return queue != null && queue.hasWaitingCalls();
   }
 
   private void due(BatchKind kind) {
