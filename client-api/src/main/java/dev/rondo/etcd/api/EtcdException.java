@@ -56,7 +56,7 @@ public class EtcdException extends RuntimeException {
       Code code, WriteOutcome outcome, String operation, String detail, @Nullable Throwable cause) {
     Call call =
         cause instanceof EtcdException failed
-            ? new Call(operation, failed.endpoint, failed.attempts)
+            ? Call.of(operation, failed)
             : new Call(operation, null, 0);
     return cause instanceof MisconfigurationException && outcome == WriteOutcome.NOT_APPLIED
         ? new MisconfigurationException(code, call, detail, cause)
@@ -122,6 +122,17 @@ public class EtcdException extends RuntimeException {
    * @param attempts the number of attempts
    */
   public record Call(String operation, @Nullable String endpoint, int attempts) {
+    /**
+     * Returns the call of {@code failure} under the name of another operation.
+     *
+     * @hidden
+     */
+    @Internal
+    @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
+    public static Call of(String operation, EtcdException failure) {
+      return new Call(operation, failure.endpoint, failure.attempts);
+    }
+
     private String where() {
       if (endpoint == null && attempts == 0) {
         return "";

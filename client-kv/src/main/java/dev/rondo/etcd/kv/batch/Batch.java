@@ -14,6 +14,8 @@ import dev.rondo.etcd.wire.Compare;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
@@ -33,27 +35,26 @@ import org.jspecify.annotations.Nullable;
 final class Batch {
   private final BatchKind kind;
   private final BatchLimits limits;
-  private final Runnable onResponse;
+  private final Runnable onEnd;
   private volatile List<BatchedCall<?>> calls;
   private volatile @Nullable CompletableFuture<?> sent; // null until it is
 
   /**
    * Creates a batch.
    *
-   * @param calls in the order in which they began
-   * @param onResponse runs once, when its calls have ended or been sent apart
+   * @param onEnd runs once, when its calls have ended or been sent apart
    */
-  Batch(BatchKind kind, BatchLimits limits, List<BatchedCall<?>> calls, Runnable onResponse) {
+  Batch(BatchKind kind, BatchLimits limits, List<BatchedCall<?>> calls, Runnable onEnd) {
     this.kind = kind;
     this.limits = limits;
     this.calls = calls;
-    this.onResponse = onResponse;
+    this.onEnd = onEnd;
   }
 
   /** Sends the calls. */
   void start() {
     if (calls.size() > 1 && kind.isDelete()) {
-      Calls connection = youngest();
+      Calls connection = youngest().calls();
       SpaceCheck.of(connection).run(connection, this::spaceChecked);
     } else {
       send();
@@ -65,12 +66,13 @@ final class Batch {
       send();
     } else {
       failed(failure);
-      onResponse.run();
+      onEnd.run();
     }
   }
 
-  private Calls youngest() {
-    return calls.get(calls.size() - 1).calls();
+  /** Need not be the last one, because its thread may have been paused on the way. */
+  private BatchedCall<?> youngest() {
+    return Collections.max(calls, Comparator.comparingLong(BatchedCall::nanosLeft));
   }
 
   private void send() {
@@ -82,7 +84,7 @@ final class Batch {
     }
     calls = joined;
     switch (joined.size()) {
-      case 0 -> onResponse.run();
+      case 0 -> onEnd.run();
       case 1 -> sendAlone(joined.get(0));
       default -> await(this::sendTransaction, this::ended);
     }
@@ -100,9 +102,9 @@ final class Batch {
       conditions.addAll(call.request().conditions());
     }
     if (kind.isRead()) {
-      return youngest().call(Rpcs.Kv.READ_TXN, txn.build(), Function.identity());
+      return youngest().calls().call(Rpcs.Kv.READ_TXN, txn.build(), Function.identity());
     }
-    return new WriteSender(youngest(), Guards.NONE.and(conditions))
+    return new WriteSender(youngest().calls(), Guards.NONE.and(conditions))
         .send(calls.get(0).operation(), txn.build(), Function.identity());
   }
 
@@ -121,7 +123,7 @@ final class Batch {
               try {
                 next.accept(result, failure);
               } finally {
-                onResponse.run();
+                onEnd.run();
               }
             });
     if (!response.isDone() && calls.stream().anyMatch(BatchedCall::isDone)) {
@@ -131,7 +133,7 @@ final class Batch {
 
   private void ended(@Nullable TxnResponse response, @Nullable Throwable failure) {
     if (kind.isDelete()) {
-      SpaceCheck.of(youngest()).deletesEnded(failure == null);
+      SpaceCheck.of(calls.get(0).calls()).deletesEnded(failure == null);
     } else if (kind.isRead() && failure instanceof EtcdException known) {
       limits.notRead(known.code());
     }
@@ -186,8 +188,7 @@ final class Batch {
     if (!isRefusal(unknown) || unknown.code().outcome() == WriteOutcome.UNKNOWN) {
       return unknown;
     }
-    boolean isLate = calls.get(calls.size() - 1).nanosLeft() <= 0;
-    Code code = isLate ? Code.DEADLINE_EXCEEDED : Code.UNAVAILABLE;
+    Code code = youngest().nanosLeft() <= 0 ? Code.DEADLINE_EXCEEDED : Code.UNAVAILABLE;
     return mayBeApplied(code, "no response said what became of its batch", unknown);
   }
 

@@ -136,8 +136,7 @@ final class BatchedCall<T> extends OperationFuture<T> {
       return new ResultLostException(
           operation(), lost.revision(), true, "that of its batch could not be made again", lost);
     }
-    var call =
-        new EtcdException.Call(operation(), shared.endpoint().orElse(null), shared.attempts());
+    var call = EtcdException.Call.of(operation(), shared);
     EtcdException own =
         shared instanceof MisconfigurationException
             ? new MisconfigurationException(shared.code(), call, shared.reason(), shared.getCause())

@@ -59,8 +59,7 @@ final class SpaceCheck {
     if (check.outcome() == WriteOutcome.NOT_APPLIED) {
       return check;
     }
-    var call =
-        new EtcdException.Call(check.operation(), check.endpoint().orElse(null), check.attempts());
+    var call = EtcdException.Call.of(check.operation(), check);
     return EtcdException.of(
         check.code(), WriteOutcome.NOT_APPLIED, call, check.reason(), check.getCause());
   }

@@ -40,7 +40,7 @@ public final class BulkException extends EtcdException {
     super(
         cause.code(),
         outcome,
-        new Call(operation, cause.endpoint().orElse(null), cause.attempts()),
+        Call.of(operation, cause),
         "keys done: "
             + done.size()
             + ", not done: "

@@ -141,16 +141,14 @@ final class WriteOperation<T> extends OperationFuture<T> {
           failure);
     }
     EtcdException last = failure.getCause() instanceof EtcdException refusal ? refusal : failure;
-    var call =
-        new EtcdException.Call(operation(), failure.endpoint().orElse(null), failure.attempts());
+    var call = EtcdException.Call.of(operation(), failure);
     return EtcdException.of(
         failure.code(), WriteOutcome.NOT_APPLIED, call, preface + last.reason(), last.getCause());
   }
 
   /** Returns the failure of a step for an exactly-once write that may have been applied. */
   EtcdException unknown(EtcdException failure) {
-    var call =
-        new EtcdException.Call(operation(), failure.endpoint().orElse(null), failure.attempts());
+    var call = EtcdException.Call.of(operation(), failure);
     EtcdException unknown = unknown(failure.code(), call, failure.reason(), failure.getCause());
     Stream.of(failure.getSuppressed()).forEach(unknown::addSuppressed);
     return unknown;

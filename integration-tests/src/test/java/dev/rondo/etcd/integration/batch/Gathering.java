@@ -45,6 +45,8 @@ import java.util.stream.IntStream;
  * and holds responses back. Sockets and servers are real. It also records the transactions.
  */
 final class Gathering implements Environment, ClientInterceptor {
+  private static final Duration LONGEST_WAIT = Duration.ofMillis(10);
+
   private final Queue<TxnRequest> transactions = new ConcurrentLinkedQueue<>();
   private volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
   private volatile Runnable onLostResponse; // null if none is to be lost
@@ -74,6 +76,7 @@ final class Gathering implements Environment, ClientInterceptor {
   <T> List<CompletableFuture<T>> gather(int count, IntFunction<CompletableFuture<T>> call) {
     transactions.clear();
     stopClock();
+    advance(LONGEST_WAIT); // so that no request of an earlier burst holds these calls back
     released = new CompletableFuture<>();
     return IntStream.range(0, count).mapToObj(call).toList();
   }

@@ -101,25 +101,31 @@ public final class ThroughputBenchmark {
     for (Child child : clients.values()) {
       child.answer(); // wait until it is ready
     }
-    cluster.fill(
-        settings.rows().stream().mapToInt(LoadShape::callers).reduce(WARM_UP_CALLERS, Math::max));
+    cluster.fill(mostCallers());
   }
 
   /**
    * Spends most of the time with many callers. The rows of the table come first, so that the JIT
-   * compiler knows all paths before it optimizes, and again at the end.
+   * compiler knows all paths before it optimizes, and again at the end. No more callers are used
+   * than the table has: with many, a batching client would practice single calls far less than the
+   * others.
    */
   private void warmUp() throws IOException {
     int sixth = settings.warmUpMillis() / 6;
+    int many = Math.min(WARM_UP_CALLERS, mostCallers());
     for (var client : clients.entrySet()) {
       settings.lineup().tell("warming up " + client.getKey().title());
       warmUp(client.getKey(), settings.rows(), sixth);
       if (client.getValue().contestant().isJvm()) {
-        warmUp(client.getKey(), settings.rows(List.of(WARM_UP_CALLERS)), 4 * sixth);
+        warmUp(client.getKey(), settings.rows(List.of(many)), 4 * sixth);
         warmUp(client.getKey(), settings.rows(), sixth);
       }
       cluster.compact();
     }
+  }
+
+  private int mostCallers() {
+    return settings.rows().stream().mapToInt(LoadShape::callers).max().orElseThrow();
   }
 
   private void warmUp(ThroughputClient client, List<LoadShape> rows, int millis)
