@@ -160,7 +160,7 @@ final class Gathering implements Environment, ClientInterceptor {
     return new ExecutorScheduler(timers, this::now, new Random()) {
       @Override
       public Executor callbacks() {
-        return task -> CompletableFuture.runAsync(task);
+        return task -> new Thread(task, "callback").start();
       }
 
       @Override
