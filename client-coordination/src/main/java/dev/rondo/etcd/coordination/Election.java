@@ -231,13 +231,15 @@ public final class Election {
 
   /**
    * Calls {@code listener} with the current leader's key and value, and again after each change.
-   * Blocks until the current leader is known. The listener runs on the connection's executor.
+   * Blocks until the current leader is known. The listener runs on the connection's executor. It
+   * misses changes only where the listener of a {@link KeyCache} would: after a compaction, or if
+   * it falls far behind.
    *
    * @return close it to stop
    */
   public CacheSubscription observe(Consumer<Optional<KeyValue>> listener) {
     KeyCache queue = recipes.kv().cache(queueKeys());
-    queue.onChange(new LeaderObserver(role(""), queue, listener));
+    queue.onChange(new LeaderObserver(role(""), listener));
     return queue::close;
   }
 

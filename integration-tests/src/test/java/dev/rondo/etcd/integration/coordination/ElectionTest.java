@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,6 +70,28 @@ class ElectionTest {
             () -> assertThat(seen).containsExactly("", "first", "still first", "second", ""));
     observing.close();
     assertThat(election.leader()).isEmpty();
+  }
+
+  @Test
+  void aSlowObserverMissesNoChange() {
+    Election election = coordination.election("election/a");
+    List<String> seen = new CopyOnWriteArrayList<>();
+    CompletableFuture<Void> mayGoOn = new CompletableFuture<>();
+    Consumer<Optional<KeyValue>> slow =
+        leader -> {
+          seen.add(leader.map(ElectionTest::value).orElse(""));
+          mayGoOn.join();
+        };
+
+    try (var observing = election.observe(slow)) {
+      try (Leadership leadership = election.campaign("first", ofSeconds(10))) {
+        leadership.proclaim("still first");
+      } finally {
+        mayGoOn.complete(null);
+      }
+
+      await().untilAsserted(() -> assertThat(seen).containsExactly("", "first", "still first", ""));
+    }
   }
 
   @Test
