@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.latency;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * context, except for {@link #readCompleted}, {@link #isSlow} and {@link #slowBy}.
  */
 public final class MemberLatency {
+  private static final long STALL_NANOS = Duration.ofMillis(100).toNanos();
+
+  private final AtomicInteger stalls = new AtomicInteger();
   private final QuickestRead ofFew = new QuickestRead(4);
   private final QuickestRead ofMany = new QuickestRead(64);
   private final QueueingDelay queueing = new QueueingDelay();
@@ -20,6 +24,18 @@ public final class MemberLatency {
   public void readCompleted(long nanos) {
     ofFew.add(nanos);
     ofMany.add(nanos);
+    if (nanos >= STALL_NANOS) {
+      stalls.incrementAndGet();
+    }
+  }
+
+  /** Returns how many reads have taken very long since they were last forgotten. */
+  int stalls() {
+    return stalls.get();
+  }
+
+  void forgetStalls() {
+    stalls.set(0);
   }
 
   /** Returns the time of the quickest among a few recent reads; 0 if there were not enough. */
@@ -36,6 +52,7 @@ public final class MemberLatency {
   void forgetReads() {
     ofFew.forget();
     ofMany.forget();
+    forgetStalls();
   }
 
   QueueingDelay queueing() {

@@ -72,6 +72,27 @@ class SlowMemberTimingTest {
     cluster.close();
   }
 
+  /** Such stalls are a part of the 99th percentile, so no read counts as late. */
+  @Test
+  void aThrottledMemberIsFoundEvenIfItsStallsAreUsualFromTheStart() {
+    KvClient reader = KvClient.over(connection);
+    cluster.members().forEach(member -> member.delayClients(ofMillis(300)));
+    for (int i = 0; i < 3; i++) {
+      reader.get("key"); // as slow as the first reads of a JVM on a busy machine
+    }
+    cluster.members().forEach(SimulatedMember::heal);
+    follower.throttle(ofMillis(40), ofMillis(400));
+
+    for (int i = 0;
+        i < 300 && events.stream().noneMatch(ConnectionEvent.Slow.class::isInstance);
+        i++) {
+      reader.get("key");
+      cluster.advance(ofMillis(2));
+    }
+
+    assertThat(events).hasAtLeastOneElementOfType(ConnectionEvent.Slow.class);
+  }
+
   private Period readWhileHealthy() {
     return readers.start(4, () -> kv.get("key")).during(ofSeconds(1));
   }
