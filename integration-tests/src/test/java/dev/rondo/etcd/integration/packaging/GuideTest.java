@@ -111,14 +111,14 @@ class GuideTest {
 
   @Test
   void batching() {
-    KvClient kv = etcd.kv().with(call -> call.batching(true));
+    KvClient kv = etcd.kv().with(call -> call.batching(true).exactlyOnce(true));
     List<CompletableFuture<PutResult>> puts = new ArrayList<>();
-    for (int i = 0; i < 1000; i++) {
-      puts.add(kv.async().put("orders/" + i, "paid"));
+    for (int i = 0; i < 100; i++) {
+      puts.add(kv.async().put("invoices/" + i, "paid"));
     }
     puts.forEach(CompletableFuture::join); // each has its own result or failure
 
-    assertThat(kv.delete(KeyRange.prefix("orders/")).deleted()).isGreaterThanOrEqualTo(1000);
+    assertThat(kv.delete(KeyRange.prefix("invoices/")).deleted()).isEqualTo(100);
   }
 
   @Test
