@@ -24,9 +24,6 @@ public final class LatencyComparison {
   /** The number that it takes for a delay so small that a busy machine may cause it for a while. */
   private static final int MAX_ROUNDS = 32;
 
-  /** So many very long reads at one member, and none at another, are unlikely to be chance. */
-  private static final int STALLS_IN_A_ROW = 4;
-
   /** Leaves room for the extra hop of a follower, and for noise. */
   private static final Margin LATE = new Margin(1.5, Duration.ofMillis(1));
 
@@ -94,26 +91,15 @@ public final class LatencyComparison {
    */
   public static void sampleReads(Collection<MemberLatency> members, long now) {
     QueueingDelay.sample(members, MemberLatency::quickestOfFewReads, now);
-    if (members.stream().filter(member -> member.stalls() > 0).count() > 1) {
+    if (members.stream().filter(MemberLatency::hasStalled).count() > 1) {
       members.forEach(MemberLatency::forgetStalls);
     }
   }
 
-  /**
-   * Returns whether the recent reads of one member in turn were all late beside another's, or only
-   * its reads stall. Frequent stalls are a part of the 99th percentile, so none of them counts as
-   * late.
-   */
+  /** Returns whether the recent reads of one member in turn were all late beside another's. */
   public static boolean isSuggestedByReads(Collection<MemberLatency> members) {
     return differ(members, MemberLatency::quickestOfFewReads, STALLED)
-        || differ(members, MemberLatency::quickestOfManyReads, LATE)
-        || stallsAlone(members);
-  }
-
-  private static boolean stallsAlone(Collection<MemberLatency> members) {
-    return members.stream()
-            .anyMatch(member -> member.stalls() >= STALLS_IN_A_ROW && !member.isSlow())
-        && members.stream().filter(member -> !member.isSlow()).count() > 1;
+        || differ(members, MemberLatency::quickestOfManyReads, LATE);
   }
 
   private static boolean differ(

@@ -2,7 +2,6 @@ package dev.rondo.etcd.balancer.latency;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,13 +9,14 @@ import org.jspecify.annotations.Nullable;
  * context, except for {@link #readCompleted}, {@link #isSlow} and {@link #slowBy}.
  */
 public final class MemberLatency {
-  private static final long STALL_NANOS = Duration.ofMillis(100).toNanos();
+  private static final int STALLS_IN_A_ROW = 3;
 
-  private final AtomicInteger stalls = new AtomicInteger();
   private final QuickestRead ofFew = new QuickestRead(4);
   private final QuickestRead ofMany = new QuickestRead(64);
   private final QueueingDelay queueing = new QueueingDelay();
   private volatile @Nullable Duration slowBy; // null while the member is in turn
+  private boolean isStalling;
+  private int stalls; // since the last comparison, or the last stall of another member
   private @Nullable TimedProbe latestProbe;
   private long earlierProbeNanos; // of the probe before the latest; 0 if that was refused
 
@@ -24,18 +24,6 @@ public final class MemberLatency {
   public void readCompleted(long nanos) {
     ofFew.add(nanos);
     ofMany.add(nanos);
-    if (nanos >= STALL_NANOS) {
-      stalls.incrementAndGet();
-    }
-  }
-
-  /** Returns how many reads have taken very long since they were last forgotten. */
-  int stalls() {
-    return stalls.get();
-  }
-
-  void forgetStalls() {
-    stalls.set(0);
   }
 
   /** Returns the time of the quickest among a few recent reads; 0 if there were not enough. */
@@ -53,6 +41,23 @@ public final class MemberLatency {
     ofFew.forget();
     ofMany.forget();
     forgetStalls();
+  }
+
+  /** Records whether a read waits for very long now, and returns whether that keeps happening. */
+  public boolean observeStall(boolean isWaiting) {
+    if (isWaiting && !isStalling) {
+      stalls++;
+    }
+    isStalling = isWaiting;
+    return isWaiting && stalls >= STALLS_IN_A_ROW;
+  }
+
+  boolean hasStalled() {
+    return stalls > 0;
+  }
+
+  void forgetStalls() {
+    stalls = 0;
   }
 
   QueueingDelay queueing() {

@@ -22,6 +22,8 @@ import java.util.Set;
  * <p>Runs in gRPC's synchronization context, except for the methods of {@link ReadObserver}.
  */
 public final class LatencyMonitor implements ReadObserver {
+  private static final Duration STALL = Duration.ofMillis(100);
+
   private final ContextTimers timers;
   private final LatencyActions actions;
   private final SlowMemberDetector local;
@@ -94,10 +96,21 @@ public final class LatencyMonitor implements ReadObserver {
       boolean isAnyLate = false;
       for (EndpointConnection connection : detector.connections()) {
         isAnyLate |= hedgeLateReads(connection, path);
+        isAnyLate |= stallsAgain(connection, path);
         limitRoundTrip(connection, path);
       }
       detector.check(isAnyLate, local.hasSlowMember());
     }
+  }
+
+  /** Frequent stalls are a part of the 99th percentile, so none of them counts as late. */
+  private boolean stallsAgain(EndpointConnection connection, ReadPath path) {
+    long limit = timers.scheduler().nanoTime() - STALL.toNanos();
+    boolean isWaiting = false;
+    for (AttemptStream stream : connection.attempts()) {
+      isWaiting |= stream.isReadWaitingSince(path, limit);
+    }
+    return connection.latency(path).observeStall(isWaiting);
   }
 
   /** The probes of a JVM that is starting overstate the distance, which delays a failover. */

@@ -73,9 +73,12 @@ class SlowMemberTimingTest {
   }
 
   /** Such stalls are a part of the 99th percentile, so no read counts as late. */
-  @Test
-  void aThrottledMemberIsFoundEvenIfItsStallsAreUsualFromTheStart() {
-    KvClient reader = KvClient.over(connection);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aThrottledMemberIsFoundEvenIfItsStallsAreUsualFromTheStart(boolean isPatient) {
+    var patient = Connection.builder().listener(events::add).liveness(ofSeconds(30), ofSeconds(30));
+    KvClient reader =
+        KvClient.over(isPatient ? cluster.connect(cluster.newProcess(), patient) : connection);
     cluster.members().forEach(member -> member.delayClients(ofMillis(300)));
     for (int i = 0; i < 3; i++) {
       reader.get("key"); // as slow as the first reads of a JVM on a busy machine
