@@ -46,6 +46,7 @@ class BulkTest extends BatchingClient {
     return entries;
   }
 
+  @SuppressWarnings("StreamToIterable") // such a source can be read only once, which must do
   private static Iterable<Map.Entry<Bytes, Bytes>> lazily(int count, IntFunction<String> key) {
     return IntStream.range(0, count)
             .mapToObj(i -> Map.entry(Bytes.utf8(key.apply(i)), Bytes.utf8("v" + i)))

@@ -49,6 +49,7 @@ class MillionKeysTest {
   static final class Importer {
     private Importer() {}
 
+    @SuppressWarnings("StreamToIterable") // putAll reads it once
     public static void main(String[] arguments) {
       int count = Integer.parseInt(arguments[1]);
       long start = System.nanoTime();
