@@ -118,7 +118,7 @@ record MethodCase(
   }
 
   private static AsyncKvClient bulk(Caller caller, Object element) {
-    Iterable<Object> elements = List.of(element)::iterator;
+    Iterable<Object> elements = () -> List.of(element).iterator(); // not a Collection
     return plain(caller.with(Map.of(NAME, NAME)).with(List.of(NAME)).with(elements)).kv().async();
   }
 
