@@ -11,9 +11,10 @@ import java.util.function.Supplier;
 
 /**
  * Reports changes of leadership, because Ratis does not report all of them. Also makes a leader
- * resign if it has had no response from a majority for an election timeout. Ratis checks this as
- * well, but only when nothing else happens: a leader that is disconnected together with a learner
- * or a minority, and still receives entries, would never resign.
+ * resign if it has had no response from a majority for an election timeout. This replaces the check
+ * of Ratis, which counts pauses of the JVM, and runs only when nothing else happens: a leader that
+ * is disconnected together with a learner or a minority, and still receives entries, would never
+ * resign.
  */
 final class LeadershipMonitor implements AutoCloseable {
   private final Supplier<KnownLeader> leadership;

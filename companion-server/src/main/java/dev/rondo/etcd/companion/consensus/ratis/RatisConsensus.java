@@ -92,7 +92,7 @@ public final class RatisConsensus implements Consensus {
         new LeadershipMonitor(
             name,
             this::leadership,
-            machine::leadershipChanged,
+            this::leadershipChanged,
             this::hasQuorumWithin,
             this::resign,
             consensusTimings.heartbeat(),
@@ -351,6 +351,13 @@ public final class RatisConsensus implements Consensus {
     var reply = requestLeader(() -> server.transferLeadershipAsync(request));
     return RatisReplies.replied(
         reply, RatisReplies.refusal("the transfer of leadership", reply.isDone()));
+  }
+
+  private void leadershipChanged(KnownLeader now) {
+    if (now.leads()) {
+      internals.skipQuorumChecks(); // the monitor makes them from now on
+    }
+    machine.leadershipChanged(now);
   }
 
   private boolean hasQuorumWithin(long millis) {

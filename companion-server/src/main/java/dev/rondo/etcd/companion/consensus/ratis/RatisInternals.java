@@ -3,8 +3,10 @@ package dev.rondo.etcd.companion.consensus.ratis;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.management.ObjectName;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
@@ -12,12 +14,16 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.JmxRegister;
 import org.apache.ratis.util.JvmPauseMonitor;
+import org.apache.ratis.util.Timestamp;
 
 /**
- * Gives a server of Ratis another log and keeps it away from files. Ratis has no API for that, so
- * this class, and no other, uses its private members. It finds them all when a member starts.
+ * Gives a server of Ratis another log, keeps it away from files, and lets it survive pauses. Ratis
+ * has no API for that, so this class, and no other, uses its private members. It finds them all
+ * when a member starts.
  */
 final class RatisInternals {
+  private static final long CENTURY_MILLIS = Duration.ofDays(36_500).toMillis();
+
   private final RaftServer.Division division;
   private final Object state;
   private final Object role;
@@ -25,12 +31,14 @@ final class RatisInternals {
   private final Method updateConfiguration;
   private final Method getLeaderState;
   private final Method checkReady;
+  private final Object roleSince;
 
   RatisInternals(RaftServer.Division division) {
     this.division = division;
     try {
       state = read(division, "state");
       role = read(division, "role");
+      roleSince = read(role, "transitionTime");
       var leaderState = Class.forName("org.apache.ratis.server.impl.LeaderStateImpl");
       submitUpdateCommitEvent = method(division.getClass(), "submitUpdateCommitEvent");
       updateConfiguration = method(state.getClass(), "updateConfiguration", List.class);
@@ -65,6 +73,20 @@ final class RatisInternals {
   /** Makes the leader check whether it can commit more. */
   void leaderAppended() {
     invoke(submitUpdateCommitEvent, division);
+  }
+
+  /**
+   * Keeps Ratis from checking the quorum of this leader until its role changes. Ratis would depose
+   * it after a pause of the JVM, in which no member could respond. It spares a leader that is new.
+   */
+  @SuppressWarnings("unchecked") // the type of the field
+  void skipQuorumChecks() {
+    synchronized (division) { // under which Ratis changes the role
+      if (division.getInfo().isLeaderReady()) {
+        var future = Timestamp.currentTime().addTimeMs(CENTURY_MILLIS);
+        ((AtomicReference<Timestamp>) roleSince).set(future);
+      }
+    }
   }
 
   /** Replaces the configurations from the first of these entries on by those among them. */

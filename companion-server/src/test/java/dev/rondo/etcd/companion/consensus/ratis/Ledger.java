@@ -13,14 +13,19 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A state machine whose state is all lines of all entries in their order. Checks that no entry is
  * left out.
+ *
+ * <p>It keeps entries whole. With a string for each line, the garbage collector would stop the
+ * members of all tests for twice as long.
  */
 public final class Ledger implements StateMachine {
-  private final List<String> entries = new ArrayList<>(); // guarded by this, like the next three
+  private final List<ByteString> entries = new ArrayList<>(); // guarded by this, like the next four
+  private int lineCount;
   private long lastIndex;
   private long lastTerm;
   private @Nullable String gap;
@@ -36,9 +41,16 @@ public final class Ledger implements StateMachine {
     }
     lastIndex = index;
     lastTerm = term;
-    if (!entry.isEmpty()) {
-      entry.toStringUtf8().lines().forEach(entries::add);
-    }
+    add(entry);
+  }
+
+  private void add(ByteString entry) {
+    entries.add(entry);
+    lineCount += (int) lines(entry).count();
+  }
+
+  private static Stream<String> lines(ByteString entry) {
+    return entry.toStringUtf8().lines();
   }
 
   @Override
@@ -54,7 +66,8 @@ public final class Ledger implements StateMachine {
         var data = new DataOutputStream(out);
         data.writeInt(fixed.size());
         for (var entry : fixed) {
-          data.writeUTF(entry);
+          data.writeInt(entry.size());
+          entry.writeTo(data);
         }
         data.flush();
       }
@@ -66,14 +79,17 @@ public final class Ledger implements StateMachine {
 
   @Override
   public void load(long index, long term, InputStream saved) throws IOException {
-    var loaded = new ArrayList<String>();
+    var loaded = new ArrayList<ByteString>();
     var data = new DataInputStream(saved);
     for (int left = data.readInt(); left > 0; left--) {
-      loaded.add(data.readUTF());
+      var entry = new byte[data.readInt()];
+      data.readFully(entry);
+      loaded.add(ByteString.copyFrom(entry));
     }
     synchronized (this) {
       entries.clear();
-      entries.addAll(loaded);
+      lineCount = 0;
+      loaded.forEach(this::add);
       lastIndex = index;
       lastTerm = term;
     }
@@ -97,11 +113,11 @@ public final class Ledger implements StateMachine {
   }
 
   public synchronized List<String> entries() {
-    return List.copyOf(entries);
+    return entries.stream().flatMap(Ledger::lines).toList();
   }
 
   synchronized int size() {
-    return entries.size();
+    return lineCount;
   }
 
   public synchronized @Nullable String gap() {
