@@ -4,20 +4,14 @@ import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.rondo.etcd.api.Bytes;
-import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.integration.AllConnected;
-import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
@@ -41,38 +35,16 @@ class SpreadTest {
       MemberId leader = MemberId.of(cluster.leader().id());
       await().until(() -> AllConnected.of(byDefault) && AllConnected.of(roundRobin));
 
-      assertEven(reads(byDefault));
-      assertThat(writes(byDefault)).containsOnlyKeys(leader);
-      assertEven(reads(roundRobin));
-      assertEven(writes(roundRobin));
+      assertEven(Shares.ofReads(byDefault, CALLS));
+      assertThat(Shares.ofWrites(byDefault, CALLS)).containsOnlyKeys(leader);
+      assertEven(Shares.ofReads(roundRobin, CALLS));
+      assertEven(Shares.ofWrites(roundRobin, CALLS));
     }
   }
 
   /** Returns settings with which a moment without CPU time takes no member out of turn. */
   private static ConnectionBuilder<Connection> patient(EtcdCluster cluster) {
     return Connection.builder().endpoints(cluster.endpoints()).liveness(PATIENCE, PATIENCE);
-  }
-
-  /** Leaves out the reads while a member is slow, which one can be on a busy machine. */
-  private static Map<MemberId, Long> reads(Connection connection) {
-    KvClient kv = KvClient.over(connection);
-    return count(
-        Stream.generate(() -> kv.get(KeyRange.key("a")).header().memberId())
-            .filter(
-                member ->
-                    connection.endpoints().stream().allMatch(status -> status.slowBy().isEmpty())));
-  }
-
-  private static Map<MemberId, Long> writes(Connection connection) {
-    KvClient kv = KvClient.over(connection);
-    return count(
-        Stream.generate(() -> kv.put(Bytes.utf8("a"), Bytes.utf8("b")).header().memberId()));
-  }
-
-  private static Map<MemberId, Long> count(Stream<MemberId> answering) {
-    return answering
-        .limit(CALLS)
-        .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
   }
 
   private static void assertEven(Map<MemberId, Long> byMember) {

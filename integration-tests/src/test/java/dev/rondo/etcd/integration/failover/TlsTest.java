@@ -9,7 +9,6 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Tls;
@@ -17,6 +16,7 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.Disconnected;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
+import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.packaging.QuickStartJvm;
 import dev.rondo.etcd.kv.KvClient;
@@ -39,8 +39,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -111,9 +109,7 @@ class TlsTest {
 
   /** Returns how many of {@link #CALLS} reads each member served. */
   private static Map<MemberId, Long> served(Etcd client) {
-    return Stream.generate(() -> client.kv().get(KeyRange.key("a")).header().memberId())
-        .limit(CALLS)
-        .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
+    return Shares.ofReads(client.connection(), CALLS);
   }
 
   private static MemberId id(EtcdMember member) {
@@ -150,14 +146,20 @@ class TlsTest {
 
   @Test
   void everyMemberIsVerifiedUnderItsOwnNameAndTakesItsShare() {
-    try (Etcd client = connect(cluster, trusting())) {
+    try (Etcd client =
+        Etcd.builder()
+            .endpoints(cluster.endpoints())
+            .tls(trusting())
+            .policy(PickPolicy.ROUND_ROBIN) // the default gives a late read to another member
+            .liveness(PATIENCE, PATIENCE) // or a moment without CPU time would do so
+            .build()) {
       awaitConnected(client, 3);
 
       Map<MemberId, Long> served = served(client);
 
       assertThat(served)
           .containsOnlyKeys(ids(cluster))
-          .allSatisfy((member, calls) -> assertThat(calls).isBetween(90L, 110L));
+          .allSatisfy((member, calls) -> assertThat(calls).isEqualTo(CALLS / 3));
     }
   }
 
