@@ -37,6 +37,7 @@ final class Batch {
   private final BatchLimits limits;
   private final Runnable onEnd;
   private volatile List<BatchedCall<?>> calls;
+  private volatile @Nullable SpaceCheck spaceCheck; // null unless deletes are sent together
   private volatile @Nullable CompletableFuture<?> sent; // null until it is
 
   /**
@@ -55,7 +56,9 @@ final class Batch {
   void start() {
     if (calls.size() > 1 && kind.isDelete()) {
       Calls connection = youngest().calls();
-      SpaceCheck.of(connection).run(connection, this::spaceChecked);
+      SpaceCheck check = SpaceCheck.of(connection);
+      spaceCheck = check;
+      check.run(connection, this::spaceChecked);
     } else {
       send();
     }
@@ -132,8 +135,9 @@ final class Batch {
   }
 
   private void ended(@Nullable TxnResponse response, @Nullable Throwable failure) {
-    if (kind.isDelete()) {
-      SpaceCheck.of(calls.get(0).calls()).deletesEnded(failure == null);
+    SpaceCheck check = spaceCheck;
+    if (check != null) {
+      check.deletesEnded(failure == null);
     } else if (kind.isRead() && failure instanceof EtcdException known) {
       limits.notRead(known.code());
     }
