@@ -18,6 +18,7 @@ import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -66,7 +67,7 @@ class CrowdTest {
       AsyncKvClient kv =
           KvClient.over(connection).with(call -> call.timeout(Duration.ofMinutes(1))).async();
       await().until(() -> AllConnected.of(connection));
-      kv.get(KeyRange.key("a")).join();
+      Duration controlBefore = timeOfCrowd(kv); // also warms up the JVM
       cluster.members().forEach(EtcdMember::kill);
       await().until(() -> connection.endpoints().stream().noneMatch(CrowdTest::isConnected));
       long memoryBefore = usedMemory();
@@ -86,9 +87,9 @@ class CrowdTest {
           .until(() -> cluster.members().stream().anyMatch(EtcdMember::isServing));
       long back = System.nanoTime();
       crowd.join();
-      long allServed = System.nanoTime();
-      crowd(kv).join(); // what this machine needs for as many reads without a fault
-      Duration control = Duration.ofNanos(System.nanoTime() - allServed);
+      Duration served = Duration.ofNanos(System.nanoTime() - back);
+      // the load of other tests changes meanwhile
+      Duration control = Collections.max(List.of(controlBefore, timeOfCrowd(kv)));
 
       System.out.printf(
           "[figure] %s, crowd of %d: %d threads, %d KiB, connection attempts each second %s%n",
@@ -101,8 +102,15 @@ class CrowdTest {
         assertThat(knocks).isLessThanOrEqualTo(3L * (DOWN.toSeconds() - 2) + 2);
       }
       new Figure(backend + ", crowd: all served after the cluster is back", Duration.ofSeconds(3))
-          .check(Duration.ofNanos(allServed - back), control);
+          .check(served, control);
     }
+  }
+
+  /** Returns what this machine needs for the reads of all callers without a fault. */
+  private static Duration timeOfCrowd(AsyncKvClient kv) {
+    long start = System.nanoTime();
+    crowd(kv).join();
+    return Duration.ofNanos(System.nanoTime() - start);
   }
 
   /** Starts the reads of all callers, and returns the future of their end. */
