@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -80,8 +81,8 @@ final class EtcdProcess implements EtcdRunner {
   }
 
   @Override
-  public void pause() {
-    signal("STOP");
+  public synchronized void pause() {
+    ProcessThreads.awaitStopped(signal("STOP"), Duration.ofSeconds(LIMIT_SECONDS));
   }
 
   @Override
@@ -89,7 +90,8 @@ final class EtcdProcess implements EtcdRunner {
     signal("CONT");
   }
 
-  private synchronized void signal(String signal) {
+  /** Returns the process that the signal was sent to. */
+  private synchronized Process signal(String signal) {
     if (process == null || !process.isAlive()) {
       throw new IllegalStateException(name + " does not run");
     }
@@ -97,6 +99,7 @@ final class EtcdProcess implements EtcdRunner {
       shell = SignalShell.start();
     }
     shell.send(signal, process.pid());
+    return process;
   }
 
   @Override

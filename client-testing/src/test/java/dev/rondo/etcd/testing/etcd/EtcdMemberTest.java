@@ -1,9 +1,14 @@
 package dev.rondo.etcd.testing.etcd;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.testing.Slow;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +37,30 @@ class EtcdMemberTest {
       follower.delayPeers(LATE);
 
       assertThat(timeOf(follower::isServing)).isGreaterThan(LATE);
+    }
+  }
+
+  /** On a busy machine, a process runs on for some milliseconds after the signal to stop. */
+  @Test
+  void answersNothingFromTheMomentThatItIsPaused() throws IOException {
+    byte[] request = "GET /version HTTP/1.1\r\nHost: etcd\r\n\r\n".getBytes(US_ASCII);
+    try (var cluster = backend.cluster().start()) {
+      var member = cluster.member(0);
+      var endpoint = URI.create(member.endpoint());
+      for (int i = 0; i < 100; i++) {
+        try (var socket = new Socket(endpoint.getHost(), endpoint.getPort())) {
+          var response = socket.getInputStream();
+          socket.setSoTimeout(20);
+
+          member.pause();
+          socket.getOutputStream().write(request);
+          assertThatThrownBy(response::read).isInstanceOf(SocketTimeoutException.class);
+
+          member.resume();
+          socket.setSoTimeout(30_000);
+          assertThat(response.readNBytes(12)).asString(US_ASCII).isEqualTo("HTTP/1.1 200");
+        }
+      }
     }
   }
 
