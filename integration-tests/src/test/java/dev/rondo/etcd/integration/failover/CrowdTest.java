@@ -18,7 +18,6 @@ import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -67,7 +66,7 @@ class CrowdTest {
       AsyncKvClient kv =
           KvClient.over(connection).with(call -> call.timeout(Duration.ofMinutes(1))).async();
       await().until(() -> AllConnected.of(connection));
-      Duration controlBefore = timeOfCrowd(kv); // also warms up the JVM
+      crowd(kv).join(); // warms up the JVM
       cluster.members().forEach(EtcdMember::kill);
       await().until(() -> connection.endpoints().stream().noneMatch(CrowdTest::isConnected));
       long memoryBefore = usedMemory();
@@ -88,8 +87,7 @@ class CrowdTest {
       long back = System.nanoTime();
       crowd.join();
       Duration served = Duration.ofNanos(System.nanoTime() - back);
-      // the load of other tests changes meanwhile
-      Duration control = Collections.max(List.of(controlBefore, timeOfCrowd(kv)));
+      Duration control = timeOfCrowd(kv);
 
       System.out.printf(
           "[figure] %s, crowd of %d: %d threads, %d KiB, connection attempts each second %s%n",
