@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer;
 
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
+import static dev.rondo.etcd.testing.Timed.timeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -48,12 +49,6 @@ class HostNameTest {
   private static void get(Connection connection) {
     Blocking.await(
         Calls.over(connection).call(GET, RangeRequest.getDefaultInstance(), response -> response));
-  }
-
-  private static Duration timeOf(Runnable action) {
-    long start = System.nanoTime();
-    action.run();
-    return Duration.ofNanos(System.nanoTime() - start);
   }
 
   @Test

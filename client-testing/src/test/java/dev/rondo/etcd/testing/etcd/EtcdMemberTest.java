@@ -1,5 +1,6 @@
 package dev.rondo.etcd.testing.etcd;
 
+import static dev.rondo.etcd.testing.Timed.timeOf;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -98,11 +99,5 @@ class EtcdMemberTest {
       assertThatThrownBy(() -> cluster.member(0).throttle(LATE, LATE))
           .hasMessage("running must be positive and less than PT0.2S, was PT0.2S");
     }
-  }
-
-  private static Duration timeOf(Runnable action) {
-    long start = System.nanoTime();
-    action.run();
-    return Duration.ofNanos(System.nanoTime() - start);
   }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.failover;
 
+import static dev.rondo.etcd.testing.Timed.timeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -87,7 +88,7 @@ class CrowdTest {
       long back = System.nanoTime();
       crowd.join();
       Duration served = Duration.ofNanos(System.nanoTime() - back);
-      Duration control = timeOfCrowd(kv);
+      Duration control = timeOf(() -> crowd(kv).join()); // as many reads without a fault
 
       System.out.printf(
           "[figure] %s, crowd of %d: %d threads, %d KiB, connection attempts each second %s%n",
@@ -102,13 +103,6 @@ class CrowdTest {
       new Figure(backend + ", crowd: all served after the cluster is back", Duration.ofSeconds(3))
           .check(served, control);
     }
-  }
-
-  /** Returns what this machine needs for the reads of all callers without a fault. */
-  private static Duration timeOfCrowd(AsyncKvClient kv) {
-    long start = System.nanoTime();
-    crowd(kv).join();
-    return Duration.ofNanos(System.nanoTime() - start);
   }
 
   /** Starts the reads of all callers, and returns the future of their end. */

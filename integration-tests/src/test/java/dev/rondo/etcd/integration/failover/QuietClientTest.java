@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.failover;
 
+import static dev.rondo.etcd.testing.Timed.timeOf;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
@@ -57,12 +58,6 @@ class QuietClientTest {
   @AfterEach
   void close() {
     client.close();
-  }
-
-  private static Duration timeOf(Runnable action) {
-    long start = System.nanoTime();
-    action.run();
-    return Duration.ofNanos(System.nanoTime() - start);
   }
 
   @Test
