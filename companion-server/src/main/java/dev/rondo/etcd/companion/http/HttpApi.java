@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.http;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
@@ -7,18 +8,48 @@ import io.grpc.Status;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Routes the HTTP requests of one member. */
 public final class HttpApi implements RequestHandler {
   private final List<ServerServiceDefinition> services;
   private final Map<String, StatusPage> pages;
+  private final AllowedOrigins origins;
 
-  /** Serves {@code services} through the JSON gateway, and {@code pages} by their paths. */
+  /**
+   * Serves {@code services} through the JSON gateway, and {@code pages} by their paths. Refuses
+   * requests from web pages.
+   */
   public HttpApi(List<ServerServiceDefinition> services, Map<String, StatusPage> pages) {
+    this(services, pages, Set.of());
+  }
+
+  /**
+   * Like {@link #HttpApi(List, Map)}, but serves some web pages.
+   *
+   * @param allowedOrigins as browsers send them, such as {@code http://localhost:3000}, or {@code
+   *     *} for all
+   */
+  public HttpApi(
+      List<ServerServiceDefinition> services,
+      Map<String, StatusPage> pages,
+      Set<String> allowedOrigins) {
     this.services = List.copyOf(services);
     this.pages = Map.copyOf(pages);
+    this.origins = new AllowedOrigins(allowedOrigins);
+  }
+
+  /**
+   * Returns an API for a metrics port. It has no gateway, and of {@link StatusPage#allOf} it serves
+   * {@code /metrics}, {@code /health}, {@code /livez} and {@code /readyz}.
+   */
+  public static HttpApi metricsOnly(Map<String, StatusPage> pages) {
+    var served = new HashMap<>(pages);
+    served.remove(VersionPage.PATH);
+    return new HttpApi(List.of(), served);
   }
 
   /** Serves those streams of gRPC's connection that are not gRPC calls. */
@@ -28,12 +59,29 @@ public final class HttpApi implements RequestHandler {
 
   @Override
   public void serve(IncomingRequest request, ResponseWriter writer) {
-    // Any site can make a browser on this machine send requests to the loopback address.
-    if (request.header(HttpHeaderNames.ORIGIN).isPresent()) {
+    var origin = request.header(HttpHeaderNames.ORIGIN);
+    if (origin.isEmpty()) {
+      route(request, writer);
+    } else if (origins.allows(origin.get())) {
+      serveWebPage(request, new WriterWithHeaders(writer, origins.headers(origin.get())));
+    } else {
+      // Any site can make a browser on this machine send requests to the loopback address.
       writer.send(
-          HttpReply.text(HttpResponseStatus.FORBIDDEN, "requests from web pages are refused"));
-      return;
+          HttpReply.text(
+              HttpResponseStatus.FORBIDDEN,
+              "requests from web pages are refused, unless --cors names their origin"));
     }
+  }
+
+  private void serveWebPage(IncomingRequest request, ResponseWriter writer) {
+    if (request.method().equals("OPTIONS")) { // a browser's preflight request
+      writer.send(new HttpReply(HttpResponseStatus.OK, Map.of(), ByteString.EMPTY));
+    } else {
+      route(request, writer);
+    }
+  }
+
+  private void route(IncomingRequest request, ResponseWriter writer) {
     var page = pages.get(request.path());
     if (page == null) {
       serveGateway(request, writer);
@@ -55,7 +103,7 @@ public final class HttpApi implements RequestHandler {
 
   private void serveGateway(IncomingRequest request, ResponseWriter writer) {
     var rpc = GatewayPaths.find(request.path());
-    if (rpc == null) {
+    if (rpc == null || services.isEmpty()) {
       writer.send(GatewayErrors.reply(Status.NOT_FOUND.withDescription("Not Found")));
     } else if (!request.method().equals("POST")) {
       writer.send(HttpReply.allowOnly("POST"));

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.companion.http;
 
 import dev.rondo.etcd.companion.engine.Engine;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -9,13 +10,11 @@ import java.util.concurrent.CompletableFuture;
 public interface StatusPage {
   /** Returns etcd's pages by their paths. */
   static Map<String, StatusPage> allOf(Engine engine) {
-    return Map.of(
-        "/health",
-        new HealthPage(engine),
-        "/metrics",
-        new MetricsPage(engine),
-        "/version",
-        new VersionPage());
+    var pages = new HashMap<>(ProbePage.allOf(engine));
+    pages.put("/health", new HealthPage(engine));
+    pages.put("/metrics", new MetricsPage(engine));
+    pages.put(VersionPage.PATH, new VersionPage());
+    return Map.copyOf(pages);
   }
 
   /** Returns the page for the parameters of a query. Does not block. */

@@ -9,6 +9,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** {@code /version}, by which clients choose the prefix of the gateway's paths. */
 final class VersionPage implements StatusPage {
+  static final String PATH = "/version";
+
   /** The version without its patch number. */
   static final String MINOR_VERSION = Engine.VERSION.substring(0, Engine.VERSION.lastIndexOf('.'));
 

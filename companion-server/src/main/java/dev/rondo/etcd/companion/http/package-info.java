@@ -1,6 +1,6 @@
 /**
  * What a member serves on its client port beside gRPC: etcd's JSON gateway, {@code /health}, {@code
- * /version} and {@code /metrics}.
+ * /livez}, {@code /readyz}, {@code /version} and {@code /metrics}.
  *
  * <p>Start at {@link dev.rondo.etcd.companion.http.HttpApi}. {@code Http1Connection} and {@code
  * Http2Streams} read requests and write responses; nothing else depends on the version of HTTP. A
