@@ -107,6 +107,14 @@
           <importPaths>
             <importPath>${project.basedir}/../client-wire/src/main/protobuf</importPath>
           </importPaths>
+          <binaryMavenPlugins>
+            <binaryMavenPlugin>
+              <groupId>io.grpc</groupId>
+              <artifactId>protoc-gen-grpc-java</artifactId>
+              <version>${protoc-gen-grpc-java.version}</version>
+              <options>@generated=omit</options>
+            </binaryMavenPlugin>
+          </binaryMavenPlugins>
         </configuration>
         <executions>
           <execution>

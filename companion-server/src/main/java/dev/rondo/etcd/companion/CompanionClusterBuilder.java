@@ -4,6 +4,7 @@ import dev.rondo.etcd.companion.console.ConsoleSettings;
 import dev.rondo.etcd.companion.data.Disk;
 import dev.rondo.etcd.companion.data.LocalDisk;
 import dev.rondo.etcd.companion.engine.EngineSettings;
+import dev.rondo.etcd.companion.engine.RequestLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -27,6 +28,8 @@ public final class CompanionClusterBuilder {
   private Timings timings = Timings.CI;
   private @Nullable CompanionTls tls;
   private OptionalLong quota = OptionalLong.of(EngineSettings.DEFAULT_QUOTA); // empty: by heap
+  private RequestLimits limits = RequestLimits.DEFAULT;
+  private Duration tokenTtl = EngineSettings.DEFAULT_TOKEN_TTL;
   private Duration watchProgressInterval = CompanionSettings.DEFAULT_PROGRESS_INTERVAL;
   private Duration leaseCheckpointInterval = CompanionSettings.DEFAULT_CHECKPOINT_INTERVAL;
   private boolean preVote = true;
@@ -100,6 +103,44 @@ public final class CompanionClusterBuilder {
    */
   public CompanionClusterBuilder quotaFromHeap() {
     this.quota = OptionalLong.empty();
+    return this;
+  }
+
+  /**
+   * Sets the maximum size of a write, as etcd's {@code --max-request-bytes} does; the default is
+   * 1.5 MiB.
+   *
+   * @param bytes 1 to 33,554,432, which is 32 MiB
+   */
+  public CompanionClusterBuilder maxRequestBytes(int bytes) {
+    if (bytes < 1 || bytes > RequestLimits.MAX_BYTES) {
+      throw new IllegalArgumentException(
+          "maxRequestBytes must be 1 to " + RequestLimits.MAX_BYTES + ", was " + bytes);
+    }
+    this.limits = new RequestLimits(bytes, limits.txnOps());
+    return this;
+  }
+
+  /**
+   * Sets the maximum number of conditions, and of operations in each branch, of a transaction, as
+   * etcd's {@code --max-txn-ops} does; the default is 128.
+   *
+   * @param operations at least 1
+   */
+  public CompanionClusterBuilder maxTxnOps(int operations) {
+    if (operations < 1) {
+      throw new IllegalArgumentException("maxTxnOps must be at least 1, was " + operations);
+    }
+    this.limits = new RequestLimits(limits.bytes(), operations);
+    return this;
+  }
+
+  /**
+   * Sets how long the token of a login lasts after its last use at a member, as etcd's {@code
+   * --auth-token-ttl} does; the default is 5 minutes.
+   */
+  public CompanionClusterBuilder tokenTtl(Duration ttl) {
+    this.tokenTtl = positive("tokenTtl", ttl);
     return this;
   }
 
@@ -273,6 +314,8 @@ public final class CompanionClusterBuilder {
             timings,
             tls,
             quota.orElse(CompanionSettings.heapQuota(members)),
+            limits,
+            tokenTtl,
             watchProgressInterval,
             leaseCheckpointInterval,
             preVote,

@@ -6,7 +6,6 @@ import dev.rondo.etcd.companion.console.MemberSnapshot;
 import dev.rondo.etcd.companion.engine.Engine;
 import dev.rondo.etcd.companion.recording.RecordingInterceptor;
 import dev.rondo.etcd.companion.rpc.MemberServer;
-import dev.rondo.etcd.companion.rpc.WatchService;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -176,10 +175,7 @@ public final class CompanionMember {
         .onLoad(() -> cluster.eventLog().note(name, "took over the leader's snapshot"));
     born.engine()
         .onLeadership(() -> cluster.eventLog().noteLeadership(name, born.engine()::leadership));
-    server.start(
-        born.engine(),
-        new RecordingInterceptor(cluster.recorder(), name),
-        new WatchService(born.watches()));
+    server.start(born.engine(), born.watches(), new RecordingInterceptor(cluster.recorder(), name));
   }
 
   /**

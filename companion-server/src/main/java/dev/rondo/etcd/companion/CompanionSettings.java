@@ -3,6 +3,7 @@ package dev.rondo.etcd.companion;
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
 import dev.rondo.etcd.companion.console.ConsoleSettings;
 import dev.rondo.etcd.companion.engine.EngineSettings;
+import dev.rondo.etcd.companion.engine.RequestLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -16,6 +17,8 @@ record CompanionSettings(
     Timings timings,
     @Nullable CompanionTls tls,
     long quota,
+    RequestLimits limits,
+    Duration tokenTtl,
     Duration watchProgressInterval,
     Duration leaseCheckpointInterval,
     boolean preVote,

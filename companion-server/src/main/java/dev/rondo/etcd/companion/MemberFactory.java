@@ -109,8 +109,7 @@ final class MemberFactory implements AutoCloseable {
             resources.streams(),
             resources.scheduler(),
             revision -> member.running().engine().header(revision),
-            new WatchSettings(
-                settings.watchProgressInterval(), WatchSettings.DEFAULT.fragmentBytes()));
+            new WatchSettings(settings.watchProgressInterval(), settings.limits().messageBytes()));
     var engine =
         Engine.start(
             new EngineSettings(
@@ -123,7 +122,9 @@ final class MemberFactory implements AutoCloseable {
                 member.initial().voters(),
                 settings.timings().electionTimeout(),
                 settings.quota(),
-                settings.strictReconfiguration()),
+                settings.strictReconfiguration(),
+                settings.limits(),
+                settings.tokenTtl()),
             new EngineExecutors(resources.scheduler(), System::nanoTime, resources.readers()),
             store,
             newLessor(),

@@ -28,7 +28,7 @@ public interface Consensus extends AutoCloseable {
   CompletableFuture<Void> propose(ByteString entry);
 
   /** The maximum size of an entry in bytes. */
-  int MAX_ENTRY_BYTES = 4 * 1024 * 1024;
+  int MAX_ENTRY_BYTES = 33 * 1024 * 1024;
 
   /**
    * Returns an index that covers every entry that was committed before the call. A member that has

@@ -447,6 +447,10 @@ public final class Engine implements AutoCloseable {
     return settings.quota();
   }
 
+  public RequestLimits limits() {
+    return settings.limits();
+  }
+
   public Duration electionTimeout() {
     return settings.electionTimeout();
   }

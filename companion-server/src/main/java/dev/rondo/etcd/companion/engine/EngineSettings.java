@@ -17,6 +17,7 @@ import java.util.Set;
  * @param electionTimeout the election timeout, on which other timeouts depend
  * @param quota the maximum size of this member's store in bytes, beyond which it raises an alarm
  * @param strictReconfiguration whether to refuse membership changes that could cost the quorum
+ * @param tokenTtl how long the token of a login lasts after its last use
  */
 public record EngineSettings(
     long clusterId,
@@ -28,9 +29,14 @@ public record EngineSettings(
     Set<Long> contacts,
     Duration electionTimeout,
     long quota,
-    boolean strictReconfiguration) {
+    boolean strictReconfiguration,
+    RequestLimits limits,
+    Duration tokenTtl) {
   /** The default quota of etcd, 2 GiB. */
   public static final long DEFAULT_QUOTA = 2L << 30;
+
+  /** The default lifetime of a token in etcd. */
+  public static final Duration DEFAULT_TOKEN_TTL = Duration.ofMinutes(5);
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
@@ -40,7 +46,7 @@ public record EngineSettings(
     contacts = Set.copyOf(contacts);
   }
 
-  /** Creates settings with etcd's default quota and strict reconfiguration. */
+  /** Creates settings with etcd's defaults. */
   public EngineSettings(
       long clusterId,
       long memberId,
@@ -60,7 +66,9 @@ public record EngineSettings(
         contacts,
         electionTimeout,
         DEFAULT_QUOTA,
-        true);
+        true,
+        RequestLimits.DEFAULT,
+        DEFAULT_TOKEN_TTL);
   }
 
   /** Returns the timeout of requests: five seconds and two election timeouts. */

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * retried: either it is applied later, or its commands time out.
  */
 final class Proposals implements AutoCloseable {
-  static final int MAX_REQUEST_BYTES = 3 * 512 * 1024;
   static final int MAX_UNAPPLIED = 5000;
   static final int MAX_IN_FLIGHT = 2; // fewer batches in flight make larger batches
   static final int MAX_COMMANDS = 1000;
@@ -38,6 +37,7 @@ final class Proposals implements AutoCloseable {
   private final PeerMonitor peerMonitor;
   private final EngineExecutors engineExecutors;
   private final long memberId;
+  private final int maxRequestBytes;
   private final Duration electionTimeout;
   private final Duration timeout;
   private final AtomicLong requestIds = new AtomicLong();
@@ -61,6 +61,7 @@ final class Proposals implements AutoCloseable {
     this.pendingProposals = pendingProposals;
     this.peerMonitor = peerMonitor;
     this.memberId = settings.memberId();
+    this.maxRequestBytes = settings.limits().bytes();
     this.engineExecutors = engineExecutors;
     this.electionTimeout = settings.electionTimeout();
     this.timeout = settings.requestTimeout();
@@ -78,7 +79,7 @@ final class Proposals implements AutoCloseable {
     }
     var command = change.setRequestId(requestIds.incrementAndGet()).build();
     var proposal = new Proposal(command, engineExecutors.now());
-    if (proposal.size() > MAX_REQUEST_BYTES) {
+    if (proposal.size() > maxBytes(command)) {
       return CompletableFuture.failedFuture(EtcdError.REQUEST_TOO_LARGE.exception());
     }
     synchronized (this) {
@@ -92,6 +93,15 @@ final class Proposals implements AutoCloseable {
     @SuppressWarnings("unchecked") // each type of command has its own type of response
     var result = (CompletableFuture<T>) proposal.result();
     return result;
+  }
+
+  /** A low limit for clients must not keep a member from starting, or a lease from expiring. */
+  private int maxBytes(Command command) {
+    return switch (command.getChangeCase()) {
+      case MEMBER_PUBLISH, LEASE_CHECKPOINT, LEASE_REVOKE, ALARM ->
+          Math.max(maxRequestBytes, RequestLimits.DEFAULT.bytes());
+      default -> maxRequestBytes;
+    };
   }
 
   private void pump() {

@@ -1,9 +1,12 @@
 package dev.rondo.etcd.companion.rpc;
 
 import dev.rondo.etcd.companion.engine.Engine;
+import dev.rondo.etcd.companion.engine.RequestLimits;
 import dev.rondo.etcd.companion.http.HttpApi;
 import dev.rondo.etcd.companion.http.StatusPage;
 import dev.rondo.etcd.companion.recording.RecordingInterceptor;
+import dev.rondo.etcd.companion.service.EtcdServices;
+import dev.rondo.etcd.companion.watch.WatchHub;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
@@ -16,7 +19,6 @@ import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,10 +44,10 @@ public final class MemberServer implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(MemberServer.class);
 
   /**
-   * Far above {@link RequestLimit#BYTES}, because {@link RequestLimit} can refuse only messages
-   * that were received completely.
+   * How much larger than allowed a message may be and still get etcd's answer. {@link RequestLimit}
+   * can refuse only messages that were received completely.
    */
-  private static final int MAX_BYTES_TAKEN_IN = 32 * 1024 * 1024;
+  private static final int EXCESS_BYTES = 30 * 1024 * 1024;
 
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration CLOSING_GRACE = Duration.ofMillis(100);
@@ -111,25 +113,24 @@ public final class MemberServer implements AutoCloseable {
   /**
    * Starts to serve clients.
    *
-   * @param more services in addition to those that need only the engine
    * @throws IllegalStateException if the server is running already, or if another process has taken
    *     its port
    */
-  public synchronized void start(
-      Engine engine, RecordingInterceptor calls, BindableService... more) {
-    var services = new ArrayList<BindableService>(List.of(more));
-    services.add(new KvService(engine));
-    services.add(new LeaseService(engine));
-    services.add(new ClusterService(engine));
-    services.add(new MaintenanceService(engine));
-    start(MemberAvailability.of(engine), calls, services, StatusPage.allOf(engine));
+  public synchronized void start(Engine engine, WatchHub watches, RecordingInterceptor calls) {
+    start(
+        MemberAvailability.of(engine),
+        calls,
+        EtcdServices.of(engine, watches),
+        StatusPage.allOf(engine),
+        engine.limits());
   }
 
   synchronized void start(
       MemberAvailability memberAvailability,
       RecordingInterceptor calls,
       List<BindableService> services,
-      Map<String, StatusPage> pages) {
+      Map<String, StatusPage> pages,
+      RequestLimits limits) {
     if (runningServer != null) {
       throw new IllegalStateException(
           "the server of " + PortReservation.text(address) + " runs already");
@@ -138,8 +139,12 @@ public final class MemberServer implements AutoCloseable {
     gate.delay(delay);
     var leaderStreams = new LeaderStreams(memberAvailability.hasLeader());
     var interceptor = new MemberInterceptor(memberAvailability, leaderStreams);
-    var guarded = guarded(services, interceptor, calls);
-    var server = builder(gate, new HttpApi(guarded, pages)).addServices(guarded).build();
+    var guarded = guarded(services, interceptor, calls, new RequestLimit(limits.messageBytes()));
+    var server =
+        builder(gate, new HttpApi(guarded, pages))
+            .maxInboundMessageSize(limits.messageBytes() + EXCESS_BYTES)
+            .addServices(guarded)
+            .build();
     listen(server);
     long election = memberAvailability.electionTimeout().toNanos();
     var looks =
@@ -158,7 +163,6 @@ public final class MemberServer implements AutoCloseable {
         .workerEventLoopGroup(loops)
         .executor(executor)
         .handshakeTimeout(HANDSHAKE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-        .maxInboundMessageSize(MAX_BYTES_TAKEN_IN)
         // etcd's defaults: clients that ping more often, or without a call, are disconnected.
         .permitKeepAliveTime(5, TimeUnit.SECONDS)
         .permitKeepAliveWithoutCalls(false);
@@ -173,10 +177,12 @@ public final class MemberServer implements AutoCloseable {
   }
 
   private static List<ServerServiceDefinition> guarded(
-      List<BindableService> services, MemberInterceptor interceptor, RecordingInterceptor calls) {
+      List<BindableService> services,
+      MemberInterceptor interceptor,
+      RecordingInterceptor calls,
+      RequestLimit limit) {
     // Reports all services as serving, as etcd does as soon as it listens.
     var health = new HealthStatusManager().getHealthService();
-    var limit = new RequestLimit();
     return Stream.concat(services.stream(), Stream.of(health))
         .map(service -> ServerInterceptors.intercept(service, interceptor, calls))
         .map(ServerInterceptors::useInputStreamMessages)

@@ -21,8 +21,11 @@ import java.io.UncheckedIOException;
  * not recognize.
  */
 final class RequestLimit implements ServerInterceptor {
-  /** etcd's default: 1.5 MiB for a request and 512 KiB of overhead. */
-  static final int BYTES = 2 * 1024 * 1024;
+  private final int maxBytes;
+
+  RequestLimit(int maxBytes) {
+    this.maxBytes = maxBytes;
+  }
 
   @Override
   public <RequestT, ResponseT> ServerCall.Listener<RequestT> interceptCall(
@@ -35,10 +38,10 @@ final class RequestLimit implements ServerInterceptor {
       @Override
       public void onMessage(RequestT message) {
         int size = size((InputStream) message);
-        if (size > BYTES) {
+        if (size > maxBytes) {
           refuse(
               Status.RESOURCE_EXHAUSTED.withDescription(
-                  "grpc: received message larger than max (" + size + " vs. " + BYTES + ")"));
+                  "grpc: received message larger than max (" + size + " vs. " + maxBytes + ")"));
         }
         if (!refused) {
           deliver(message);

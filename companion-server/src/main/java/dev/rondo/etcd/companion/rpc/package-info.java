@@ -1,10 +1,9 @@
 /**
- * etcd's gRPC services, one class each, and the server that hosts them.
+ * The server that hosts the services of a member.
  *
  * <p>Start at {@link dev.rondo.etcd.companion.rpc.MemberServer}. A request first passes the {@code
  * FaultGate} and the {@code ProtocolSwitch}, then {@code RequestLimit} and {@code
- * MemberInterceptor}, which refuse what the member cannot serve. Its service then validates it as
- * etcd 3.5 does and passes it to the engine.
+ * MemberInterceptor}, which refuse what the member cannot serve. Then it reaches its service.
  */
 @NullMarked
 package dev.rondo.etcd.companion.rpc;

@@ -229,8 +229,8 @@ class ProposalsTest {
 
   @Test
   void requestsOfMoreThanOneAndAHalfMebibytesAreRefused() {
-    var fits = ByteString.copyFrom(new byte[Proposals.MAX_REQUEST_BYTES - 100]);
-    var exceeds = ByteString.copyFrom(new byte[Proposals.MAX_REQUEST_BYTES]);
+    var fits = ByteString.copyFrom(new byte[RequestLimits.DEFAULT.bytes() - 100]);
+    var exceeds = ByteString.copyFrom(new byte[RequestLimits.DEFAULT.bytes()]);
 
     assertThat(engine.put(putOf("a", "").setValue(fits).build())).isCompleted();
     assertRefused(

@@ -1,6 +1,8 @@
 package dev.rondo.etcd.companion.rpc;
 
 import com.google.protobuf.Message;
+import dev.rondo.etcd.companion.service.KeepAliveStream;
+import dev.rondo.etcd.companion.service.UnaryResponder;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;

@@ -19,6 +19,8 @@ import dev.rondo.etcd.companion.lease.Lessor;
 import dev.rondo.etcd.companion.recording.CallRecorder;
 import dev.rondo.etcd.companion.recording.RecordingInterceptor;
 import dev.rondo.etcd.companion.storage.Store;
+import dev.rondo.etcd.companion.watch.WatchHub;
+import dev.rondo.etcd.companion.watch.WatchSettings;
 import dev.rondo.etcd.testing.ServerLoops;
 import dev.rondo.etcd.wire.Member;
 import dev.rondo.etcd.wire.PutRequest;
@@ -78,7 +80,9 @@ final class LiveMember implements AutoCloseable {
             Optional.empty(),
             loops,
             Runnable::run);
-    server.start(engine, new RecordingInterceptor(new CallRecorder(), "m0"));
+    var watches =
+        new WatchHub(engine.store(), scheduler, scheduler, engine::header, WatchSettings.DEFAULT);
+    server.start(engine, watches, new RecordingInterceptor(new CallRecorder(), "m0"));
     channel =
         NettyChannelBuilder.forAddress("127.0.0.1", server.address().getPort())
             .usePlaintext()

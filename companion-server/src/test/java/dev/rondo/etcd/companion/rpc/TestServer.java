@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.rpc;
 
+import dev.rondo.etcd.companion.engine.RequestLimits;
 import dev.rondo.etcd.companion.recording.CallRecorder;
 import dev.rondo.etcd.companion.recording.RecordingInterceptor;
 import dev.rondo.etcd.testing.ServerLoops;
@@ -56,7 +57,8 @@ final class TestServer implements AutoCloseable {
         new MemberAvailability(() -> hasLeader.getAsBoolean(), () -> isLearner, ELECTION_TIMEOUT),
         new RecordingInterceptor(new CallRecorder(), "m0"),
         all,
-        Map.of());
+        Map.of(),
+        RequestLimits.DEFAULT);
   }
 
   int port() {

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.rpc;
 
+import dev.rondo.etcd.companion.service.WatchService;
 import dev.rondo.etcd.companion.storage.Interval;
 import dev.rondo.etcd.companion.storage.Store;
 import dev.rondo.etcd.companion.watch.WatchHub;

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.companion.rpc;
+package dev.rondo.etcd.companion.service;
 
 import com.google.protobuf.ByteString;
 import java.util.Comparator;

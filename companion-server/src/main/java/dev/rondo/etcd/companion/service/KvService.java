@@ -1,4 +1,4 @@
-package dev.rondo.etcd.companion.rpc;
+package dev.rondo.etcd.companion.service;
 
 import dev.rondo.etcd.companion.engine.Engine;
 import dev.rondo.etcd.wire.CompactionRequest;
@@ -57,7 +57,7 @@ final class KvService extends KVGrpc.KVImplBase {
     UnaryResponder.send(
         client,
         () -> {
-          KvChecks.check(request);
+          KvChecks.check(request, engine.limits().txnOps());
           return engine.txn(request);
         });
   }

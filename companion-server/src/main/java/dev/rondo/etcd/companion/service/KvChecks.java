@@ -1,4 +1,4 @@
-package dev.rondo.etcd.companion.rpc;
+package dev.rondo.etcd.companion.service;
 
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.error.EtcdError;
@@ -16,8 +16,6 @@ import java.util.List;
  * invalid.
  */
 final class KvChecks {
-  private static final int MAX_TXN_OPS = 128;
-
   private KvChecks() {}
 
   static void check(RangeRequest request) {
@@ -38,8 +36,8 @@ final class KvChecks {
     checkKey(request.getKey());
   }
 
-  static void check(TxnRequest request) {
-    checkOperations(request, MAX_TXN_OPS);
+  static void check(TxnRequest request, int maxOps) {
+    checkOperations(request, maxOps);
     // Checked last, when the lists are known to be short.
     TxnWrites.check(request.getSuccessList());
     TxnWrites.check(request.getFailureList());

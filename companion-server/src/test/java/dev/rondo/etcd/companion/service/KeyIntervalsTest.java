@@ -1,4 +1,4 @@
-package dev.rondo.etcd.companion.rpc;
+package dev.rondo.etcd.companion.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

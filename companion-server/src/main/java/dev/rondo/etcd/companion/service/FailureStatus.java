@@ -1,4 +1,4 @@
-package dev.rondo.etcd.companion.rpc;
+package dev.rondo.etcd.companion.service;
 
 import dev.rondo.etcd.companion.error.EtcdErrorException;
 import io.grpc.Status;

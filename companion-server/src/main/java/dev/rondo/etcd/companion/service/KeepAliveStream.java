@@ -1,4 +1,4 @@
-package dev.rondo.etcd.companion.rpc;
+package dev.rondo.etcd.companion.service;
 
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
@@ -18,7 +18,7 @@ import java.util.function.LongFunction;
  * <p>A failure ends the stream, after the responses to earlier requests. If the client does not
  * read its responses, the stream stops reading requests until it does.
  */
-final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
+public final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
   private static final int IN_FLIGHT = 4096;
 
   private final LongFunction<CompletableFuture<LeaseKeepAliveResponse>> renew;
@@ -40,7 +40,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
   }
 
   /** Starts to receive requests. Must be called before the call's handler returns. */
-  static KeepAliveStream open(
+  public static KeepAliveStream open(
       LongFunction<CompletableFuture<LeaseKeepAliveResponse>> renew,
       ServerCallStreamObserver<LeaseKeepAliveResponse> client) {
     var stream = new KeepAliveStream(renew, client);

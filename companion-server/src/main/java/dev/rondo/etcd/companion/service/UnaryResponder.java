@@ -1,4 +1,4 @@
-package dev.rondo.etcd.companion.rpc;
+package dev.rondo.etcd.companion.service;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -6,14 +6,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Sends the response of a unary call when its future completes. */
-final class UnaryResponder {
+public final class UnaryResponder {
   private UnaryResponder() {}
 
   /**
    * Calls {@code request}, and sends the response or the failure when its future completes. If the
    * client cancels the call or the deadline expires, the future is cancelled and nothing is sent.
    */
-  static <T> void send(StreamObserver<T> observer, Supplier<CompletableFuture<T>> request) {
+  public static <T> void send(StreamObserver<T> observer, Supplier<CompletableFuture<T>> request) {
     var client = (ServerCallStreamObserver<T>) observer;
     var answer = begin(request);
     client.setOnCancelHandler(() -> answer.cancel(false));

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.companion.rpc;
+package dev.rondo.etcd.companion.service;
 
 import dev.rondo.etcd.companion.engine.Engine;
 import dev.rondo.etcd.companion.membership.PeerUrlValidator;
