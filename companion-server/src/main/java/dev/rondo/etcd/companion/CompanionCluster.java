@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -99,6 +100,7 @@ public final class CompanionCluster implements AutoCloseable {
   private void startMembers(SortedMap<Integer, Member> initial) {
     var configuration = InitialMembers.configuration(initial.values());
     settings.checkOptions(Math.max(settings.members(), initial.lastKey() + 1));
+    checkAddresses(initial.keySet());
     initial.forEach(
         (number, member) ->
             members.add(newMember(member, configuration, settings.options(number))));
@@ -108,6 +110,15 @@ public final class CompanionCluster implements AutoCloseable {
         .findFirst()
         .flatMap(CompanionMember::engine)
         .ifPresent(Engine::campaign);
+  }
+
+  private void checkAddresses(Set<Integer> numbers) {
+    var addresses = new ListenAddresses();
+    numbers.forEach(number -> addresses.add(settings.options(number).address()));
+    var console = settings.console();
+    if (console != null) {
+      addresses.addConsole(console.port());
+    }
   }
 
   private void startConsole() {

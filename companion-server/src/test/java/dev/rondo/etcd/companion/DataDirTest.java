@@ -11,6 +11,8 @@ import dev.rondo.etcd.wire.LeaseGrantRequest;
 import dev.rondo.etcd.wire.MemberRemoveRequest;
 import dev.rondo.etcd.wire.ResponseHeader;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -19,6 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 @Slow
@@ -117,6 +121,45 @@ class DataDirTest {
     try (var cluster = builder().start();
         var client = CompanionClient.of(cluster.member(0))) {
       assertThat(client.get("key")).isEqualTo("value");
+    }
+  }
+
+  @Test
+  void aJournalThatIsCutIsRefusedAfterACleanStopAndALaterKill() throws IOException {
+    try (var cluster = builder().fsync(false).start();
+        var client = CompanionClient.of(cluster.member(0))) {
+      client.put("key", "value");
+    }
+    new ClusterProcess(home, "dataDir=" + directory()).close();
+
+    Files.write(directory().resolve("companion-0000000000000001.journal"), new byte[0]);
+
+    assertThatThrownBy(() -> builder().start().close())
+        .hasMessageContaining("0001.journal is damaged at byte 0: the journal ends with entry 0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"member's port", "console's port", "port twice", "option"})
+  void aFirstStartThatFailsDoesNotBindTheDirectory(String mistake) throws IOException {
+    var wrong = builder().members(3).member(0, member -> member.peerUrl("http://wrong.invalid:1"));
+    try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      int port = taken.getLocalPort();
+      switch (mistake) {
+        case "member's port" -> wrong.member(2, member -> member.listen("127.0.0.1", port));
+        case "console's port" -> wrong.console(port, "token");
+        case "port twice" -> {
+          taken.close();
+          wrong.member(2, member -> member.listen("127.0.0.1", port)).console(port, "token");
+        }
+        default -> wrong.member(3, member -> member.name("fourth"));
+      }
+      assertThatThrownBy(wrong::start).hasMessageFindingMatch(":" + port + "|no member 3");
+    }
+
+    try (var cluster = builder().start()) {
+      assertThat(cluster.members())
+          .extracting(CompanionMember::peerUrl)
+          .containsExactly("http://m0.companion.invalid:2380");
     }
   }
 

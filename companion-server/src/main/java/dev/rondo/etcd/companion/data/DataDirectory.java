@@ -16,7 +16,8 @@ import java.util.List;
 public record DataDirectory(List<Long> founders, Journal journal) {
 
   /**
-   * Restores the state that a disk has. If it has none, stores that of a new cluster first.
+   * Restores the state that a disk has, and raises its format to the newest. If it has no entry, as
+   * after a first start that failed, stores the state of a new cluster first.
    *
    * @param newFounders the members of a new cluster; a stored one must have had as many
    * @param state the state of a new cluster, which the stored one replaces
@@ -25,10 +26,14 @@ public record DataDirectory(List<Long> founders, Journal journal) {
   public static DataDirectory open(
       Disk disk, List<Long> newFounders, ReplicatedState state, JournalSettings settings) {
     try {
+      if (disk.names().contains(IdentityFile.NAME) && isUnused(disk)) {
+        undoCreation(disk);
+      }
       if (!disk.names().contains(IdentityFile.NAME)) {
         create(disk, newFounders, state);
       }
-      var founders = IdentityFile.read(disk);
+      var identity = IdentityFile.read(disk);
+      var founders = identity.founders();
       if (founders.size() != newFounders.size()) {
         throw new IOException(
             "it was created for "
@@ -37,11 +42,11 @@ public record DataDirectory(List<Long> founders, Journal journal) {
                 + ", not for "
                 + newFounders.size());
       }
-      var end = JournalReader.restore(disk, state);
+      var end = JournalReader.restore(disk, state, identity.entries());
       disk.forceNames(); // the snapshot's name, in case its writer was killed before it did so
       JournalSegment.deleteCovered(end.snapshotIndex(), disk);
       AtomicFile.cleanUp(disk);
-      return new DataDirectory(founders, new DiskJournal(disk, settings, end));
+      return new DataDirectory(founders, new DiskJournal(disk, settings, founders, end));
     } catch (IOException | RuntimeException e) {
       closeAfter(e, disk);
       throw refusal(disk.toString(), e);
@@ -49,6 +54,21 @@ public record DataDirectory(List<Long> founders, Journal journal) {
       closeAfter(e, disk);
       throw e;
     }
+  }
+
+  /** Returns whether no entry was ever committed, so that no client has seen this cluster. */
+  private static boolean isUnused(Disk disk) throws IOException {
+    return IdentityFile.read(disk).entries() == 0
+        && JournalSegment.all(disk).equals(List.of(JournalSegment.FIRST))
+        && JournalSegment.FIRST.hasNoEntry(disk)
+        && SnapshotFile.index(disk) == 0;
+  }
+
+  /** Leaves what an interrupted creation leaves. */
+  private static void undoCreation(Disk disk) throws IOException {
+    JournalSegment.FIRST.open(disk, 0).close();
+    disk.delete(IdentityFile.NAME);
+    disk.forceNames();
   }
 
   /** Writes the identity last, so that the next start repeats a creation that was interrupted. */
@@ -61,7 +81,7 @@ public record DataDirectory(List<Long> founders, Journal journal) {
     try (var empty = new StateSnapshot(0, 0, state.prepare())) {
       SnapshotFile.write(disk, empty);
     }
-    IdentityFile.write(disk, founders);
+    new IdentityFile(founders, 0).write(disk);
   }
 
   private static boolean hasData(Disk disk) throws IOException {

@@ -21,6 +21,7 @@ final class DiskJournal implements Journal {
 
   private final Disk disk;
   private final JournalSettings settings;
+  private final List<Long> founders;
   private volatile long lastIndex; // set under the lock, as is the next
   private volatile long snapshotDueAt;
 
@@ -34,9 +35,11 @@ final class DiskJournal implements Journal {
   private @Nullable Throwable failure; // ends all writing: the file may end with a part of a record
   private boolean isClosed;
 
-  DiskJournal(Disk disk, JournalSettings settings, JournalEnd end) throws IOException {
+  DiskJournal(Disk disk, JournalSettings settings, List<Long> founders, JournalEnd end)
+      throws IOException {
     this.disk = disk;
     this.settings = settings;
+    this.founders = founders;
     snapshots = new SnapshotWriter(disk, settings.failed());
     lastIndex = end.lastIndex();
     snapshotIndex = end.snapshotIndex();
@@ -44,6 +47,20 @@ final class DiskJournal implements Journal {
     segment = end.segment();
     position = end.length();
     file = segment.open(disk, position);
+    try {
+      markEnd(); // also raises the format, before any entry that older versions would misread
+    } catch (IOException e) {
+      file.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Makes later starts demand all entries up to here. They must be forced, and no snapshot may be
+   * in writing, because that needs the same temporary file.
+   */
+  private void markEnd() throws IOException {
+    new IdentityFile(founders, lastIndex).write(disk);
   }
 
   @Override
@@ -116,7 +133,7 @@ final class DiskJournal implements Journal {
     }
   }
 
-  /** Appends an empty record, so that later damage to the one before is not taken for a tear. */
+  /** Marks the end, so that later damage to it is not taken for a torn write. */
   @Override
   public synchronized void close() {
     if (isClosed) {
@@ -124,11 +141,11 @@ final class DiskJournal implements Journal {
     }
     isClosed = true;
     try (disk;
-        snapshots;
         var last = file) {
+      snapshots.close();
       if (failure == null) {
         last.force();
-        append(List.of());
+        markEnd();
       }
     } catch (IOException e) {
       log.warn("cannot close the journal in {}", disk, e);

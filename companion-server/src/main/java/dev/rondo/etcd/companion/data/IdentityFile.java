@@ -9,42 +9,52 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
-/** The text file that says which format a directory has, and which cluster it belongs to. */
-final class IdentityFile {
+/**
+ * The text file that says which format a directory has, which cluster it belongs to, and how many
+ * entries it must have. It is read in all formats, and written in the newest.
+ *
+ * @param founders the ids of the members with which the cluster was created, in their order
+ * @param entries how many were on the disk at the last start or clean stop; 0 in format 1
+ */
+record IdentityFile(List<Long> founders, long entries) {
   static final String NAME = "companion.properties";
-  private static final String FORMAT = "1";
+  private static final String FIRST_FORMAT = "1";
+  private static final String FORMAT = "2";
 
-  private IdentityFile() {}
-
-  static void write(Disk disk, List<Long> founders) throws IOException {
+  void write(Disk disk) throws IOException {
     var ids = founders.stream().map(Long::toHexString).collect(Collectors.joining(","));
     var text =
         """
         # The data of a cluster of Rondo's companion server. Do not edit.
         format=%s
         founders=%s
+        entries=%s
         checksum=%s
         """
-            .formatted(FORMAT, ids, checksum(ids));
+            .formatted(FORMAT, ids, entries, checksum(ids + " " + entries));
     AtomicFile.write(disk, NAME, out -> out.write(text.getBytes(US_ASCII)));
   }
 
-  /** Returns the ids of the members with which the cluster was created, in their order. */
-  static List<Long> read(Disk disk) throws IOException {
+  static IdentityFile read(Disk disk) throws IOException {
     var properties = new Properties();
     try (var in = disk.read(NAME)) {
       properties.load(in);
     }
     var format = properties.getProperty("format");
-    if (format != null && !format.equals(FORMAT)) {
+    boolean isFirstFormat = FIRST_FORMAT.equals(format);
+    if (format != null && !isFirstFormat && !format.equals(FORMAT)) {
       throw new IOException(
-          "it has format " + format + ", and this version of the companion reads format " + FORMAT);
+          "it has format " + format + ", and this version of the companion reads formats 1 and 2");
     }
     var ids = properties.getProperty("founders", "");
-    if (format == null || !checksum(ids).equals(properties.getProperty("checksum"))) {
+    var entries = properties.getProperty("entries", "");
+    var checked = isFirstFormat ? ids : ids + " " + entries;
+    if (format == null || !checksum(checked).equals(properties.getProperty("checksum"))) {
       throw new IOException(NAME + " is damaged");
     }
-    return Stream.of(ids.split(",", -1)).map(id -> Long.parseUnsignedLong(id, 16)).toList();
+    return new IdentityFile(
+        Stream.of(ids.split(",", -1)).map(id -> Long.parseUnsignedLong(id, 16)).toList(),
+        isFirstFormat ? 0 : Long.parseLong(entries));
   }
 
   private static String checksum(String text) {

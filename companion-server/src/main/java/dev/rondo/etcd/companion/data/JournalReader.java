@@ -10,7 +10,8 @@ import org.slf4j.LoggerFactory;
  * Rebuilds a state from the snapshot and the journal. Changes no file.
  *
  * <p>A record is forced before the next one is written, so a crash can tear only the very last one,
- * which no client has seen. Any other record that is not intact is damage.
+ * which no client has seen. Any other record that is not intact is damage, and so is an end before
+ * the entry that the {@link IdentityFile} names.
  */
 final class JournalReader {
   private static final Logger log = LoggerFactory.getLogger(JournalReader.class);
@@ -35,11 +36,12 @@ final class JournalReader {
     this.snapshotIndex = snapshotIndex;
   }
 
-  static JournalEnd restore(Disk disk, ReplicatedState state) throws IOException {
-    return new JournalReader(disk, state, SnapshotFile.load(disk, state)).replayAll();
+  /** Restores the state from all entries, of which there must be at least {@code expected}. */
+  static JournalEnd restore(Disk disk, ReplicatedState state, long expected) throws IOException {
+    return new JournalReader(disk, state, SnapshotFile.load(disk, state)).replayAll(expected);
   }
 
-  private JournalEnd replayAll() throws IOException {
+  private JournalEnd replayAll(long expected) throws IOException {
     var segments = JournalSegment.after(snapshotIndex, disk);
     var newest = segments.get(segments.size() - 1);
     lastIndex = segments.get(0).firstIndex() - 1;
@@ -54,6 +56,7 @@ final class JournalReader {
     if (lastIndex < snapshotIndex) {
       throw JournalSegment.missing(lastIndex + 1);
     }
+    checkEnd(newest.name(), length, expected);
     return new JournalEnd(snapshotIndex, lastIndex, newest, length, bytes);
   }
 
@@ -88,8 +91,7 @@ final class JournalReader {
   }
 
   private void checkRest(String name, long intact, boolean isNewest) throws IOException {
-    long rest = disk.size(name) - intact;
-    if (rest == 0) {
+    if (disk.size(name) == intact) {
       return;
     }
     try (var in = disk.read(name)) {
@@ -99,7 +101,18 @@ final class JournalReader {
             name + " is damaged at byte " + intact + ", in the middle of the journal");
       }
     }
-    log.warn(
-        "{} in {} ends with an incomplete write of {} bytes, which is dropped", name, disk, rest);
+  }
+
+  private void checkEnd(String name, long intact, long expected) throws IOException {
+    if (lastIndex < expected) {
+      throw new IOException(
+          "%s is damaged at byte %s: the journal ends with entry %s, but it had %s entries"
+              .formatted(name, intact, lastIndex, expected));
+    }
+    long rest = disk.size(name) - intact;
+    if (rest > 0) {
+      log.warn(
+          "{} in {} ends with an incomplete write of {} bytes, which is dropped", name, disk, rest);
+    }
   }
 }

@@ -51,6 +51,20 @@ record JournalSegment(long firstIndex) {
     }
   }
 
+  /** Returns whether the file has nothing but empty records, which format 1 wrote at each stop. */
+  boolean hasNoEntry(Disk disk) throws IOException {
+    long size = disk.size(name());
+    try (var in = disk.read(name())) {
+      for (long position = 0; position < size; position += JournalRecord.HEADER_BYTES) {
+        var body = JournalRecord.readBody(position, in);
+        if (body == null || body.hasRemaining()) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
   /** Opens or creates the file for records after {@code length} bytes, and forces what it has. */
   OpenFile open(Disk disk, long length) throws IOException {
     var file = disk.write(name(), length);

@@ -31,14 +31,25 @@ final class SnapshotFile {
 
   /** Loads the snapshot, and returns the index of the last entry that it covers. */
   static long load(Disk disk, ReplicatedState state) throws IOException {
-    if (!isIntact(disk)) {
-      throw new IOException(NAME + " is damaged");
-    }
-    try (var in = new DataInputStream(disk.read(NAME))) {
+    try (var in = openIntact(disk)) {
       long index = in.readLong();
       state.load(index, in.readLong(), in);
       return index;
     }
+  }
+
+  /** Returns the index of the last entry that the snapshot covers. */
+  static long index(Disk disk) throws IOException {
+    try (var in = openIntact(disk)) {
+      return in.readLong();
+    }
+  }
+
+  private static DataInputStream openIntact(Disk disk) throws IOException {
+    if (!isIntact(disk)) {
+      throw new IOException(NAME + " is damaged");
+    }
+    return new DataInputStream(disk.read(NAME));
   }
 
   private static boolean isIntact(Disk disk) throws IOException {

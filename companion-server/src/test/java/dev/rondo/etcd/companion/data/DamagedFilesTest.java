@@ -46,6 +46,45 @@ final class DamagedFilesTest {
     assertThat(log.text()).contains(JOURNAL + " in forgetful ends with an incomplete write of ");
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 4096})
+  void afterACleanStopAnEndThatIsCutOffAnywhereOrZeroedIsRefused(int zeros) throws IOException {
+    for (int length = 0; length < 3 * RECORD; length++) {
+      assertCutRefused(closed.afterPowerCut(), length, zeros);
+    }
+  }
+
+  @Test
+  void whatACleanStopLeftIsStillDemandedAfterTheNextCrash() throws IOException {
+    try (var member = new JournaledLedger(closed)) {
+      member.commit(1);
+
+      assertCutRefused(closed.afterPowerCut(), 2 * RECORD, 0);
+    }
+  }
+
+  @Test
+  void whatAStartHasRestoredIsDemandedAfterTheNextCrash() throws IOException {
+    try (var unused = new JournaledLedger(crashed)) {
+      assertCutRefused(crashed.afterPowerCut(), 2 * RECORD, 0);
+    }
+  }
+
+  private static void assertCutRefused(ForgetfulDisk disk, int length, int zeros)
+      throws IOException {
+    var bytes = Arrays.copyOf(Arrays.copyOf(disk.bytes(JOURNAL), length), length + zeros);
+    disk.put(JOURNAL, bytes);
+
+    assertThatThrownBy(() -> new JournaledLedger(disk))
+        .hasMessage(
+            REFUSAL
+                + "%s is damaged at byte %d: the journal ends with entry %d, but it had 5 entries",
+            JOURNAL,
+            length / RECORD * RECORD,
+            2 + length / RECORD);
+    assertThat(disk.bytes(JOURNAL)).isEqualTo(bytes);
+  }
+
   @Test
   void anyFlippedByteBeforeTheLastRecordIsRefused() throws IOException {
     for (int at = 0; at < 2 * RECORD; at++) {
@@ -56,8 +95,7 @@ final class DamagedFilesTest {
   @Test
   void afterACleanEndAnyFlippedByteOfTheLastEntryIsRefusedToo() throws IOException {
     for (int at = 2 * RECORD; at < 3 * RECORD; at++) {
-      assertFlipRefused(
-          closed, JOURNAL, at, " is damaged at byte 66, in the middle of the journal");
+      assertFlipRefused(closed, JOURNAL, at, " is damaged at byte 66");
     }
   }
 
@@ -109,12 +147,14 @@ final class DamagedFilesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "format, 'it has format 2, and this version of the companion reads format 1'",
-    "founders, companion.properties is damaged"
+    "format=2, format=3, 'it has format 3, and this version of the companion reads formats 1 and 2'",
+    "format=2, format=1, companion.properties is damaged",
+    "founders=1, founders=2, companion.properties is damaged",
+    "entries=5, entries=4, companion.properties is damaged"
   })
-  void anotherIdentityIsRefused(String property, String reason) throws IOException {
+  void anotherIdentityIsRefused(String before, String after, String reason) throws IOException {
     var text = new String(closed.bytes(IdentityFile.NAME), UTF_8);
-    closed.put(IdentityFile.NAME, text.replace(property + "=1", property + "=2").getBytes(UTF_8));
+    closed.put(IdentityFile.NAME, text.replace(before, after).getBytes(UTF_8));
 
     assertThatThrownBy(() -> new JournaledLedger(closed)).hasMessage(REFUSAL + reason);
   }
