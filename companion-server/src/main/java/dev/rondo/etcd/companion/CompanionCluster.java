@@ -3,6 +3,7 @@ package dev.rondo.etcd.companion;
 import dev.rondo.etcd.companion.activity.CallRecording;
 import dev.rondo.etcd.companion.activity.ClusterEvent;
 import dev.rondo.etcd.companion.consensus.Configuration;
+import dev.rondo.etcd.companion.consensus.ratis.RatisLogs;
 import dev.rondo.etcd.companion.console.ConsoleServer;
 import dev.rondo.etcd.companion.data.Disk;
 import dev.rondo.etcd.companion.engine.Engine;
@@ -56,7 +57,7 @@ public final class CompanionCluster implements AutoCloseable {
   /** The etcd version that members report. */
   public static final String ETCD_VERSION = Engine.VERSION;
 
-  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+  static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
   private final CompanionSettings settings;
   private final ClusterEventLog eventLog = new ClusterEventLog(Clock.systemUTC());
@@ -80,14 +81,27 @@ public final class CompanionCluster implements AutoCloseable {
   }
 
   static CompanionCluster start(CompanionSettings settings, Function<Path, Disk> disks) {
-    var cluster = new CompanionCluster(settings);
+    RatisLogs.quiet();
+    try {
+      return startOrClose(new CompanionCluster(settings), disks);
+    } catch (RuntimeException | LinkageError e) {
+      var explained = NeededLibraries.explain(e);
+      if (explained.isPresent()) {
+        throw explained.get();
+      }
+      throw e;
+    }
+  }
+
+  private static CompanionCluster startOrClose(
+      CompanionCluster cluster, Function<Path, Disk> disks) {
     try {
       cluster.startMembers(cluster.memberFactory.open(disks));
       cluster.awaitReady(DEFAULT_TIMEOUT);
       cluster.startConsole();
       cluster.startBackgroundTasks();
       return cluster;
-    } catch (RuntimeException | OutOfMemoryError e) {
+    } catch (RuntimeException | OutOfMemoryError | LinkageError e) {
       cluster.close();
       if (FailureMonitor.isOutOfMemory(e)) {
         throw cluster.failures.explain(e);
@@ -331,14 +345,7 @@ public final class CompanionCluster implements AutoCloseable {
       String peerUrl, Consumer<CompanionMemberOptions> description) {
     var options = new CompanionMemberOptions().peerUrl(peerUrl);
     description.accept(options);
-    var list =
-        get(
-                "list the members",
-                leader()
-                    .running()
-                    .engine()
-                    .memberList(MemberListRequest.newBuilder().setLinearizable(true).build()))
-            .getMembersList();
+    var list = memberList();
     var own =
         list.stream()
             .filter(member -> member.getPeerURLsList().contains(peerUrl))
@@ -360,6 +367,13 @@ public final class CompanionCluster implements AutoCloseable {
     members.add(member);
     member.start();
     return member;
+  }
+
+  /** Asks the leader for the members, with all changes that are committed. */
+  List<Member> memberList() {
+    var request = MemberListRequest.newBuilder().setLinearizable(true).build();
+    return get("list the members", leader().running().engine().memberList(request))
+        .getMembersList();
   }
 
   /**
@@ -429,7 +443,7 @@ public final class CompanionCluster implements AutoCloseable {
     }
   }
 
-  private void await(String what, Duration atMost, BooleanSupplier condition) {
+  void await(String what, Duration atMost, BooleanSupplier condition) {
     long end = System.nanoTime() + atMost.toNanos();
     while (!condition.getAsBoolean()) {
       failures.check();

@@ -1,14 +1,17 @@
 package dev.rondo.etcd.companion;
 
+import dev.rondo.etcd.companion.consensus.ratis.RatisLogs;
 import dev.rondo.etcd.companion.console.PageRecording;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -31,17 +34,22 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * }</pre>
  *
  * <p>If the field is static, all tests of the class and its nested classes share one cluster;
- * otherwise each test has a new one. After a failed test, the events of the cluster and a page with
- * the test's last calls are written to {@code target/companion-logs}, and the paths are printed to
- * standard error.
+ * otherwise each test has a new one. A shared cluster keeps its data from test to test, but not its
+ * faults: each test starts with all members up and healed, unless another test is still running.
+ * Members that a client has removed stay down.
+ *
+ * <p>After a failed test, the events of the cluster and a page with the test's last calls are
+ * written to {@code target/companion-logs}, or {@code build/companion-logs} under Gradle, and the
+ * paths are printed to standard error.
  */
 public final class CompanionExtension
     implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
-  private static final Path LOGS = Path.of("target", "companion-logs");
+  private static final Path LOGS = Path.of(isGradle() ? "build" : "target", "companion-logs");
 
   private final CompanionClusterBuilder builder;
   private final Map<String, PageRecording> recordings = new HashMap<>(); // by test; guarded by this
   private volatile @Nullable CompanionCluster cluster;
+  private @Nullable ClusterRepair repair; // of a shared cluster; guarded by this
   private int classes; // test classes that share the cluster, nested ones included; guarded by this
 
   private CompanionExtension(CompanionClusterBuilder builder) {
@@ -84,13 +92,17 @@ public final class CompanionExtension
   public synchronized void beforeAll(ExtensionContext context) {
     if (classes++ == 0) {
       cluster = builder.start();
+      repair = new ClusterRepair(cluster());
     }
   }
 
   @Override
   public synchronized void beforeEach(ExtensionContext context) {
+    RatisLogs.quiet(); // a framework may have configured the log since the cluster started
     if (classes == 0) {
       cluster = builder.start();
+    } else if (repair != null && recordings.isEmpty()) { // a running test needs its faults
+      repair.run();
     }
     recordings.put(context.getUniqueId(), new PageRecording(new ClusterControl(cluster())));
   }
@@ -124,6 +136,7 @@ public final class CompanionExtension
   private void close() {
     var running = cluster;
     cluster = null;
+    repair = null;
     if (running != null) {
       running.close();
     }
@@ -140,6 +153,13 @@ public final class CompanionExtension
     var file = file(context, "html");
     recording.save(file, testName(context));
     System.err.println("Last calls of the test: " + file.toUri());
+  }
+
+  /** An IDE may run the tests of a Gradle project without Gradle. */
+  private static boolean isGradle() {
+    return System.getProperty("org.gradle.test.worker") != null
+        || (Files.notExists(Path.of("pom.xml"))
+            && Stream.of("build.gradle", "build.gradle.kts").map(Path::of).anyMatch(Files::exists));
   }
 
   /** Returns a file that is unique for each test and each set of test parameters. */

@@ -93,6 +93,14 @@ final class LinkFaults {
     apply(faultyLink);
   }
 
+  /** Returns whether {@link #heal(long)} would change something. */
+  synchronized boolean hasFault(long member) {
+    return isolated.contains(member)
+        || memberDelays.containsKey(member)
+        || dropped.stream().anyMatch(link -> link.touches(member))
+        || delays.keySet().stream().anyMatch(link -> link.touches(member));
+  }
+
   synchronized Duration delayOf(long member) {
     return memberDelays.getOrDefault(member, Duration.ZERO);
   }

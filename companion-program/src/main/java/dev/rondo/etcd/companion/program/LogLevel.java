@@ -26,6 +26,7 @@ enum LogLevel {
   /** Must be called before the first logger is created. */
   void apply() {
     System.setProperty(PROPERTY + "defaultLogLevel", libraries);
+    System.setProperty(PROPERTY + "log.org.apache.ratis", libraries); // or it logs only errors
     System.setProperty(PROPERTY + "log.dev.rondo", own);
     System.setProperty(PROPERTY + "showThreadName", "false");
     System.setProperty(PROPERTY + "showLogName", Boolean.toString(this == DEBUG));

@@ -2,12 +2,15 @@ package dev.rondo.etcd.integration.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionExtension;
+import dev.rondo.etcd.companion.CompanionMember;
 import dev.rondo.etcd.companion.Timings;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.program.JavaProgram;
@@ -16,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -23,11 +27,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
 /** Tests the JUnit extension as {@code docs/guide/testing.md} describes it. */
@@ -135,6 +143,95 @@ class CompanionExtensionTest {
       void inside() {
         seen.add(etcd.cluster());
       }
+    }
+  }
+
+  @Test
+  @Order(7)
+  void eachTestOfASharedClusterStartsWithAllMembersUpAndHealed() {
+    EngineTestKit.engine("junit-jupiter")
+        .selectors(selectClass(LeavingFaults.class))
+        .execute()
+        .testEvents()
+        .assertStatistics(tests -> tests.succeeded(5));
+  }
+
+  /** Each test needs a healthy cluster, and leaves faults. */
+  static class LeavingFaults {
+    @RegisterExtension
+    static final CompanionExtension etcd =
+        CompanionExtension.of(cluster -> cluster.members(4).strictReconfiguration(false));
+
+    @RepeatedTest(5)
+    void leavesFaults(RepetitionInfo repetition) {
+      var cluster = etcd.cluster();
+      int round = repetition.getCurrentRepetition();
+      assertThat(cluster.leader()).isNotNull();
+      for (var member : cluster.members().subList(0, round == 5 ? 2 : 4)) {
+        try (Etcd client = Etcd.builder().endpoints(List.of(member.endpoint())).build()) {
+          client.kv().put("round", "" + round);
+        }
+      }
+
+      switch (round) {
+        case 1 -> cluster.members().forEach(CompanionMember::kill);
+        case 2 -> {
+          cluster.member(0).pause();
+          cluster.member(1).isolate();
+          cluster.member(2).slowDown(Duration.ofHours(1));
+        }
+        case 3 -> {
+          cluster.link(0, 1).drop();
+          cluster.link(2, 1).delay(Duration.ofHours(1));
+        }
+        case 4 -> removeTheLastTwo(cluster);
+        default -> assertThat(cluster.members()).filteredOn(CompanionMember::isRunning).hasSize(2);
+      }
+    }
+
+    /** Removes a member that is down, and one that runs. */
+    private static void removeTheLastTwo(CompanionCluster cluster) {
+      cluster.moveLeader(0);
+      cluster.member(2).stop();
+      cluster.awaitReady(Duration.ofSeconds(30));
+      try (Etcd client = Etcd.builder().endpoints(cluster.endpoints().subList(0, 2)).build()) {
+        client.cluster().remove(new MemberId(cluster.member(2).id()));
+        client.cluster().remove(new MemberId(cluster.member(3).id()));
+      }
+      await().until(() -> !cluster.member(3).isRunning());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-Dorg.gradle.test.worker=1, pom.xml, build",
+    "-Dide=true, build.gradle.kts, build",
+    "-Dide=true, pom.xml, target"
+  })
+  @Order(8)
+  void reportsGoToTheFolderOfTheBuildTool(
+      String property, String buildFile, String folder, @TempDir Path project) throws Exception {
+    Files.createFile(project.resolve(buildFile));
+    var arguments = new ArrayList<>(List.of(property));
+    arguments.addAll(JavaProgram.arguments(FailingRun.class, List.of()));
+
+    JavaProgram.prepare(arguments)
+        .directory(project.toFile())
+        .redirectErrorStream(true)
+        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+        .start()
+        .waitFor();
+
+    assertThat(project.toFile().list()).containsExactlyInAnyOrder(buildFile, folder);
+    assertThat(project.resolve(folder).resolve("companion-logs")).isNotEmptyDirectory();
+  }
+
+  /** Runs a test that fails. */
+  static final class FailingRun {
+    private FailingRun() {}
+
+    public static void main(String[] arguments) {
+      EngineTestKit.engine("junit-jupiter").selectors(selectClass(Failing.class)).execute();
     }
   }
 

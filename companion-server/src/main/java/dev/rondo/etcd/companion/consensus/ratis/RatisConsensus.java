@@ -441,6 +441,7 @@ public final class RatisConsensus implements Consensus {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
+    RatisLogs.quiet(); // the others are about to lose this member
     network.detach(settings.member());
     leadershipMonitor.close();
     receiver.close();
