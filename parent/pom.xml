@@ -32,6 +32,7 @@
     <ratis.version>3.3.0</ratis.version>
     <gson.version>2.14.0</gson.version>
     <picocli.version>4.7.7</picocli.version>
+    <snakeyaml.version>2.6</snakeyaml.version>
 
     <!-- Code generation: no younger than the oldest libraries that we support; see docs/decisions/library-range.md. -->
     <protoc.version>3.25.5</protoc.version>
@@ -201,6 +202,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.yaml</groupId>
+        <artifactId>snakeyaml</artifactId>
+        <version>${snakeyaml.version}</version>
       </dependency>
       <dependency>
         <groupId>io.grpc</groupId>

@@ -128,7 +128,11 @@ public final class CompanionCluster implements AutoCloseable {
 
   private void checkAddresses(Set<Integer> numbers) {
     var addresses = new ListenAddresses();
-    numbers.forEach(number -> addresses.add(settings.options(number).address()));
+    for (int number : numbers) {
+      for (var url : settings.options(number).listenUrls(settings.tls() != null)) {
+        addresses.add(url.resolve().address());
+      }
+    }
     var console = settings.console();
     if (console != null) {
       addresses.addConsole(console.port());
@@ -169,14 +173,17 @@ public final class CompanionCluster implements AutoCloseable {
     if (tls == null && options.identity() != null) {
       throw new IllegalStateException(name + " has a certificate, but the cluster has no TLS");
     }
+    var urls = options.listenUrls(tls != null);
+    if (tls == null && urls.stream().anyMatch(ListenUrl::hasTls)) {
+      throw new IllegalStateException(name + " has an https URL, but the cluster has no TLS");
+    }
     var server =
         new MemberServer(
-            options.address(),
+            urls.stream().map(ListenUrl::resolve).toList(),
             Optional.ofNullable(tls).map(common -> common.of(name, options.identity())),
+            options.allowedOrigins(),
             loops(),
             Runnable::run);
-    var endpoint = settings.scheme() + "://" + options.urlHost() + ":" + server.address().getPort();
-    var advertised = options.advertised().isEmpty() ? List.of(endpoint) : options.advertised();
     resources.faults().add(id);
     return new CompanionMember(
         this,
@@ -184,13 +191,15 @@ public final class CompanionCluster implements AutoCloseable {
         id,
         name,
         listed.getPeerURLs(0),
-        endpoint,
-        advertised,
+        MemberUrls.of(urls, server.ports(), options.advertised()),
         initial,
         server);
   }
 
-  /** Returns the client URLs of all members, in the order in which they joined. */
+  /**
+   * Returns the {@linkplain CompanionMember#endpoint client URL} of each member, in the order in
+   * which they joined.
+   */
   public List<String> endpoints() {
     return members.stream().map(CompanionMember::endpoint).toList();
   }

@@ -26,8 +26,7 @@ public final class CompanionMember {
   private final long id;
   private final String name;
   private final String peerUrl;
-  private final String endpoint;
-  private final List<String> advertised;
+  private final MemberUrls urls;
   private final Configuration initial;
   private final MemberServer server;
   private volatile @Nullable RunningMember runningMember; // null while down; set under the lock
@@ -42,8 +41,7 @@ public final class CompanionMember {
       long id,
       String name,
       String peerUrl,
-      String endpoint,
-      List<String> advertised,
+      MemberUrls urls,
       Configuration initial,
       MemberServer server) {
     this.cluster = cluster;
@@ -51,8 +49,7 @@ public final class CompanionMember {
     this.id = id;
     this.name = name;
     this.peerUrl = peerUrl;
-    this.endpoint = endpoint;
-    this.advertised = advertised;
+    this.urls = urls;
     this.initial = initial;
     this.server = server;
   }
@@ -72,7 +69,20 @@ public final class CompanionMember {
    * restarts.
    */
   public String endpoint() {
-    return endpoint;
+    return urls.clients().get(0);
+  }
+
+  /**
+   * Returns the {@link #endpoint}, followed by the {@linkplain CompanionMemberOptions#alsoListen
+   * further URLs} at which the member serves clients.
+   */
+  public List<String> endpoints() {
+    return urls.clients();
+  }
+
+  /** Returns the URLs that {@linkplain CompanionMemberOptions#listenForMetrics serve metrics}. */
+  public List<String> metricsUrls() {
+    return urls.metrics();
   }
 
   /** Returns the peer URL that the member list shows. */
@@ -81,7 +91,7 @@ public final class CompanionMember {
   }
 
   List<String> advertised() {
-    return advertised;
+    return urls.advertised();
   }
 
   /** Returns the members of the cluster when this one joined, including itself. */
@@ -126,7 +136,8 @@ public final class CompanionMember {
   private boolean isListed(RunningMember now) {
     return now.engine()
         .self()
-        .filter(self -> self.getName().equals(name) && self.getClientURLsList().equals(advertised))
+        .filter(
+            self -> self.getName().equals(name) && self.getClientURLsList().equals(advertised()))
         .isPresent();
   }
 
@@ -148,7 +159,7 @@ public final class CompanionMember {
     var now = runningMember;
     return new MemberSnapshot(
         name,
-        endpoint,
+        endpoint(),
         now != null,
         isLeader,
         paused,
@@ -359,6 +370,6 @@ public final class CompanionMember {
 
   @Override
   public String toString() {
-    return name + " at " + endpoint;
+    return name + " at " + endpoint();
   }
 }

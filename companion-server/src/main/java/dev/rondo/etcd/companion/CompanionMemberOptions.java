@@ -1,12 +1,13 @@
 package dev.rondo.etcd.companion;
 
 import dev.rondo.etcd.companion.CompanionTls.IdentityFiles;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,11 +16,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CompanionMemberOptions {
   private static final String LOOPBACK = "127.0.0.1";
-  private static final int HIGHEST_PORT = 65_535;
+  private static final Pattern ORIGIN = Pattern.compile("\\*|[a-zA-Z][\\w+.-]*://[^/?#@*\\s]+");
 
   private @Nullable String name;
   private String host = LOOPBACK;
   private int port;
+  private final List<ListenUrl> furtherUrls = new ArrayList<>();
+  private Set<String> allowedOrigins = Set.of();
   private List<String> advertised = List.of();
   private @Nullable String peerUrl;
   private @Nullable IdentityFiles identityFiles;
@@ -41,11 +44,48 @@ public final class CompanionMemberOptions {
    * @param port 0 for any free port; the member keeps that port when it restarts
    */
   public CompanionMemberOptions listen(String host, int port) {
-    if (port < 0 || port > HIGHEST_PORT) {
-      throw new IllegalArgumentException("port must be 0 to " + HIGHEST_PORT + ", was " + port);
-    }
+    this.port = ListenUrl.checkPort(port);
     this.host = host;
-    this.port = port;
+    return this;
+  }
+
+  /**
+   * Adds a URL at which the member serves clients, in addition to the address of {@link #listen}.
+   * Faults act on all URLs of a member.
+   *
+   * @param url such as {@code http://127.0.0.1:4001}, with port 0 for any free port. An {@code
+   *     https} URL needs a cluster with TLS. An {@code http} URL is served without TLS and without
+   *     client certificates, even in such a cluster.
+   */
+  public CompanionMemberOptions alsoListen(String url) {
+    furtherUrls.add(ListenUrl.parse(url, /* isForMetrics= */ false));
+    return this;
+  }
+
+  /**
+   * Adds a URL at which the member serves only {@code /metrics}, {@code /health}, {@code /livez}
+   * and {@code /readyz}, as etcd's {@code --listen-metrics-urls} does.
+   *
+   * @param url as for {@link #alsoListen}
+   */
+  public CompanionMemberOptions listenForMetrics(String url) {
+    furtherUrls.add(ListenUrl.parse(url, /* isForMetrics= */ true));
+    return this;
+  }
+
+  /**
+   * Sets the web pages that may call the member, as etcd's {@code --cors} does. By default, all
+   * requests from web pages are refused.
+   *
+   * @param origins as browsers send them, such as {@code http://localhost:3000}, or {@code *} for
+   *     every site that a browser visits
+   */
+  public CompanionMemberOptions allowOrigins(List<String> origins) {
+    if (!origins.stream().allMatch(ORIGIN.asMatchPredicate())) {
+      throw new IllegalArgumentException(
+          "an origin must be * or of the form http://host:port, without a path");
+    }
+    this.allowedOrigins = Set.copyOf(origins);
     return this;
   }
 
@@ -54,7 +94,7 @@ public final class CompanionMemberOptions {
     return advertiseAll(List.of(url));
   }
 
-  /** Sets the client URLs that the member list shows; if there are none, it shows the endpoint. */
+  /** Sets the client URLs that the member list shows; if there are none, it shows the endpoints. */
   public CompanionMemberOptions advertiseAll(List<String> urls) {
     this.advertised = urls.stream().map(url -> URI.create(url).toString()).toList();
     return this;
@@ -83,17 +123,14 @@ public final class CompanionMemberOptions {
     return name == null ? fallback : name;
   }
 
-  /** Returns the host as written in a URL: IPv6 addresses in brackets. */
-  String urlHost() {
-    return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
+  /** Returns all URLs, beginning with that of {@link #listen}. */
+  List<ListenUrl> listenUrls(boolean clusterHasTls) {
+    var first = new ListenUrl(clusterHasTls, host, port, /* isForMetrics= */ false);
+    return Stream.concat(Stream.of(first), furtherUrls.stream()).toList();
   }
 
-  InetSocketAddress address() {
-    try {
-      return new InetSocketAddress(InetAddress.getAllByName(host)[0], port);
-    } catch (UnknownHostException e) {
-      throw new IllegalStateException("unknown host " + host, e);
-    }
+  Set<String> allowedOrigins() {
+    return allowedOrigins;
   }
 
   List<String> advertised() {

@@ -1,11 +1,11 @@
 package dev.rondo.etcd.companion.program;
 
 import dev.rondo.etcd.companion.CompanionCluster;
+import dev.rondo.etcd.companion.CompanionClusterBuilder;
 import dev.rondo.etcd.companion.program.drill.Drill;
 import dev.rondo.etcd.companion.program.drill.DrillSettings;
 import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /** The entry point of {@code rondo-companion-server.jar}. */
@@ -21,12 +21,15 @@ public final class CompanionMain {
       if (invocation.printHelpIfRequested()) {
         return;
       }
+      flags.logLevel().apply();
+      var builder = flags.cluster().onFailure(exit::failWhileServing);
       var drill = invocation.drillSettings();
       if (drill.isPresent()) {
         exit.expectVerdict();
       }
-      var cluster = start(flags, invocation.warnings(), exit::failWhileServing);
-      exit.closeOnSignal(cluster);
+      var cluster = start(builder, invocation.warnings());
+      exit.closeOnSignal(cluster); // before the line after which scripts may send a signal
+      announce(flags, cluster);
       if (drill.isPresent()) {
         runDrill(cluster, drill.get(), exit);
       }
@@ -47,15 +50,16 @@ public final class CompanionMain {
     }
   }
 
-  /** Starts the cluster and prints the banner. */
-  static CompanionCluster start(
-      ServerFlags flags, List<String> warnings, Consumer<Throwable> onFailure) {
-    flags.logLevel().apply();
-    var builder = flags.cluster().onFailure(onFailure);
+  /** Prints the title and the warnings, and starts the cluster. */
+  static CompanionCluster start(CompanionClusterBuilder builder, List<String> warnings) {
     System.out.println(Banner.TITLE);
     warnings.forEach(LoggerFactory.getLogger(CompanionMain.class)::warn);
-    var cluster = builder.start();
-    System.out.println(Banner.of(flags, cluster.endpoints(), cluster.consoleUrl()));
-    return cluster;
+    return builder.start();
+  }
+
+  /** Prints the banner, and then etcd's line where etcd logs it, at any level of the log. */
+  static void announce(ServerFlags flags, CompanionCluster cluster) {
+    System.out.println(Banner.of(flags, Banner.ServedUrls.of(cluster), cluster.consoleUrl()));
+    System.err.println(Banner.READY_AS_ETCD);
   }
 }

@@ -8,24 +8,36 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.UnmatchedArgumentException;
+import picocli.CommandLine.ParseResult;
 
-/** The arguments and the {@code ETCD_*} variables of one start, read as etcd reads them. */
+/**
+ * The arguments, the {@code ETCD_*} variables and the config file of one start, read as etcd reads
+ * them.
+ */
 final class Invocation {
+  /** Stands for the value of a flag that needs one, but that a released version parses without. */
+  static final String NO_VALUE = "no value";
+
+  /** With those of the drill, the flags that a config file does not replace. */
+  private static final Set<String> OWN_FLAGS =
+      Set.of("--members", "--console-port", "--console-token", "--config-file");
+
   private static final String VARIABLE_PREFIX = "ETCD_";
   private static final Pattern ONE_DASH = Pattern.compile("-[a-z][a-z].*");
 
-  private final ServerFlags flags = new ServerFlags();
+  private final Findings findings = new Findings();
+  private final ServerFlags flags = new ServerFlags(findings);
   private final DrillFlags drillFlags = new DrillFlags();
   private final boolean isDrill;
   private final CommandLine parser =
       new CommandLine(flags)
           .setOverwrittenOptionsAllowed(true)
           .setPosixClusteredShortOptionsAllowed(false)
+          .setUnmatchedArgumentsAllowed(true)
           .setExpandAtFiles(false)
           .setCaseInsensitiveEnumValuesAllowed(true)
           .registerConverter(boolean.class, GoSyntax::bool)
@@ -36,7 +48,6 @@ final class Invocation {
   private final List<String> arguments = new ArrayList<>();
 
   private final List<String> usedVariables = new ArrayList<>();
-  private final List<String> warnings = new ArrayList<>();
 
   Invocation(List<String> given, Map<String, String> environment) {
     isDrill = given.indexOf("drill") == 0;
@@ -44,6 +55,7 @@ final class Invocation {
       parser.addMixin("drill", drillFlags);
       arguments.add("--members=" + DrillFlags.MIN_MEMBERS);
     }
+    parser.getCommandSpec().parser().collectErrors(true);
     UnsupportedFlags.addTo(parser.getCommandSpec());
     new TreeMap<>(environment).forEach(this::addVariable);
     for (var argument : given.subList(isDrill ? 1 : 0, given.size())) {
@@ -59,32 +71,61 @@ final class Invocation {
         "--" + name.substring(VARIABLE_PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-');
     var option = parser.getCommandSpec().optionsMap().get(flag);
     if (option == null || option.usageHelp() || option.versionHelp()) {
-      warnings.add("the variable " + name + " is ignored: there is no such setting");
+      findings.warn("the variable " + name + " is ignored: there is no such setting");
     } else {
       usedVariables.add(name);
       arguments.add(flag + "=" + value);
     }
   }
 
-  /**
-   * Returns the flags.
-   *
-   * @throws IllegalArgumentException if one is unknown, malformed or refused
-   */
+  /** Returns the flags. What is wrong with them is thrown by {@link ServerFlags#cluster}. */
   ServerFlags parse() {
-    try {
-      for (var option : parser.parseArgs(arguments.toArray(String[]::new)).matchedOptionsSet()) {
-        if (option.hidden()) {
-          warnings.add(UnsupportedFlags.check(option));
-        }
-      }
-      return flags;
-    } catch (UnmatchedArgumentException e) {
-      throw new IllegalArgumentException(
-          "unknown flag " + e.getUnmatched().get(0).split("=", 2)[0], e);
-    } catch (ParameterException e) {
-      throw new IllegalArgumentException(e.getMessage(), e);
+    var parsed = parse(arguments);
+    var file = flags.configFile();
+    if (file.equals(NO_VALUE)) {
+      findings.refuse("--config-file needs a value");
+    } else if (!file.isEmpty()
+        && !parsed.isUsageHelpRequested()
+        && !parsed.isVersionHelpRequested()) {
+      var replaced = new ArrayList<>(ConfigFile.arguments(file, parser.getCommandSpec(), findings));
+      replaced.addAll(ownArguments(parsed));
+      parsed = parse(replaced);
     }
+    for (var option : parsed.matchedOptionsSet()) {
+      if (option.hidden()) {
+        UnsupportedFlags.check(option, flags.tls().isEnabled(), findings);
+      }
+    }
+    findings.check(this::readDrill);
+    return flags;
+  }
+
+  /** Sets all flags anew. */
+  private ParseResult parse(List<String> all) {
+    var parsed = parser.parseArgs(all.toArray(String[]::new));
+    var unknown = parsed.unmatched();
+    for (int i = 0; i < unknown.size(); i++) {
+      if (i == 0 || unknown.get(i).startsWith("-")) { // the others are values, and may be secret
+        findings.refuse("unknown flag " + unknown.get(i).split("=", 2)[0]);
+      }
+    }
+    parsed.errors().forEach(error -> findings.refuse(String.valueOf(error.getMessage())));
+    return parsed;
+  }
+
+  /** Returns the arguments that count beside a config file, and warns of the others. */
+  private List<String> ownArguments(ParseResult parsed) {
+    var drill = parser.getCommandSpec().mixins().get("drill");
+    var own = new ArrayList<String>();
+    for (var option : parsed.matchedOptionsSet()) {
+      var name = option.longestName();
+      if (OWN_FLAGS.contains(name) || (drill != null && drill.findOption(name) != null)) {
+        option.originalStringValues().forEach(value -> own.add(name + "=" + value));
+      } else {
+        findings.warn(name + " is ignored: as in etcd, --config-file replaces it");
+      }
+    }
+    return own;
   }
 
   /** After {@link #parse}, answers {@code --help} or {@code --version} if one was given. */
@@ -99,24 +140,31 @@ final class Invocation {
   /**
    * After {@link #parse}, returns the drill's settings if the first argument is {@code drill}.
    *
-   * @throws IllegalArgumentException if one is invalid
+   * @throws IllegalArgumentException if any flag is invalid
    */
   Optional<DrillSettings> drillSettings() {
+    findings.throwIfRefused();
+    return readDrill();
+  }
+
+  private Optional<DrillSettings> readDrill() {
     int members = parser.getCommandSpec().findOption("--members").getValue();
     return isDrill ? Optional.of(drillFlags.settings(members)) : Optional.empty();
   }
 
   /** Returns a sentence for each flag and variable that has no effect. */
   List<String> warnings() {
-    return List.copyOf(warnings);
+    return findings.warnings();
   }
 
-  /** Returns the reason for a refusal, and where to look. */
+  /** Returns the reasons for a refusal, each on a line of its own, and where to look. */
   String explain(IllegalArgumentException refusal) {
     var variables =
         usedVariables.isEmpty()
             ? ""
             : " These variables set flags too: " + String.join(", ", usedVariables) + ".";
-    return "%s%n--help lists the flags.%s".formatted(refusal.getMessage(), variables);
+    var reasons = String.valueOf(refusal.getMessage()).lines().toList();
+    return "%s%n--help lists the flags.%s"
+        .formatted(String.join(System.lineSeparator() + "error: ", reasons), variables);
   }
 }

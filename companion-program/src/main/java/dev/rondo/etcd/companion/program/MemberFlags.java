@@ -4,13 +4,18 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.rondo.etcd.companion.CompanionClusterBuilder;
 import dev.rondo.etcd.companion.CompanionMemberOptions;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The flags for the number, names and URLs of the members. */
 final class MemberFlags {
   private static final String LISTEN = "--listen-client-urls";
+  private static final String METRICS = "--listen-metrics-urls";
   private static final String ADVERTISE = "--advertise-client-urls";
   private static final String LISTEN_PEER = "--listen-peer-urls";
   private static final String ADVERTISE_PEER = "--initial-advertise-peer-urls";
@@ -31,9 +36,25 @@ final class MemberFlags {
       names = LISTEN,
       paramLabel = "URLS",
       description =
-          "Where clients connect: a URL for each member, or one whose port grows by 2 for each"
+          "Where clients connect: a URL for each member, or URLs whose ports grow by 2 for each"
               + " further member. Port 0 is any free port.%nDefault: http://127.0.0.1:2379.")
   private @Nullable String listen;
+
+  @Option(
+      names = METRICS,
+      arity = "0..1",
+      fallbackValue = Invocation.NO_VALUE,
+      paramLabel = "URLS",
+      description = "Further URLs that serve only metrics and health.")
+  private String metrics = "";
+
+  @Option(
+      names = "--cors",
+      arity = "0..1",
+      fallbackValue = Invocation.NO_VALUE,
+      paramLabel = "ORIGINS",
+      description = "Web pages that may call, such as http://localhost:3000, or *. Default: none.")
+  private String origins = "";
 
   @Option(
       names = ADVERTISE,
@@ -53,45 +74,84 @@ final class MemberFlags {
       description = "The same, and takes precedence.")
   private @Nullable String advertisePeer;
 
-  void configure(CompanionClusterBuilder cluster, boolean hasTls) {
-    cluster.members(count);
-    for (int i = 0; i < count; i++) {
-      int number = i;
-      var url = listenUrl(number, hasTls);
-      cluster.member(number, member -> describe(member.listen(url.host(), url.port()), number));
-    }
+  void configure(CompanionClusterBuilder cluster, boolean hasTls, Findings findings) {
+    findings.check(
+        () -> {
+          cluster.members(count);
+          for (int i = 0; i < count; i++) {
+            int number = i;
+            cluster.member(number, member -> configure(member, number, hasTls, findings));
+          }
+        });
   }
 
-  MemberUrl listenUrl(int number, boolean hasTls) {
-    var scheme = hasTls ? "https" : "http";
-    var urls =
-        MemberUrl.select(
-            LISTEN, requireNonNullElse(listen, scheme + "://127.0.0.1:2379"), number, count);
-    if (urls.size() > 1) {
-      throw new IllegalArgumentException(
-          LISTEN + " takes one URL, or one for each member; the host 0.0.0.0 means all addresses");
+  private void configure(
+      CompanionMemberOptions member, int number, boolean hasTls, Findings findings) {
+    findings.check(() -> listen(member, listenUrls(number, hasTls)));
+    if (!metrics.isEmpty()) {
+      findings.check(
+          () ->
+              served(METRICS, metrics, number, hasTls)
+                  .forEach(url -> member.listenForMetrics(url.toString())));
     }
-    if (!urls.get(0).scheme().equals(scheme)) {
-      throw new IllegalArgumentException(
-          hasTls
-              ? "--cert-file needs https in " + LISTEN
-              : "https in " + LISTEN + " needs --cert-file and --key-file");
+    if (!origins.isEmpty()) {
+      findings.check(() -> allowOrigins(member));
     }
-    return urls.get(0);
-  }
-
-  private void describe(CompanionMemberOptions member, int number) {
     if (name != null) {
-      member.name(count == 1 ? name : name + number);
+      var own = count == 1 ? name : name + number;
+      findings.check(() -> member.name(own));
     }
-    if (advertise != null) {
-      member.advertiseAll(urls(ADVERTISE, advertise, number));
+    withUrls(ADVERTISE, advertise, number, findings, member::advertiseAll);
+    withUrls(LISTEN_PEER, listenPeer, number, findings, urls -> member.peerUrl(urls.get(0)));
+    withUrls(ADVERTISE_PEER, advertisePeer, number, findings, urls -> member.peerUrl(urls.get(0)));
+  }
+
+  private static void listen(CompanionMemberOptions member, List<MemberUrl> urls) {
+    member.listen(urls.get(0).host(), urls.get(0).port());
+    urls.stream().skip(1).forEach(url -> member.alsoListen(url.toString()));
+  }
+
+  /** Returns those with TLS first, because the first URL has TLS if the cluster has. */
+  List<MemberUrl> listenUrls(int number, boolean hasTls) {
+    var fallback = (hasTls ? "https" : "http") + "://127.0.0.1:2379";
+    var urls = served(LISTEN, requireNonNullElse(listen, fallback), number, hasTls);
+    if (hasTls && urls.stream().noneMatch(MemberUrl::hasTls)) {
+      throw new IllegalArgumentException("--cert-file needs https in " + LISTEN);
     }
-    if (listenPeer != null) {
-      member.peerUrl(urls(LISTEN_PEER, listenPeer, number).get(0));
+    return urls.stream().sorted(Comparator.comparing(url -> !url.hasTls())).toList();
+  }
+
+  /** As in etcd, a URL that is given twice counts once. */
+  private List<MemberUrl> served(String flag, String list, int number, boolean hasTls) {
+    var urls = new ArrayList<MemberUrl>();
+    for (var url : MemberUrl.select(flag, list, number, count)) {
+      if (url.hasTls() && !hasTls) {
+        throw new IllegalArgumentException(
+            "https in " + flag + " needs --cert-file and --key-file");
+      }
+      if (url.port() == 0 || !urls.contains(url)) {
+        urls.add(url);
+      }
     }
-    if (advertisePeer != null) {
-      member.peerUrl(urls(ADVERTISE_PEER, advertisePeer, number).get(0));
+    return urls;
+  }
+
+  private void allowOrigins(CompanionMemberOptions member) {
+    try {
+      member.allowOrigins(Stream.of(origins.split(",", -1)).map(String::strip).toList());
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("--cors: " + e.getMessage(), e);
+    }
+  }
+
+  private void withUrls(
+      String flag,
+      @Nullable String list,
+      int number,
+      Findings findings,
+      Consumer<List<String>> setting) {
+    if (list != null) {
+      findings.check(() -> setting.accept(urls(flag, list, number)));
     }
   }
 

@@ -43,6 +43,10 @@ record MemberUrl(String scheme, String host, int port) {
     return new MemberUrl(url.group(1), url.group(2), port);
   }
 
+  boolean hasTls() {
+    return scheme.equals("https");
+  }
+
   @Override
   public String toString() {
     return scheme + "://" + host + ":" + port;

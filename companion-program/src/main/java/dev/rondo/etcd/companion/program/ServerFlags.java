@@ -4,6 +4,7 @@ import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionClusterBuilder;
 import dev.rondo.etcd.companion.Timings;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -26,8 +27,19 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     usageHelpWidth = 100)
 final class ServerFlags {
+  private final Findings findings;
+
+  @Option(
+      names = "--config-file",
+      arity = "0..1",
+      fallbackValue = Invocation.NO_VALUE,
+      paramLabel = "FILE",
+      description = "etcd's YAML file. It replaces the flags and variables that etcd has.")
+  private String configFile = "";
+
   @Mixin private MemberFlags members = new MemberFlags();
   @Mixin private StorageFlags storage = new StorageFlags();
+  @Mixin private RequestFlags requests = new RequestFlags();
   @Mixin private TlsFlags tls = new TlsFlags();
   @Mixin private ConsoleFlags console = new ConsoleFlags();
 
@@ -80,10 +92,14 @@ final class ServerFlags {
       description = "Show this help.")
   private boolean wantsHelp;
 
+  ServerFlags(Findings findings) {
+    this.findings = findings;
+  }
+
   /** Answers {@code --help} or {@code --version}, and returns whether one was given. */
   boolean printHelpIfRequested() {
     if (wantsHelp) {
-      CommandLine.usage(new ServerFlags(), System.out);
+      CommandLine.usage(new ServerFlags(findings), System.out);
     } else if (wantsVersion) {
       System.out.println(Banner.versions());
     }
@@ -93,23 +109,30 @@ final class ServerFlags {
   /**
    * Returns a builder for the cluster that the flags describe.
    *
-   * @throws IllegalArgumentException if a value is invalid, or if flags contradict each other
+   * @throws IllegalArgumentException with a line for each flag that is unknown, invalid or refused,
+   *     or that contradicts another
    */
   CompanionClusterBuilder cluster() {
     var cluster =
-        CompanionCluster.builder()
-            .timings(
-                new Timings(Duration.ofMillis(electionMillis), Duration.ofMillis(heartbeatMillis)))
-            .preVote(preVote)
-            .strictReconfiguration(strictReconfiguration);
-    if (watchProgressInterval != null) {
-      cluster.watchProgressInterval(watchProgressInterval);
-    }
-    tls.configure(cluster);
-    members.configure(cluster, tls.isEnabled());
-    storage.configure(cluster);
-    console.configure(cluster);
+        CompanionCluster.builder().preVote(preVote).strictReconfiguration(strictReconfiguration);
+    findings.check(
+        () ->
+            cluster.timings(
+                new Timings(
+                    Duration.ofMillis(electionMillis), Duration.ofMillis(heartbeatMillis))));
+    findings.check(
+        () -> Optional.ofNullable(watchProgressInterval).ifPresent(cluster::watchProgressInterval));
+    tls.configure(cluster, findings);
+    members.configure(cluster, tls.isEnabled(), findings);
+    storage.configure(cluster, findings);
+    requests.configure(cluster, findings);
+    findings.check(() -> console.configure(cluster));
+    findings.throwIfRefused();
     return cluster;
+  }
+
+  String configFile() {
+    return configFile;
   }
 
   StorageFlags storage() {

@@ -47,20 +47,20 @@ final class StorageFlags {
   private int snapshotCount;
 
   /** As in etcd, 0 and the empty string stand for the defaults. */
-  void configure(CompanionClusterBuilder cluster) {
+  void configure(CompanionClusterBuilder cluster, Findings findings) {
     if (!dataDir.isEmpty()) {
-      cluster.dataDir(Path.of(dataDir)).fsync(!noFsync);
+      findings.check(() -> cluster.dataDir(Path.of(dataDir)).fsync(!noFsync));
     }
     if (quota == 0) {
       cluster.quotaFromHeap();
     } else {
-      cluster.quota(quota);
+      findings.check(() -> cluster.quota(quota));
     }
     if (snapshotCount != 0) {
-      cluster.snapshotEntries(snapshotCount);
+      findings.check(() -> cluster.snapshotEntries(snapshotCount));
     }
     if (!retention.matches("0*|0[hms]")) {
-      configureCompaction(cluster);
+      findings.check(() -> configureCompaction(cluster));
     }
   }
 

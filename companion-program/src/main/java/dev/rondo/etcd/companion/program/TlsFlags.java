@@ -32,23 +32,26 @@ final class TlsFlags {
     return !certificate.isEmpty();
   }
 
-  void configure(CompanionClusterBuilder cluster) {
-    refuseIf(isEnabled() && key.isEmpty(), "--cert-file needs --key-file");
-    refuseIf(!isEnabled() && !key.isEmpty(), "--key-file needs --cert-file");
-    refuseIf(!isEnabled() && !clientCa.isEmpty(), "--trusted-ca-file needs --cert-file");
-    refuseIf(requiresClientCa && clientCa.isEmpty(), "--client-cert-auth needs --trusted-ca-file");
-    if (isEnabled()) {
-      var tls = CompanionTls.builder().identity(Path.of(certificate), Path.of(key));
+  void configure(CompanionClusterBuilder cluster, Findings findings) {
+    if (isEnabled() && key.isEmpty()) {
+      findings.refuse("--cert-file needs --key-file");
+    }
+    if (!isEnabled() && !key.isEmpty()) {
+      findings.refuse("--key-file needs --cert-file");
+    }
+    if (!isEnabled() && !clientCa.isEmpty()) {
+      findings.refuse("--trusted-ca-file needs --cert-file");
+    }
+    if (requiresClientCa && clientCa.isEmpty()) {
+      findings.refuse("--client-cert-auth needs --trusted-ca-file");
+    }
+    if (isEnabled() && !key.isEmpty()) {
+      var tls = CompanionTls.builder();
+      findings.check(() -> tls.identity(Path.of(certificate), Path.of(key)));
       if (!clientCa.isEmpty()) {
-        tls.clientCa(Path.of(clientCa));
+        findings.check(() -> tls.clientCa(Path.of(clientCa)));
       }
       cluster.tls(tls.build());
-    }
-  }
-
-  private static void refuseIf(boolean isWrong, String reason) {
-    if (isWrong) {
-      throw new IllegalArgumentException(reason);
     }
   }
 

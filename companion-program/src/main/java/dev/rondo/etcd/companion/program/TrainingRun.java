@@ -27,7 +27,9 @@ final class TrainingRun {
     var flags =
         new Invocation(List.of("--members=3", "--listen-client-urls=http://127.0.0.1:0"), Map.of())
             .parse();
-    try (var cluster = CompanionMain.start(flags, List.of(), failure -> {})) {
+    flags.logLevel().apply();
+    try (var cluster = CompanionMain.start(flags.cluster().onFailure(failure -> {}), List.of())) {
+      CompanionMain.announce(flags, cluster);
       var endpoint = URI.create(cluster.leader().endpoint());
       putByGrpc(endpoint);
       putByHttp(endpoint);

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.companion.program;
 
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -13,6 +14,8 @@ final class UnsupportedFlags {
   private static final String OFF = "(?i)|false|f|0|off";
   private static final String ONE_PROCESS =
       "all members run in this process; --members 3 starts three";
+  private static final String TLS_FLAGS =
+      "TLS is set by --cert-file, --key-file and --trusted-ca-file alone";
 
   /**
    * Flags with the same reason.
@@ -68,35 +71,31 @@ final class UnsupportedFlags {
               experimental-distributed-tracing-instance-id
               experimental-distributed-tracing-sampling-rate
               """),
-          new FlagGroup(ANY, "the companion has no users", "auth-token auth-token-ttl bcrypt-cost"),
-          // Several URLs are harmless if they have the same name.
-          new FlagGroup("|([^=]*)=[^,]*(,\\1=[^,]*)*", ONE_PROCESS, "initial-cluster"),
+          new FlagGroup(ANY, "the companion hashes passwords in its own way", "bcrypt-cost"),
+          new FlagGroup(ANY, "--data-dir has all data", "wal-dir"),
+          new FlagGroup(ANY, "only the v3 API is served", "enable-v2 experimental-enable-v2v3"),
+          // Several URLs are harmless if they have the same name. etcd skips empty entries.
+          new FlagGroup(",*(?:([^=,]*)=[^,]*(?:,+\\1=[^,]*)*,*)?", ONE_PROCESS, "initial-cluster"),
           new FlagGroup("new", ONE_PROCESS, "initial-cluster-state"),
           new FlagGroup(OFF, ONE_PROCESS, "discovery discovery-srv force-new-cluster proxy"),
-          new FlagGroup("", "settings come from flags and ETCD_* variables", "config-file"),
-          new FlagGroup("", "--data-dir has all data", "wal-dir"),
-          new FlagGroup(
-              "",
-              "HTTP is served at --listen-client-urls",
-              "listen-client-http-urls listen-metrics-urls"),
-          new FlagGroup("(?i)true|t|1", "the gateway is always on", "enable-grpc-gateway"),
-          new FlagGroup("", "requests from web pages are refused", "cors"),
+          new FlagGroup("", "HTTP is served at --listen-client-urls", "listen-client-http-urls"),
+          new FlagGroup(ANY, "the gateway is always on", "enable-grpc-gateway"),
           new FlagGroup("\\*?", "--listen-client-urls limits who can connect", "host-whitelist"),
-          new FlagGroup(OFF, "only the v3 API is served", "enable-v2 experimental-enable-v2v3"),
-          new FlagGroup("128", "the limit is always 128", "max-txn-ops"),
-          new FlagGroup("1572864", "the limit is always 1572864", "max-request-bytes"),
+          new FlagGroup(OFF, TLS_FLAGS, "auto-tls"));
+
+  /** These restrict TLS, and so promise nothing without it. */
+  private static final List<FlagGroup> TLS_GROUPS =
+      List.of(
           new FlagGroup("|TLS1\\.2", "TLS 1.2 and 1.3 are served", "tls-min-version"),
           new FlagGroup("|TLS1\\.3", "TLS 1.2 and 1.3 are served", "tls-max-version"),
           new FlagGroup(
-              OFF,
-              "TLS is set by --cert-file, --key-file and --trusted-ca-file alone",
-              "auto-tls cipher-suites client-crl-file client-cert-allowed-hostname"));
+              OFF, TLS_FLAGS, "cipher-suites client-crl-file client-cert-allowed-hostname"));
 
   private UnsupportedFlags() {}
 
   /** Declares the flags, as hidden options. */
   static void addTo(CommandSpec command) {
-    for (var group : GROUPS) {
+    for (var group : Stream.concat(GROUPS.stream(), TLS_GROUPS.stream()).toList()) {
       for (var name : group.names().strip().split("\\s+", -1)) {
         command.addOption(
             OptionSpec.builder("--" + name)
@@ -110,17 +109,16 @@ final class UnsupportedFlags {
     }
   }
 
-  /**
-   * Returns the warning for one of these flags.
-   *
-   * @throws IllegalArgumentException if ignoring it would mislead
-   */
-  static String check(OptionSpec given) {
+  /** Warns of one of these flags, or refuses it if ignoring it would mislead. */
+  static void check(OptionSpec given, boolean hasTls, Findings findings) {
     var group = (FlagGroup) given.userObject();
     String value = given.getValue();
-    if (!value.matches(group.harmless())) {
-      throw new IllegalArgumentException(given.longestName() + " is refused: " + group.reason());
+    if (!hasTls && TLS_GROUPS.contains(group)) {
+      findings.warn(given.longestName() + " is ignored: there is no TLS without --cert-file");
+    } else if (value.matches(group.harmless())) {
+      findings.warn(given.longestName() + " is ignored: " + group.reason());
+    } else {
+      findings.refuse(given.longestName() + " is refused: " + group.reason());
     }
-    return given.longestName() + " is ignored: " + group.reason();
   }
 }

@@ -3,7 +3,8 @@
  *
  * <p>Start at {@link dev.rondo.etcd.companion.program.CompanionMain}. An {@code Invocation} parses
  * the arguments into {@code ServerFlags}, which configure the cluster, or refuses those of {@code
- * UnsupportedFlags}. {@code ProcessExit} has all the ways in which the process ends.
+ * UnsupportedFlags}. A {@code ConfigFile} becomes arguments too, and {@code Findings} collects all
+ * refusals and warnings. {@code ProcessExit} has all the ways in which the process ends.
  */
 @NullMarked
 package dev.rondo.etcd.companion.program;

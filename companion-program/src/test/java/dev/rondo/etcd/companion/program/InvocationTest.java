@@ -30,7 +30,9 @@ class InvocationTest {
       --listen-peer-urls=a:1                     | takes URLs of the form http://host:port
       --listen-client-urls=http://me:secret@a:1  | takes URLs of the form http://host:port
       --listen-client-urls=http://a:65536        | takes ports up to 65535
-      --listen-client-urls=http://a:1,http://b:1 | takes one URL, or one for each member
+      --listen-client-urls=http://a:1,https://b:1 | needs --cert-file and --key-file
+      --listen-metrics-urls=https://a:1          | https in --listen-metrics-urls needs --cert-file
+      --cors=http://a:1/                         | an origin must be * or of the form
       --listen-client-urls=https://a:1           | needs --cert-file and --key-file
       --cert-file=a.pem                          | --cert-file needs --key-file
       --key-file=a.key                           | --key-file needs --cert-file
@@ -49,7 +51,14 @@ class InvocationTest {
       --console-token=secret                     | --console-token needs --console-port
       --console-port=0 --console-token=secret#   | token must be 1 to 200 of the characters
       --auto-tls                                 | --auto-tls is refused
-      --max-txn-ops 1000                         | the limit is always 128
+      --max-txn-ops=0                            | --max-txn-ops must be at least 1, was 0
+      --max-request-bytes=-1                     | --max-request-bytes must be at least 1, was -1
+      --auth-token=jwt,priv-key=secret           | --auth-token=jwt is refused
+      --auth-token=secret                        | --auth-token must be simple
+      --auth-token-ttl=-1                        | --auth-token-ttl must be at least 0, was -1
+      --config-file                              | --config-file needs a value
+      --cert-file=a.pem --cipher-suites=A        | --cipher-suites is refused
+      --initial-cluster=a=http://a:1,,b=http://b:1, | --members 3 starts three
       """)
   void refusesWithTheReason(String arguments, String reason) {
     assertThatThrownBy(() -> invocation(arguments, Map.of()).parse().cluster())
@@ -58,12 +67,50 @@ class InvocationTest {
         .hasMessageNotContaining("secret");
   }
 
+  @Test
+  void tellsAllRefusalsAtOnce() {
+    var arguments =
+        "--one secret --auto-tls --snapshot-count=many --two --discovery=a --members=3"
+            + " --listen-client-urls=a --advertise-client-urls=b --key-file=c --auth-token=jwt"
+            + " --quota-backend-bytes=-1 --auto-compaction-retention=1d";
+
+    assertThatThrownBy(() -> invocation(arguments, Map.of("ETCD_PROXY", "on")).parse().cluster())
+        .hasMessageContainingAll(
+            "unknown flag --one",
+            "unknown flag --two",
+            "--auto-tls is refused",
+            "--discovery is refused",
+            "--proxy is refused",
+            "--snapshot-count",
+            "--listen-client-urls takes",
+            "--advertise-client-urls takes",
+            "--key-file needs",
+            "--auth-token=jwt",
+            "quota must be",
+            "--auto-compaction-retention must")
+        .hasMessageNotContaining("secret")
+        .satisfies(refusal -> assertThat(refusal.getMessage()).hasLineCount(12));
+  }
+
+  @Test
+  void aLimitOfRequestsThatIsTooHighIsLoweredWithAWarning() {
+    var invocation = invocation("--max-request-bytes=10737418240", Map.of());
+
+    invocation.parse().cluster();
+
+    assertThat(invocation.warnings())
+        .containsExactly("--max-request-bytes is lowered to 33554432, the companion's maximum");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
         "--max-wals 3",
         "--peer-auto-tls",
         "--enable-v2=false",
+        "--enable-v2",
+        "--bcrypt-cost=4",
+        "--initial-cluster a=http://a:1,",
         "--initial-cluster a=http://a:1,a=http://a:2",
         "--initial-cluster-state new"
       })
@@ -132,13 +179,16 @@ class InvocationTest {
 
   @Test
   void listensOnLoopbackByDefault() {
-    assertThat(new MemberFlags().listenUrl(0, false)).hasToString("http://127.0.0.1:2379");
+    assertThat(new MemberFlags().listenUrls(0, false)).hasToString("[http://127.0.0.1:2379]");
   }
 
   @Test
   void theBannerSaysWhenOtherMachinesMayConnect() {
-    assertThat(Banner.of(new ServerFlags(), List.of("http://0.0.0.0:2379"), Optional.empty()))
-        .contains("other machines may connect", "etcdctl --endpoints=http://127.0.0.1:2379 put");
+    var urls = new Banner.ServedUrls(List.of("http://0.0.0.0:2379"), List.of(), List.of());
+
+    assertThat(Banner.of(new ServerFlags(new Findings()), urls, Optional.empty()))
+        .contains("other machines may connect", "etcdctl --endpoints=http://127.0.0.1:2379 put")
+        .contains("  endpoints  http://127.0.0.1:2379");
   }
 
   private static Invocation invocation(String arguments, Map<String, String> environment) {

@@ -8,11 +8,12 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * Sits between the sockets of a server and the rest of its pipelines, TLS included, and simulates
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class FaultGate {
   private final EventLoopGroup loops;
   private final Set<GatedConnection> connections = ConcurrentHashMap.newKeySet();
-  private volatile @Nullable GatedListener listener;
+  private volatile List<GatedListener> listeners = List.of(); // set by the thread that starts them
   private volatile int readAhead;
   private volatile long delayNanos;
   private volatile boolean shut;
@@ -34,13 +35,13 @@ final class FaultGate {
   }
 
   /**
-   * Creates the listening socket. Called once, when the server binds.
+   * Creates a listening socket. Called once for each port, when its server binds.
    *
    * @param entrance adds the handlers next to the gate to the pipeline of each connection
    */
   GatedListener listener(Consumer<ChannelPipeline> entrance) {
     var created = new GatedListener(this, entrance);
-    listener = created;
+    listeners = Stream.concat(listeners.stream(), Stream.of(created)).toList();
     return created;
   }
 
@@ -114,9 +115,9 @@ final class FaultGate {
 
   /** Stops listening and ends all connections, even if the event loops are dead or stuck. */
   void cutOff() {
-    var listening = listener;
-    if (listening != null) {
-      listening.stopAccepting();
+    var listening = listeners;
+    for (int i = 0; i < listening.size(); i++) { // without an iterator: the heap may be full
+      listening.get(i).stopAccepting();
     }
     for (var connection : connections) {
       connection.cutOff();
@@ -125,8 +126,7 @@ final class FaultGate {
 
   private void end(Consumer<GatedConnection> farewell) {
     ended = true;
-    var listening = listener;
-    if (listening != null) {
+    for (var listening : listeners) {
       listening.close().syncUninterruptibly();
     }
     onEachLoop(farewell);

@@ -19,20 +19,22 @@ import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The gRPC and HTTP server of one member. It exists as long as the member, keeps its port across
- * restarts, and can simulate faults.
+ * The gRPC and HTTP server of one member. It exists as long as the member, keeps its ports across
+ * restarts, and can simulate faults, which act on all ports.
  *
  * <p>While the server is {@linkplain #pause paused}, responses to requests that it has received are
  * buffered, limited by the flow-control window of each stream.
@@ -41,8 +43,6 @@ import org.slf4j.LoggerFactory;
  * called on an event loop.
  */
 public final class MemberServer implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(MemberServer.class);
-
   /**
    * How much larger than allowed a message may be and still get etcd's answer. {@link RequestLimit}
    * can refuse only messages that were received completely.
@@ -55,47 +55,72 @@ public final class MemberServer implements AutoCloseable {
   /** About what the kernel takes in for a connection of a stopped process. */
   private static final int READ_AHEAD_BYTES = 256 * 1024;
 
-  /** The server from one start to the next stop. */
+  /** The server from one start to the next stop, with a server of gRPC for each port. */
   private record RunningServer(
-      Server server, FaultGate gate, RecordingInterceptor calls, Future<?> leaderChecks) {
+      List<Server> servers, FaultGate gate, RecordingInterceptor calls, Future<?> leaderChecks) {
     void awaitEnd(Duration atMost) {
+      long deadline = System.nanoTime() + atMost.toNanos();
       try {
-        server.awaitTermination(atMost.toNanos(), TimeUnit.NANOSECONDS);
+        for (var server : servers) {
+          server.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
     }
   }
 
-  private final InetSocketAddress address;
+  private final ReservedPorts ports; // changed under the lock
+  private final Set<String> allowedOrigins;
   private final @Nullable SslContext tls; // null without TLS
   private final EventLoopGroup loops;
   private final Executor executor;
-  private @Nullable PortReservation reservation; // guarded by this; null while the server runs
   private volatile @Nullable RunningServer runningServer; // set under the lock; null while down
   private volatile Duration delay = Duration.ZERO; // set under the lock
 
-  /**
-   * Reserves the address, at which clients are refused until {@link #start}.
-   *
-   * @param address port 0 for any free port
-   * @param loops NIO event loops; the caller shuts them down
-   * @param executor runs request handlers, which do not block; the caller shuts it down
-   * @throws IllegalStateException if the address is in use
-   * @throws IllegalArgumentException if the TLS settings are invalid, or if the host is unknown
-   */
+  /** Reserves one address for clients, and refuses requests from web pages. */
   public MemberServer(
       InetSocketAddress address, Optional<ServerTls> tls, EventLoopGroup loops, Executor executor) {
-    this.tls = tls.map(ServerTls::context).orElse(null);
-    this.loops = loops;
-    this.executor = executor;
-    this.reservation = PortReservation.of(address);
-    this.address = reservation.address();
+    this(
+        List.of(new MemberPort(address, tls.isPresent(), /* isForMetrics= */ false)),
+        tls,
+        Set.of(),
+        loops,
+        executor);
   }
 
-  /** Returns the address at which the server listens when it is started. It does not change. */
+  /**
+   * Reserves the ports, at which clients are refused until {@link #start}.
+   *
+   * @param ports at least one
+   * @param tls must be present if a port has TLS
+   * @param allowedOrigins those of the web pages that may call, or {@code *}
+   * @param loops NIO event loops; the caller shuts them down
+   * @param executor runs request handlers, which do not block; the caller shuts it down
+   * @throws IllegalStateException if an address is in use
+   * @throws IllegalArgumentException if the TLS settings are invalid, or if a host is unknown
+   */
+  public MemberServer(
+      List<MemberPort> ports,
+      Optional<ServerTls> tls,
+      Set<String> allowedOrigins,
+      EventLoopGroup loops,
+      Executor executor) {
+    this.tls = tls.map(ServerTls::context).orElse(null);
+    this.allowedOrigins = Set.copyOf(allowedOrigins);
+    this.loops = loops;
+    this.executor = executor;
+    this.ports = new ReservedPorts(ports);
+  }
+
+  /** Returns the first address at which the server listens when it is started. */
   public InetSocketAddress address() {
-    return address;
+    return ports().get(0).address();
+  }
+
+  /** Returns the ports in the given order, none of them 0. They do not change. */
+  public List<MemberPort> ports() {
+    return ports.all();
   }
 
   /** Returns the number of open connections. Does not block. */
@@ -133,32 +158,36 @@ public final class MemberServer implements AutoCloseable {
       RequestLimits limits) {
     if (runningServer != null) {
       throw new IllegalStateException(
-          "the server of " + PortReservation.text(address) + " runs already");
+          "the server of " + PortReservation.text(address()) + " runs already");
     }
     var gate = new FaultGate(loops);
     gate.delay(delay);
     var leaderStreams = new LeaderStreams(memberAvailability.hasLeader());
     var interceptor = new MemberInterceptor(memberAvailability, leaderStreams);
     var guarded = guarded(services, interceptor, calls, new RequestLimit(limits.messageBytes()));
-    var server =
-        builder(gate, new HttpApi(guarded, pages))
-            .maxInboundMessageSize(limits.messageBytes() + EXCESS_BYTES)
-            .addServices(guarded)
-            .build();
-    listen(server);
+    var forClients = new HttpApi(guarded, pages, allowedOrigins);
+    var servers =
+        listen(
+            gate,
+            port ->
+                port.isForMetrics()
+                    ? builder(port, gate, HttpApi.metricsOnly(pages))
+                    : builder(port, gate, forClients)
+                        .maxInboundMessageSize(limits.messageBytes() + EXCESS_BYTES)
+                        .addServices(guarded));
     long election = memberAvailability.electionTimeout().toNanos();
     var looks =
         loops
             .next()
             .scheduleAtFixedRate(
                 leaderStreams::checkLeader, election, election, TimeUnit.NANOSECONDS);
-    runningServer = new RunningServer(server, gate, calls, looks);
+    runningServer = new RunningServer(servers, gate, calls, looks);
   }
 
-  private NettyServerBuilder builder(FaultGate gate, HttpApi http) {
+  private NettyServerBuilder builder(MemberPort port, FaultGate gate, HttpApi http) {
     DisconnectedCallLogFilter.leaveOut();
-    return NettyServerBuilder.forAddress(address)
-        .channelFactory(() -> gate.listener(pipeline -> prepare(pipeline, http)))
+    return NettyServerBuilder.forAddress(port.address())
+        .channelFactory(() -> gate.listener(pipeline -> prepare(pipeline, port, http)))
         .bossEventLoopGroup(loops)
         .workerEventLoopGroup(loops)
         .executor(executor)
@@ -169,9 +198,9 @@ public final class MemberServer implements AutoCloseable {
   }
 
   /** Handles TLS in front of gRPC, whose own handshake would refuse clients of HTTP/1. */
-  private void prepare(ChannelPipeline pipeline, HttpApi http) {
-    if (tls != null) {
-      pipeline.addLast(tls.newHandler(pipeline.channel().alloc()));
+  private void prepare(ChannelPipeline pipeline, MemberPort port, HttpApi http) {
+    if (port.hasTls()) {
+      pipeline.addLast(Objects.requireNonNull(tls).newHandler(pipeline.channel().alloc()));
     }
     pipeline.addLast(new ProtocolSwitch(http));
   }
@@ -190,13 +219,21 @@ public final class MemberServer implements AutoCloseable {
         .toList();
   }
 
-  private void listen(Server server) {
-    giveUpReservation();
-    try {
-      server.start();
-    } catch (IOException e) {
-      throw PortReservation.inUse(address, e.getCause() instanceof IOException cause ? cause : e);
+  /** Listens on all ports, or on none. */
+  private List<Server> listen(FaultGate gate, Function<MemberPort, NettyServerBuilder> builders) {
+    var started = new ArrayList<Server>();
+    ports.release();
+    for (var port : ports.all()) {
+      try {
+        started.add(builders.apply(port).build().start());
+      } catch (IOException e) {
+        gate.reset();
+        started.forEach(Server::shutdownNow);
+        throw PortReservation.inUse(
+            port.address(), e.getCause() instanceof IOException cause ? cause : e);
+      }
     }
+    return started;
   }
 
   /**
@@ -272,7 +309,7 @@ public final class MemberServer implements AutoCloseable {
       kill();
       return;
     }
-    runningServer.server().shutdown();
+    runningServer.servers().forEach(Server::shutdown);
     runningServer.awaitEnd(grace);
     runningServer.calls().abort(runningServer.gate()::hangUp);
     end(runningServer);
@@ -280,42 +317,23 @@ public final class MemberServer implements AutoCloseable {
 
   private void end(RunningServer ending) {
     ending.leaderChecks().cancel(false);
-    ending.server().shutdownNow();
+    ending.servers().forEach(Server::shutdownNow);
     ending.awaitEnd(HANDSHAKE_TIMEOUT);
     runningServer = null;
-    reserveAgain();
+    ports.reserveAgain();
   }
 
-  /**
-   * Only logs a failure: the server has stopped, and the next start fails if the port is still
-   * taken.
-   */
-  private void reserveAgain() {
-    try {
-      reservation = PortReservation.of(address);
-    } catch (IllegalStateException e) {
-      log.warn("another process has taken the port of a stopped member", e);
-    }
-  }
-
-  /** Stops the server, gracefully if it is running, and releases the port. */
+  /** Stops the server, gracefully if it is running, and releases the ports. */
   @Override
   public synchronized void close() {
     stop(CLOSING_GRACE);
-    giveUpReservation();
-  }
-
-  private void giveUpReservation() {
-    if (reservation != null) {
-      reservation.close();
-      reservation = null;
-    }
+    ports.release();
   }
 
   private RunningServer running() {
     if (runningServer == null) {
       throw new IllegalStateException(
-          "the server of " + PortReservation.text(address) + " does not run");
+          "the server of " + PortReservation.text(address()) + " does not run");
     }
     return runningServer;
   }

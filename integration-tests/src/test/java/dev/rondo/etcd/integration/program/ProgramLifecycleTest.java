@@ -30,7 +30,7 @@ class ProgramLifecycleTest {
 
       assertThat(server.exitCode()).isZero();
       assertThat(server.output().lines())
-          .hasSize(7)
+          .hasSize(8)
           .first()
           .asString()
           .endsWith("Use etcd in production.");

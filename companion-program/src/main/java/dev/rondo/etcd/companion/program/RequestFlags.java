@@ -1,0 +1,77 @@
+package dev.rondo.etcd.companion.program;
+
+import static dev.rondo.etcd.companion.program.Invocation.NO_VALUE;
+
+import dev.rondo.etcd.companion.CompanionClusterBuilder;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The flags for the limits of requests, and for the tokens that they carry. */
+final class RequestFlags {
+  /** The most that {@link CompanionClusterBuilder#maxRequestBytes} takes. */
+  private static final int MOST_BYTES = 32 << 20;
+
+  @Option(
+      names = "--max-request-bytes",
+      arity = "0..1",
+      fallbackValue = NO_VALUE,
+      paramLabel = "BYTES",
+      description = "Largest size of a write, up to 32 MiB. Default: 1572864.")
+  private @Nullable Long maxBytes;
+
+  @Option(
+      names = "--max-txn-ops",
+      arity = "0..1",
+      fallbackValue = NO_VALUE,
+      paramLabel = "N",
+      description = "Most operations in a branch of a transaction. Default: 128.")
+  private @Nullable Long maxTxnOps;
+
+  @Option(
+      names = "--auth-token",
+      arity = "0..1",
+      fallbackValue = NO_VALUE,
+      paramLabel = "KIND",
+      description = "The kind of tokens for logins. Only simple is served.")
+  private String tokenKind = "";
+
+  @Option(
+      names = "--auth-token-ttl",
+      arity = "0..1",
+      fallbackValue = NO_VALUE,
+      paramLabel = "SECONDS",
+      description = "How long a token lasts after its last use. Default: 300.")
+  private int tokenSeconds;
+
+  void configure(CompanionClusterBuilder cluster, Findings findings) {
+    if (maxBytes != null && isAtLeast(1, maxBytes, "--max-request-bytes", findings)) {
+      if (maxBytes > MOST_BYTES) {
+        findings.warn(
+            "--max-request-bytes is lowered to " + MOST_BYTES + ", the companion's maximum");
+      }
+      cluster.maxRequestBytes((int) Math.min(maxBytes, MOST_BYTES));
+    }
+    if (maxTxnOps != null && isAtLeast(1, maxTxnOps, "--max-txn-ops", findings)) {
+      cluster.maxTxnOps((int) Math.min(maxTxnOps, Integer.MAX_VALUE));
+    }
+    // As in etcd, 0 stands for the default.
+    if (isAtLeast(0, tokenSeconds, "--auth-token-ttl", findings) && tokenSeconds > 0) {
+      cluster.tokenTtl(Duration.ofSeconds(tokenSeconds));
+    }
+    switch (tokenKind.split(",", 2)[0]) { // options may follow
+      case "", "simple" -> {}
+      case "jwt" ->
+          findings.refuse(
+              "--auth-token=jwt is refused: the companion has only simple tokens; remove the flag");
+      default -> findings.refuse("--auth-token must be simple");
+    }
+  }
+
+  private static boolean isAtLeast(int least, long value, String flag, Findings findings) {
+    if (value < least) {
+      findings.refuse(flag + " must be at least " + least + ", was " + value);
+    }
+    return value >= least;
+  }
+}
