@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -83,7 +84,7 @@ final class ConfigFile {
   private void add(String key, @Nullable OptionSpec flag, Object value) {
     if (flag == null) {
       ignore(key, "there is no such key");
-    } else if (value instanceof Map) {
+    } else if (isNested(value)) {
       findings.refuse(key + " in the config file must be a single value");
     } else if (!flag.hidden()
         && flag.type() == String.class
@@ -96,6 +97,12 @@ final class ConfigFile {
         arguments.add(flag.longestName() + "=" + text);
       }
     }
+  }
+
+  private static boolean isNested(Object value) {
+    return value instanceof Map
+        || (value instanceof Collection<?> items
+            && items.stream().anyMatch(item -> item instanceof Collection || item instanceof Map));
   }
 
   private static String text(Object value, OptionSpec flag) {

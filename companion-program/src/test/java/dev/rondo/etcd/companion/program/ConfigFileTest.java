@@ -124,6 +124,7 @@ class ConfigFileTest {
       name: !!java.io.File secret                   | is not valid YAML
       name: 010                                     | name in the config file must be in quotes
       name: {a: secret}                             | name in the config file must be a single value
+      log-outputs: &itself [[*itself]]              | must be a single value
       client-transport-security: secret             | must have keys below it
       snapshot-count: many                          | '--snapshot-count'
       client-transport-security: {auto-tls: yes}    | --auto-tls is refused
