@@ -83,6 +83,7 @@ public final class CompanionCluster implements AutoCloseable {
   static CompanionCluster start(CompanionSettings settings, Function<Path, Disk> disks) {
     RatisLogs.quiet();
     try {
+      NeededLibraries.tryNetty();
       return startOrClose(new CompanionCluster(settings), disks);
     } catch (RuntimeException | LinkageError e) {
       var explained = NeededLibraries.explain(e);

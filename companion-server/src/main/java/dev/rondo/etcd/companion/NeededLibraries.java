@@ -2,6 +2,7 @@ package dev.rondo.etcd.companion;
 
 import static java.util.stream.Collectors.joining;
 
+import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -93,6 +94,13 @@ final class NeededLibraries {
   }
 
   private NeededLibraries() {}
+
+  /**
+   * Throws the {@link LinkageError} that a mixed Netty would throw only at the first connection.
+   */
+  static void tryNetty() {
+    var unused = new DefaultHttp2HeadersDecoder();
+  }
 
   /** Returns an explanation if a library has caused {@code failure}. */
   static Optional<IllegalStateException> explain(Throwable failure) {

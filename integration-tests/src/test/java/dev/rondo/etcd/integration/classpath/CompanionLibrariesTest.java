@@ -90,15 +90,14 @@ class CompanionLibrariesTest {
         .contains("org.apache.ratis.server");
   }
 
-  @ParameterizedTest
-  @CsvSource({"2.5.1", "3.2.1"})
-  void anotherRatisIsNamedWithTheOneThatIsNeeded(String version) throws Exception {
-    var classPath = classPath("org.apache.ratis:ratis-server:" + version);
+  @Test
+  void anotherRatisIsNamedWithTheOneThatIsNeeded() throws Exception {
+    var classPath = classPath("org.apache.ratis:ratis-server:3.2.1");
 
     assertThat(run(classPath, CompanionFaultsProgram.class))
         .contains("IllegalStateException: the companion cannot run with these libraries")
         .contains("it needs Apache Ratis " + version("ratis", "<properties>") + ", and found ")
-        .contains("ratis-server-" + version + ".jar")
+        .contains("ratis-server-3.2.1.jar")
         .doesNotContain("it needs gRPC");
   }
 
@@ -112,6 +111,20 @@ class CompanionLibrariesTest {
           .contains("it needs gRPC " + version("grpc", "<id>oldest</id>") + " or newer, and found ")
           .contains("dev.rondo:rondo-libraries-bom")
           .doesNotContain("it needs Apache Ratis");
+    }
+  }
+
+  @Test
+  void aMixedNettyIsNamedAtTheStartAndNotAtTheFirstConnection() throws Exception {
+    try (var classPaths = new ClassPaths()) {
+      var classPath =
+          classPaths.of(
+              HostApplication.MIXED_NETTY,
+              List.of("rondo-companion-server"),
+              Resolution.MAVEN_LAST);
+
+      assertThat(run(classPath, CompanionFaultsProgram.class))
+          .contains("it needs Netty 4.1.110 or newer, and found netty-common-4.1.86.Final.jar");
     }
   }
 

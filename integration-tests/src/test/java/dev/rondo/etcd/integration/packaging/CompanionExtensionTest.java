@@ -148,6 +148,7 @@ class CompanionExtensionTest {
 
   @Test
   @Order(7)
+  @Timeout(300)
   void eachTestOfASharedClusterStartsWithAllMembersUpAndHealed() {
     EngineTestKit.engine("junit-jupiter")
         .selectors(selectClass(LeavingFaults.class))
@@ -209,6 +210,7 @@ class CompanionExtensionTest {
     "-Dide=true, pom.xml, target"
   })
   @Order(8)
+  @Timeout(300)
   void reportsGoToTheFolderOfTheBuildTool(
       String property, String buildFile, String folder, @TempDir Path project) throws Exception {
     Files.createFile(project.resolve(buildFile));
