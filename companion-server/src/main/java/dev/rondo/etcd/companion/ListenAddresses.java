@@ -32,7 +32,8 @@ final class ListenAddresses {
 
   /** Notes and tries the address of the console, which listens only when the cluster is ready. */
   void addConsole(int port) {
-    var address = new InetSocketAddress("127.0.0.1", port);
+    var address =
+        ListenUrl.parse("http://127.0.0.1:" + port, /* isForMetrics= */ false).resolve().address();
     add(address);
     try (var socket = SocketChannel.open()) {
       socket.setOption(StandardSocketOptions.SO_REUSEADDR, true).bind(address);
