@@ -2,6 +2,7 @@ package dev.rondo.etcd.companion;
 
 import dev.rondo.etcd.companion.activity.CallRecording;
 import dev.rondo.etcd.companion.activity.ClusterEvent;
+import dev.rondo.etcd.companion.auth.Caller;
 import dev.rondo.etcd.companion.consensus.Configuration;
 import dev.rondo.etcd.companion.consensus.ratis.RatisLogs;
 import dev.rondo.etcd.companion.console.ConsoleServer;
@@ -99,6 +100,7 @@ public final class CompanionCluster implements AutoCloseable {
     try {
       cluster.startMembers(cluster.memberFactory.open(disks));
       cluster.awaitReady(DEFAULT_TIMEOUT);
+      cluster.addUsers();
       cluster.startConsole();
       cluster.startBackgroundTasks();
       return cluster;
@@ -138,6 +140,20 @@ public final class CompanionCluster implements AutoCloseable {
     if (console != null) {
       addresses.addConsole(console.port());
     }
+  }
+
+  private void addUsers() {
+    settings
+        .users()
+        .command()
+        .ifPresent(
+            command -> {
+              get(
+                  "add the users",
+                  awaitLeader().running().engine().administer(command, Caller.SERVER));
+              // A member that is behind would still serve serializable reads without a login.
+              members.forEach(member -> get("add the users", member.running().engine().catchUp()));
+            });
   }
 
   private void startConsole() {
@@ -377,6 +393,18 @@ public final class CompanionCluster implements AutoCloseable {
     members.add(member);
     member.start();
     return member;
+  }
+
+  /**
+   * Makes all members forget the tokens of all logins so far, so that clients must log in again.
+   * Watches that are running go on.
+   */
+  public void forgetTokens() {
+    eventLog.note("cluster", "forgot all tokens");
+    var engines = members.stream().flatMap(member -> member.engine().stream()).toList();
+    long index = engines.stream().mapToLong(Engine::committedIndex).max().orElse(0);
+    memberFactory.forgetTokens(index);
+    engines.forEach(engine -> engine.forgetTokens(index));
   }
 
   /** Asks the leader for the members, with all changes that are committed. */

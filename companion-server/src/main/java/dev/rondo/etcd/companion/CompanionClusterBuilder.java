@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion;
 
+import dev.rondo.etcd.companion.auth.InitialUsers;
 import dev.rondo.etcd.companion.console.ConsoleSettings;
 import dev.rondo.etcd.companion.data.Disk;
 import dev.rondo.etcd.companion.data.LocalDisk;
@@ -7,6 +8,7 @@ import dev.rondo.etcd.companion.engine.EngineSettings;
 import dev.rondo.etcd.companion.engine.RequestLimits;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -29,6 +31,7 @@ public final class CompanionClusterBuilder {
   private @Nullable CompanionTls tls;
   private OptionalLong quota = OptionalLong.of(EngineSettings.DEFAULT_QUOTA); // empty: by heap
   private RequestLimits limits = RequestLimits.DEFAULT;
+  private InitialUsers users = InitialUsers.NONE;
   private Duration tokenTtl = EngineSettings.DEFAULT_TOKEN_TTL;
   private Duration watchProgressInterval = CompanionSettings.DEFAULT_PROGRESS_INTERVAL;
   private Duration leaseCheckpointInterval = CompanionSettings.DEFAULT_CHECKPOINT_INTERVAL;
@@ -132,6 +135,23 @@ public final class CompanionClusterBuilder {
       throw new IllegalArgumentException("maxTxnOps must be at least 1, was " + operations);
     }
     this.limits = new RequestLimits(limits.bytes(), operations);
+    return this;
+  }
+
+  /**
+   * Starts the cluster with this user, and with authentication on. By default, there are no users
+   * and authentication is off.
+   *
+   * <p>The user {@code root} may do everything. Any other user gets a role of the same name, which
+   * may read and write the keys that begin with one of the prefixes. Without a call for {@code
+   * root}, its password is random.
+   *
+   * <p>A {@link #dataDir} that has ever had a user or a role keeps those that it has.
+   *
+   * @param prefixes none for {@code root}; the empty prefix stands for all keys
+   */
+  public CompanionClusterBuilder user(String name, String password, String... prefixes) {
+    this.users = users.with(name, password, List.of(prefixes));
     return this;
   }
 
@@ -315,6 +335,7 @@ public final class CompanionClusterBuilder {
             tls,
             quota.orElse(CompanionSettings.heapQuota(members)),
             limits,
+            users,
             tokenTtl,
             watchProgressInterval,
             leaseCheckpointInterval,

@@ -196,7 +196,7 @@ public final class CompanionMember {
    * @throws IllegalStateException if the member is down already
    */
   public synchronized void kill() {
-    running();
+    running().engine().expectKill();
     note(ClusterEventType.KILLED, "killed");
     end(server::kill);
   }

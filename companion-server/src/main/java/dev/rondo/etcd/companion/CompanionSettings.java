@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion;
 
+import dev.rondo.etcd.companion.auth.InitialUsers;
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
 import dev.rondo.etcd.companion.console.ConsoleSettings;
 import dev.rondo.etcd.companion.engine.EngineSettings;
@@ -18,6 +19,7 @@ record CompanionSettings(
     @Nullable CompanionTls tls,
     long quota,
     RequestLimits limits,
+    InitialUsers users,
     Duration tokenTtl,
     Duration watchProgressInterval,
     Duration leaseCheckpointInterval,
@@ -79,9 +81,5 @@ record CompanionSettings(
     return restartElectionTicks == WHOLE_ELECTION_TIMEOUT
         ? usual
         : usual.withRestartElection(timings.heartbeat().multipliedBy(restartElectionTicks));
-  }
-
-  String scheme() {
-    return tls == null ? "http" : "https";
   }
 }

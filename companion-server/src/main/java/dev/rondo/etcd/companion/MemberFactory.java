@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /** Starts and restarts members, and keeps their data. */
@@ -36,6 +37,8 @@ final class MemberFactory implements AutoCloseable {
   private final ClusterResources resources;
   private final FailureMonitor failures;
   private final Map<Long, MemberMemory> memories = new ConcurrentHashMap<>();
+
+  private final AtomicLong forgottenLogins = new AtomicLong(); // a log index
 
   // Set by open.
   private long clusterId;
@@ -129,8 +132,14 @@ final class MemberFactory implements AutoCloseable {
             store,
             newLessor(),
             machine -> consensus(member, machine));
+    engine.forgetTokens(forgottenLogins.get());
     engine.onFailure(failures::report);
     return new RunningMember(engine, hub);
+  }
+
+  /** Makes members that start later ignore the logins up to the log entry {@code index}. */
+  void forgetTokens(long index) {
+    forgottenLogins.accumulateAndGet(index, Math::max);
   }
 
   private Lessor newLessor() {

@@ -65,6 +65,8 @@ final class ClusterProcess implements AutoCloseable {
             .onFailure(failure -> System.out.println(failure.getMessage()));
     Optional.ofNullable(System.getProperty("dataDir")).map(Path::of).ifPresent(builder::dataDir);
     Optional.ofNullable(Long.getLong("quota")).ifPresent(builder::quota);
+    Optional.ofNullable(System.getProperty("rootPassword"))
+        .ifPresent(password -> builder.user("root", password));
     try (var cluster = builder.start()) {
       System.out.println(String.join(",", cluster.endpoints()));
       System.in.transferTo(OutputStream.nullOutputStream());

@@ -1,6 +1,8 @@
 package dev.rondo.etcd.companion;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.etcd.wire.AuthGrpc;
+import dev.rondo.etcd.wire.AuthenticateRequest;
 import dev.rondo.etcd.wire.ClusterGrpc;
 import dev.rondo.etcd.wire.HashKVRequest;
 import dev.rondo.etcd.wire.KVGrpc;
@@ -11,9 +13,11 @@ import dev.rondo.etcd.wire.Member;
 import dev.rondo.etcd.wire.MemberListRequest;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.RangeRequest;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.AbstractStub;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.net.Socket;
@@ -23,7 +27,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A plain client of one member. */
-record CompanionClient(ManagedChannel channel, Duration patience) implements AutoCloseable {
+record CompanionClient(ManagedChannel channel, Duration patience, ClientInterceptor login)
+    implements AutoCloseable {
   private static final Metadata.Key<String> HAS_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -35,7 +40,8 @@ record CompanionClient(ManagedChannel channel, Duration patience) implements Aut
     var url = URI.create(endpoint);
     return new CompanionClient(
         NettyChannelBuilder.forAddress(url.getHost(), url.getPort()).usePlaintext().build(),
-        Duration.ofSeconds(10));
+        Duration.ofSeconds(10),
+        MetadataUtils.newAttachHeadersInterceptor(new Metadata()));
   }
 
   /** Returns whether all these endpoints refuse connections. */
@@ -53,12 +59,38 @@ record CompanionClient(ManagedChannel channel, Duration patience) implements Aut
   }
 
   CompanionClient within(Duration patience) {
-    return new CompanionClient(channel, patience);
+    return new CompanionClient(channel, patience, login);
+  }
+
+  /** Logs in, and returns a client on the same channel that sends the token. */
+  CompanionClient as(String user, String password) {
+    return withToken(logIn(user, password));
+  }
+
+  String logIn(String user, String password) {
+    return auth()
+        .authenticate(AuthenticateRequest.newBuilder().setName(user).setPassword(password).build())
+        .getToken();
+  }
+
+  CompanionClient withToken(String token) {
+    var headers = new Metadata();
+    headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+    return new CompanionClient(
+        channel, patience, MetadataUtils.newAttachHeadersInterceptor(headers));
+  }
+
+  private <S extends AbstractStub<S>> S prepare(S stub) {
+    return stub.withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS)
+        .withInterceptors(login);
+  }
+
+  AuthGrpc.AuthBlockingStub auth() {
+    return prepare(AuthGrpc.newBlockingStub(channel));
   }
 
   KVBlockingStub kv() {
-    return KVGrpc.newBlockingStub(channel)
-        .withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS);
+    return prepare(KVGrpc.newBlockingStub(channel));
   }
 
   /** As {@link #kv}, but refused at once while the member knows no leader. */
@@ -69,18 +101,15 @@ record CompanionClient(ManagedChannel channel, Duration patience) implements Aut
   }
 
   LeaseGrpc.LeaseBlockingStub leases() {
-    return LeaseGrpc.newBlockingStub(channel)
-        .withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS);
+    return prepare(LeaseGrpc.newBlockingStub(channel));
   }
 
   ClusterGrpc.ClusterBlockingStub cluster() {
-    return ClusterGrpc.newBlockingStub(channel)
-        .withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS);
+    return prepare(ClusterGrpc.newBlockingStub(channel));
   }
 
   MaintenanceGrpc.MaintenanceBlockingStub maintenance() {
-    return MaintenanceGrpc.newBlockingStub(channel)
-        .withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS);
+    return prepare(MaintenanceGrpc.newBlockingStub(channel));
   }
 
   List<Member> members() {

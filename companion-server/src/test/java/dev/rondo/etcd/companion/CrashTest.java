@@ -3,10 +3,16 @@ package dev.rondo.etcd.companion;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.data.ForgetfulDisk;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.wire.AuthRoleAddRequest;
+import dev.rondo.etcd.wire.AuthRoleGrantPermissionRequest;
+import dev.rondo.etcd.wire.AuthUserAddRequest;
+import dev.rondo.etcd.wire.AuthUserGrantRoleRequest;
+import dev.rondo.etcd.wire.Permission;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -42,6 +48,33 @@ class CrashTest {
           writes.writeUntil(process.endpoints(), process::close);
         }
       }
+    }
+  }
+
+  @Test
+  @CiOnly
+  void aKilledProcessLosesNoUserOrRole() throws IOException {
+    var read = Permission.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
+    try (var process = new ClusterProcess(home, "dataDir=data", "rootPassword=1");
+        var client = CompanionClient.of(process.endpoints().get(0))) {
+      var root = client.as("root", "1");
+      root.put("key", "value");
+      root.auth().roleAdd(AuthRoleAddRequest.newBuilder().setName("reader").build());
+      root.auth()
+          .roleGrantPermission(
+              AuthRoleGrantPermissionRequest.newBuilder().setName("reader").setPerm(read).build());
+      root.auth()
+          .userAdd(AuthUserAddRequest.newBuilder().setName("alice").setPassword("2").build());
+      root.auth()
+          .userGrantRole(
+              AuthUserGrantRoleRequest.newBuilder().setUser("alice").setRole("reader").build());
+    }
+
+    try (var process = new ClusterProcess(home, "dataDir=data");
+        var client = CompanionClient.of(process.endpoints().get(0))) {
+      var alice = client.as("alice", "2");
+      assertThat(alice.get("key")).isEqualTo("value");
+      assertThatThrownBy(() -> alice.put("key", "")).hasMessageContaining("permission denied");
     }
   }
 

@@ -14,6 +14,11 @@ public final class CompanionLauncher implements Launcher {
   static final String LAX_RECONFIGURATION = "--strict-reconfig-check=false";
   static final String PROGRESS_INTERVAL = "--experimental-watch-progress-notify-interval=";
   static final String SNAPSHOT_COUNT = "--snapshot-count=";
+  static final String TOKEN_TTL = "--auth-token-ttl=";
+
+  /** The beginnings of the known flags. The companion's hashes are cheap at any cost. */
+  private static final List<String> KNOWN =
+      List.of(LAX_RECONFIGURATION, PROGRESS_INTERVAL, SNAPSHOT_COUNT, TOKEN_TTL, "--bcrypt-cost=");
 
   @Override
   public String kind() {
@@ -29,18 +34,13 @@ public final class CompanionLauncher implements Launcher {
   public ClusterRunner cluster(ClusterConfig plan) {
     if (!plan.flags().stream().allMatch(CompanionLauncher::isKnown)) {
       throw new IllegalStateException(
-          "the companion has no flags but "
-              + List.of(LAX_RECONFIGURATION, PROGRESS_INTERVAL, SNAPSHOT_COUNT)
-              + ", were "
-              + plan.flags());
+          "the companion has no flags but " + KNOWN + ", were " + plan.flags());
     }
     return new CompanionRunner(plan);
   }
 
   private static boolean isKnown(String flag) {
-    return flag.equals(LAX_RECONFIGURATION)
-        || flag.startsWith(PROGRESS_INTERVAL)
-        || flag.startsWith(SNAPSHOT_COUNT);
+    return KNOWN.stream().anyMatch(flag::startsWith);
   }
 
   @Override

@@ -63,6 +63,8 @@ final class CompanionRunner implements ClusterRunner {
         .ifPresent(millis -> builder.watchProgressInterval(millis(millis)));
     flag(CompanionLauncher.SNAPSHOT_COUNT)
         .ifPresent(entries -> builder.snapshotEntries(Integer.parseInt(entries)));
+    flag(CompanionLauncher.TOKEN_TTL)
+        .ifPresent(seconds -> builder.tokenTtl(Duration.ofSeconds(Long.parseLong(seconds))));
     if (founders.get(0).plan.certificate().isPresent()) {
       var tls = CompanionTls.builder();
       plan.clientCa().ifPresent(tls::clientCa);

@@ -35,14 +35,12 @@ public final class Guarded implements AutoCloseable {
     this.cluster = cluster;
   }
 
-  /** Returns etcd only, because the companion does not support authentication. */
+  /** Returns the back ends that have simple tokens, which are all. */
   public static List<EtcdBackend> backends() {
-    return EtcdBackend.real();
+    return EtcdBackend.all();
   }
 
-  /**
-   * Returns the back ends that run as local processes and can therefore read files such as keys.
-   */
+  /** Returns the etcds that run as local processes and can therefore read files such as keys. */
   public static List<EtcdBackend> processes() {
     return MissingPrerequisite.ifNone(
         EtcdBackend.real().stream().filter(EtcdBackend::isPartitionable).toList(),

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.companion.engine;
 
 import com.google.protobuf.MessageLite;
+import dev.rondo.etcd.companion.auth.AuthState;
 import dev.rondo.etcd.companion.engine.apply.ResponseHeaders;
 import dev.rondo.etcd.companion.engine.apply.StoreCommands;
 import dev.rondo.etcd.companion.engine.apply.Txns;
@@ -29,28 +30,35 @@ final class Applier {
   private final Txns txns;
   private final MembershipApplier members;
   private final Members table;
+  private final AuthState auth;
 
   Applier(
       Store store,
       Lessor leases,
       Members table,
+      AuthState auth,
       ResponseHeaders responseHeaders,
       MembershipApplier members) {
     this.commands = new StoreCommands(store, leases, responseHeaders);
     this.leases = leases;
     this.table = table;
+    this.auth = auth;
     this.responseHeaders = responseHeaders;
     this.txns = new Txns(store, leases, responseHeaders);
     this.members = members;
   }
 
   /**
-   * Applies a command. Never throws: a refusal is returned as an {@link ApplyResult.ApplyFailure}.
+   * Applies a command of the log entry {@code index}. Never throws: a refusal is returned as an
+   * {@link ApplyResult.ApplyFailure}.
    */
-  ApplyResult apply(Command command) {
+  ApplyResult apply(long index, Command command) {
     try {
       refuseUnderAlarm(command);
-      return new ApplyResult.AppliedResponse(run(command));
+      if (command.hasRequester()) {
+        checkPermissions(command);
+      }
+      return new ApplyResult.AppliedResponse(run(index, command));
     } catch (EtcdErrorException e) {
       return new ApplyResult.ApplyFailure(e);
     } catch (RuntimeException e) {
@@ -71,7 +79,19 @@ final class Applier {
     }
   }
 
-  private MessageLite run(Command command) {
+  private void checkPermissions(Command command) {
+    var rights = auth.rights(command.getRequester());
+    switch (command.getChangeCase()) {
+      case PUT -> rights.check(command.getPut());
+      case DELETE_RANGE -> rights.check(command.getDeleteRange());
+      case TXN -> rights.check(command.getTxn());
+      case LEASE_REVOKE -> rights.checkRevoke(command.getLeaseRevoke().getID());
+      case AUTH -> rights.check(command.getAuth());
+      default -> throw new IllegalStateException("no permissions apply to this command");
+    }
+  }
+
+  private MessageLite run(long index, Command command) {
     return switch (command.getChangeCase()) {
       case PUT -> commands.put(command.getPut());
       case DELETE_RANGE -> commands.delete(command.getDeleteRange());
@@ -86,6 +106,7 @@ final class Applier {
       case MEMBER_UPDATE -> members.update(command.getMemberUpdate());
       case MEMBER_PROMOTE -> members.promote(command.getMemberPromote());
       case MEMBER_PUBLISH -> members.publish(command.getMemberPublish());
+      case AUTH -> auth.apply(index, command.getAuth(), responseHeaders.now());
       case CHANGE_NOT_SET -> throw new IllegalStateException("a command without a change");
     };
   }

@@ -1,6 +1,12 @@
 package dev.rondo.etcd.companion.engine;
 
 import com.google.protobuf.MessageLite;
+import dev.rondo.etcd.companion.auth.AccessRights;
+import dev.rondo.etcd.companion.auth.AuthCommand;
+import dev.rondo.etcd.companion.auth.AuthState;
+import dev.rondo.etcd.companion.auth.Caller;
+import dev.rondo.etcd.companion.auth.PasswordHash;
+import dev.rondo.etcd.companion.auth.PasswordHashes;
 import dev.rondo.etcd.companion.consensus.Consensus;
 import dev.rondo.etcd.companion.consensus.KnownLeader;
 import dev.rondo.etcd.companion.consensus.StateMachine;
@@ -17,6 +23,7 @@ import dev.rondo.etcd.wire.AlarmMember;
 import dev.rondo.etcd.wire.AlarmRequest;
 import dev.rondo.etcd.wire.AlarmResponse;
 import dev.rondo.etcd.wire.AlarmType;
+import dev.rondo.etcd.wire.AuthenticateResponse;
 import dev.rondo.etcd.wire.CompactionRequest;
 import dev.rondo.etcd.wire.CompactionResponse;
 import dev.rondo.etcd.wire.DefragmentResponse;
@@ -68,11 +75,12 @@ import java.util.function.Supplier;
 /**
  * Runs one member of the cluster: executes requests against the replicated state.
  *
- * <p>Callers validate requests first (keys present, limits of a transaction). Responses include
- * their headers. A future fails with {@link dev.rondo.etcd.companion.error.EtcdErrorException} if
- * etcd would refuse the request, and with a gRPC status for the few failures for which etcd has no
- * error of its own. Cancelling a future stops waiting for the result; the change may still be
- * applied.
+ * <p>Services validate requests first (keys present, limits of a transaction). A method that takes
+ * a {@link Caller} checks its permissions, and throws immediately if its token is invalid.
+ * Responses include their headers. A future fails with {@link
+ * dev.rondo.etcd.companion.error.EtcdErrorException} if etcd would refuse the request, and with a
+ * gRPC status for the few failures for which etcd has no error of its own. Cancelling a future
+ * stops waiting for the result; the change may still be applied.
  *
  * <p>Futures complete on threads of the consensus, the readers or the scheduler, which callbacks
  * must not block. Safe for use by many threads.
@@ -86,6 +94,7 @@ public final class Engine implements AutoCloseable {
   private final Store store;
   private final Lessor leases;
   private final Members table;
+  private final AuthState auth;
   private final ResponseHeaders responseHeaders;
   private final Txns txns;
   private final RemovalDetector removalDetector;
@@ -102,6 +111,7 @@ public final class Engine implements AutoCloseable {
   private final LeaderClient leaderClient;
   private final MembershipRequestHandler membershipRequests;
   private final Publisher publisher;
+  private volatile boolean isKilled;
 
   private Engine(
       EngineSettings settings,
@@ -114,14 +124,15 @@ public final class Engine implements AutoCloseable {
     this.store = store;
     this.leases = leases;
     table = new Members(settings.founders());
+    auth = new AuthState(leases, settings.tokenTtl(), executors.nanoTime());
     responseHeaders = new ResponseHeaders(settings.clusterId(), settings.memberId(), store);
     txns = new Txns(store, leases, responseHeaders);
     removalDetector = new RemovalDetector(settings, executors);
     leadershipNotifier = new LeadershipNotifier(executors);
     var pendingProposals = new PendingProposals(settings);
     var changes = new MembershipApplier(table, responseHeaders, removalDetector::removed);
-    var applier = new Applier(store, leases, table, responseHeaders, changes);
-    var saved = new SavedState(table, leases, store);
+    var applier = new Applier(store, leases, table, auth, responseHeaders, changes);
+    var saved = new SavedState(auth, table, leases, store);
     replica =
         new Replica(applier, pendingProposals, applied, responseHeaders, leadershipNotifier, saved);
     consensus = opening.apply(replica);
@@ -171,27 +182,110 @@ public final class Engine implements AutoCloseable {
     return engine;
   }
 
-  public CompletableFuture<PutResponse> put(PutRequest request) {
-    return grow(Command.newBuilder().setPut(request));
+  /**
+   * Completes when this member has applied the caller's login, which another member may have
+   * served. Until then, it would take the caller's token for invalid.
+   */
+  public CompletableFuture<Void> awaitLogin(Caller caller) {
+    return caller.loginIndex() <= applied.get()
+        ? CompletableFuture.completedFuture(null)
+        : catchUp();
   }
 
-  public CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
-    return proposals.propose(Command.newBuilder().setDeleteRange(request));
+  /** Completes when this member has applied all that is committed now. */
+  public CompletableFuture<Void> catchUp() {
+    return reads.confirm().copy();
+  }
+
+  /**
+   * Returns what a caller may do now.
+   *
+   * @throws dev.rondo.etcd.companion.error.EtcdErrorException INVALID_AUTH_TOKEN
+   */
+  public AccessRights rights(Caller caller) {
+    return auth.rights(caller);
+  }
+
+  /** Checks a password, and creates a token that all members accept. */
+  public CompletableFuture<AuthenticateResponse> logIn(String user, String password) {
+    return reads
+        .confirm()
+        .thenApplyAsync(done -> auth.checkPassword(user, password), executors.readers())
+        .thenCompose(
+            login ->
+                this.<AuthenticateResponse>administer(login.command(), Caller.SERVER)
+                    .thenApply(login::complete));
+  }
+
+  /** Hashes a password on another thread. */
+  public CompletableFuture<PasswordHash> hashPassword(String password) {
+    return CompletableFuture.supplyAsync(() -> PasswordHashes.hash(password), executors.readers());
+  }
+
+  /** Reads or changes users and roles. */
+  public <T extends MessageLite> CompletableFuture<T> administer(
+      AuthCommand command, Caller caller) {
+    return proposals.propose(commandOf(caller).setAuth(command));
+  }
+
+  /** Returns the index of the last entry that this member knows to be committed. */
+  public long committedIndex() {
+    return consensus.committedIndex();
+  }
+
+  /** Forgets the tokens of all logins up to the log entry {@code index}. */
+  public void forgetTokens(long index) {
+    auth.forgetTokens(index);
+  }
+
+  /** Begins a command that is applied only if the caller's permissions allow it. */
+  private Command.Builder commandOf(Caller caller) {
+    var command = Command.newBuilder();
+    return caller == Caller.SERVER ? command : command.setRequester(auth.identify(caller));
+  }
+
+  /** Puts a key for the server itself. */
+  public CompletableFuture<PutResponse> put(PutRequest request) {
+    return put(request, Caller.SERVER);
+  }
+
+  public CompletableFuture<PutResponse> put(PutRequest request, Caller caller) {
+    return grow(commandOf(caller).setPut(request));
+  }
+
+  public CompletableFuture<DeleteRangeResponse> deleteRange(
+      DeleteRangeRequest request, Caller caller) {
+    return proposals.propose(commandOf(caller).setDeleteRange(request));
+  }
+
+  /** Reads keys for the server itself. */
+  public CompletableFuture<RangeResponse> range(RangeRequest request) {
+    return range(request, Caller.SERVER);
   }
 
   /** Reads keys. A read of a single key is short, so it does not switch to a reader thread. */
-  public CompletableFuture<RangeResponse> range(RangeRequest request) {
+  public CompletableFuture<RangeResponse> range(RangeRequest request, Caller caller) {
     boolean isShort = request.getRangeEnd().isEmpty();
     return read(
         request.getSerializable(),
         isShort,
-        () -> Ranges.range(new View.Newest(store), request, responseHeaders::at));
+        () -> {
+          rights(caller).check(request);
+          return Ranges.range(new View.Newest(store), request, responseHeaders::at);
+        });
   }
 
-  public CompletableFuture<TxnResponse> txn(TxnRequest request) {
-    return Txns.isReadOnly(request)
-        ? read(Txns.isSerializable(request), Txns.isShort(request), () -> txns.read(request))
-        : grow(Command.newBuilder().setTxn(request));
+  public CompletableFuture<TxnResponse> txn(TxnRequest request, Caller caller) {
+    if (!Txns.isReadOnly(request)) {
+      return grow(commandOf(caller).setTxn(request));
+    }
+    return read(
+        Txns.isSerializable(request),
+        Txns.isShort(request),
+        () -> {
+          rights(caller).check(request);
+          return txns.read(request);
+        });
   }
 
   /** Proposes a change that may need space, unless the quota refuses it. */
@@ -241,8 +335,9 @@ public final class Engine implements AutoCloseable {
     return grow(Command.newBuilder().setLeaseGrant(grant));
   }
 
-  public CompletableFuture<LeaseRevokeResponse> leaseRevoke(LeaseRevokeRequest request) {
-    return proposals.propose(Command.newBuilder().setLeaseRevoke(request));
+  public CompletableFuture<LeaseRevokeResponse> leaseRevoke(
+      LeaseRevokeRequest request, Caller caller) {
+    return proposals.propose(commandOf(caller).setLeaseRevoke(request));
   }
 
   /** Renews a lease. The TTL in the response is 0 if the lease does not exist. */
@@ -480,6 +575,15 @@ public final class Engine implements AutoCloseable {
   /** Calls the listener once when this member can no longer take part. It must not block. */
   public void onFailure(Consumer<Throwable> listener) {
     var unused = replica.failure().thenAccept(listener);
+  }
+
+  /** Announces that the member is being killed: its calls end, but their clients have not left. */
+  public void expectKill() {
+    isKilled = true;
+  }
+
+  public boolean isKilled() {
+    return isKilled;
   }
 
   /** Starts an election; see {@link Consensus#campaign}. */

@@ -1,7 +1,6 @@
 package dev.rondo.etcd.companion.engine;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.rondo.etcd.companion.consensus.KnownLeader;
 import dev.rondo.etcd.companion.consensus.StateMachine;
 import dev.rondo.etcd.companion.engine.apply.ResponseHeaders;
@@ -12,6 +11,9 @@ import java.util.function.BiFunction;
 
 /** This member's replica of the state, to which the consensus applies the log. */
 final class Replica implements StateMachine {
+  /** A request lies in a command, or in a command of the Auth service, and that in a batch. */
+  private static final int LEVELS_AROUND_A_REQUEST = 3;
+
   private final Applier applier;
   private final PendingProposals pendingProposals;
   private final AppliedIndex applied;
@@ -53,7 +55,8 @@ final class Replica implements StateMachine {
       return;
     }
     var batch = parse(entry);
-    var results = batch.getCommandsList().stream().map(applier::apply).toList();
+    var results =
+        batch.getCommandsList().stream().map(command -> applier.apply(index, command)).toList();
     applied.set(index);
     if (pendingProposals.isOwn(batch)) {
       for (int i = 0; i < results.size(); i++) {
@@ -64,8 +67,10 @@ final class Replica implements StateMachine {
 
   static CommandBatch parse(ByteString entry) {
     try {
-      return CommandBatch.parseFrom(entry);
-    } catch (InvalidProtocolBufferException e) {
+      var in = entry.newCodedInput();
+      in.setRecursionLimit(RequestLimits.MAX_MESSAGE_DEPTH + LEVELS_AROUND_A_REQUEST);
+      return CommandBatch.parseFrom(in);
+    } catch (IOException e) {
       throw new IllegalStateException("an entry of the log cannot be read", e);
     }
   }

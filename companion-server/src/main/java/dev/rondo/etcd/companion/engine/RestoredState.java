@@ -1,6 +1,7 @@
 package dev.rondo.etcd.companion.engine;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.etcd.companion.auth.AuthState;
 import dev.rondo.etcd.companion.consensus.ReplicatedState;
 import dev.rondo.etcd.companion.consensus.StateSnapshot;
 import dev.rondo.etcd.companion.engine.apply.ResponseHeaders;
@@ -10,6 +11,7 @@ import dev.rondo.etcd.companion.storage.Store;
 import dev.rondo.etcd.wire.Member;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,14 +32,16 @@ public final class RestoredState implements ReplicatedState {
     var store = new Store(Runnable::run);
     var headers = new ResponseHeaders(0, 0, store); // nobody reads the responses
     table = new Members(founders);
+    var auth = new AuthState(leases, Duration.ZERO, () -> 0); // tokens end with the process
     applier =
-        new Applier(store, leases, table, headers, new MembershipApplier(table, headers, id -> {}));
-    saved = new SavedState(table, leases, store);
+        new Applier(
+            store, leases, table, auth, headers, new MembershipApplier(table, headers, id -> {}));
+    saved = new SavedState(auth, table, leases, store);
   }
 
   @Override
   public void apply(long index, long term, ByteString entry) {
-    Replica.parse(entry).getCommandsList().forEach(applier::apply);
+    Replica.parse(entry).getCommandsList().forEach(command -> applier.apply(index, command));
     this.index = index;
     this.term = term;
   }

@@ -1,6 +1,8 @@
 package dev.rondo.etcd.companion.engine;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.etcd.companion.auth.AuthState;
+import dev.rondo.etcd.companion.auth.StoredAccounts;
 import dev.rondo.etcd.companion.consensus.ReplicatedState.StateWriter;
 import dev.rondo.etcd.companion.engine.apply.Writes;
 import dev.rondo.etcd.companion.lease.Lessor;
@@ -15,31 +17,41 @@ import java.io.InputStream;
 import java.io.OutputStream;
 
 /**
- * Saves and loads the complete replicated state as one stream: members, leases, keys. Used only by
- * the applying thread, except that any thread may write a prepared state.
+ * Saves and loads the complete replicated state as one stream: accounts, members, leases, keys.
+ * Used only by the applying thread, except that any thread may write a prepared state.
  */
 final class SavedState {
-  private static final int MAGIC = 0x526f6e31;
+  private static final int MAGIC = 0x526f6e32; // "Ron2"
+  private static final int MAGIC_WITHOUT_ACCOUNTS = 0x526f6e31; // "Ron1"
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
   private static final Interval EVERYTHING = new Interval(ZERO, ZERO);
 
+  private final AuthState auth;
   private final Members members;
   private final Lessor leases;
   private final Store store;
 
-  SavedState(Members members, Lessor leases, Store store) {
+  SavedState(AuthState auth, Members members, Lessor leases, Store store) {
+    this.auth = auth;
     this.members = members;
     this.leases = leases;
     this.store = store;
   }
 
   StateWriter prepare() {
-    return new Prepared(members.save(), leases.save(), store.save());
+    return new Prepared(auth.save(), members.save(), leases.save(), store.save());
   }
 
   void load(InputStream from) throws IOException {
     var in = new DataInputStream(new BufferedInputStream(from));
-    if (in.readInt() != MAGIC) {
+    int magic = in.readInt();
+    if (magic == MAGIC) {
+      var accounts = StoredAccounts.parseDelimitedFrom(in);
+      if (accounts == null) {
+        throw new IOException("the saved state ends before its accounts");
+      }
+      auth.load(accounts);
+    } else if (magic != MAGIC_WITHOUT_ACCOUNTS) {
       throw new IOException("not a saved state");
     }
     members.load(in);
@@ -60,12 +72,14 @@ final class SavedState {
     }
   }
 
-  private record Prepared(Store.Saver members, Store.Saver leases, Store.Saver store)
+  private record Prepared(
+      StoredAccounts accounts, Store.Saver members, Store.Saver leases, Store.Saver store)
       implements StateWriter {
     @Override
     public void write(OutputStream out) throws IOException {
       var head = new DataOutputStream(out);
       head.writeInt(MAGIC);
+      accounts.writeDelimitedTo(head);
       head.flush();
       members.writeTo(out);
       leases.writeTo(out);

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.companion.error;
 
 import io.grpc.Status;
+import java.util.Locale;
 
 /** The errors of etcd 3.5 that this server returns, with their gRPC status code and text. */
 public enum EtcdError {
@@ -32,6 +33,24 @@ public enum EtcdError {
   REQUEST_TOO_LARGE(Status.Code.INVALID_ARGUMENT, "request is too large"),
   /** Etcd sends no code, as for {@link #MEMBER_NOT_ENOUGH_STARTED}. */
   TOO_MANY_REQUESTS(Status.Code.UNKNOWN, "too many requests"),
+  ROOT_USER_MISSING(Status.Code.FAILED_PRECONDITION, "root user does not exist"),
+  ROOT_ROLE_MISSING(Status.Code.FAILED_PRECONDITION, "root user does not have root role"),
+  USER_EXISTS(Status.Code.FAILED_PRECONDITION, "user name already exists"),
+  USER_EMPTY(Status.Code.INVALID_ARGUMENT, "user name is empty"),
+  USER_NOT_FOUND(Status.Code.FAILED_PRECONDITION, "user name not found"),
+  ROLE_EXISTS(Status.Code.FAILED_PRECONDITION, "role name already exists"),
+  ROLE_EMPTY(Status.Code.INVALID_ARGUMENT, "role name is empty"),
+  ROLE_NOT_FOUND(Status.Code.FAILED_PRECONDITION, "role name not found"),
+  ROLE_NOT_GRANTED(Status.Code.FAILED_PRECONDITION, "role is not granted to the user"),
+  PERMISSION_NOT_GIVEN(Status.Code.INVALID_ARGUMENT, "permission not given"),
+  PERMISSION_NOT_GRANTED(Status.Code.FAILED_PRECONDITION, "permission is not granted to the role"),
+  PERMISSION_DENIED(Status.Code.PERMISSION_DENIED, "permission denied"),
+  AUTH_FAILED(Status.Code.INVALID_ARGUMENT, "authentication failed, invalid user ID or password"),
+  AUTH_NOT_ENABLED(Status.Code.FAILED_PRECONDITION, "authentication is not enabled"),
+  INVALID_AUTH_TOKEN(Status.Code.UNAUTHENTICATED, "invalid auth token"),
+  INVALID_AUTH_MANAGEMENT(Status.Code.INVALID_ARGUMENT, "invalid auth management"),
+  AUTH_OLD_REVISION(Status.Code.INVALID_ARGUMENT, "revision of auth store is old"),
+
   NO_LEADER(Status.Code.UNAVAILABLE, "no leader"),
   NOT_LEADER(Status.Code.FAILED_PRECONDITION, "not leader"),
   LEADER_CHANGED(Status.Code.UNAVAILABLE, "leader changed"),
@@ -62,6 +81,18 @@ public enum EtcdError {
   /** Returns the description of the status. */
   public String text() {
     return text;
+  }
+
+  /**
+   * Returns the status as gRPC for Go prints it, which etcd gives as the reason for refusing a
+   * watch.
+   */
+  public String goText() {
+    var name = new StringBuilder();
+    for (var word : code.name().split("_", -1)) {
+      name.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
+    }
+    return "rpc error: code = " + name + " desc = " + text;
   }
 
   /** Returns a new exception with this error. */

@@ -163,6 +163,12 @@ public final class Lessor {
     return leases.containsKey(id);
   }
 
+  /** Returns the keys of a lease in ascending order; none if the lease does not exist. */
+  public List<ByteString> keys(long id) {
+    var lease = leases.get(id);
+    return lease == null ? List.of() : lease.keys();
+  }
+
   /**
    * Returns whether the remaining time of a lease is stored. If so, reset its checkpoint to 0
    * through the log before you renew the lease. Otherwise the next leader would give it too little

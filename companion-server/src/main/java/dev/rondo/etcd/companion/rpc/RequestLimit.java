@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.rpc;
 
+import dev.rondo.etcd.companion.error.EtcdErrorException;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.KnownLength;
 import io.grpc.Metadata;
@@ -51,6 +52,8 @@ final class RequestLimit implements ServerInterceptor {
       private void deliver(RequestT message) {
         try {
           super.onMessage(message);
+        } catch (EtcdErrorException excess) {
+          refuse(excess.error().status());
         } catch (StatusRuntimeException unreadable) {
           refuse(
               Status.INTERNAL.withDescription(

@@ -29,21 +29,27 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         client,
         () -> {
           var urls = PeerUrlValidator.check(request.getPeerURLsList());
-          return engine.memberAdd(request.toBuilder().clearPeerURLs().addAllPeerURLs(urls).build());
+          return Callers.serveRoot(
+              engine,
+              () ->
+                  engine.memberAdd(
+                      request.toBuilder().clearPeerURLs().addAllPeerURLs(urls).build()));
         });
   }
 
   @Override
   public void memberRemove(
       MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> client) {
-    UnaryResponder.send(client, () -> engine.memberRemove(request));
+    UnaryResponder.send(
+        client, () -> Callers.serveRoot(engine, () -> engine.memberRemove(request)));
   }
 
   /** Accepts any URLs, unlike {@link #memberAdd}, as etcd 3.5 does. */
   @Override
   public void memberUpdate(
       MemberUpdateRequest request, StreamObserver<MemberUpdateResponse> client) {
-    UnaryResponder.send(client, () -> engine.memberUpdate(request));
+    UnaryResponder.send(
+        client, () -> Callers.serveRoot(engine, () -> engine.memberUpdate(request)));
   }
 
   @Override
@@ -54,6 +60,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   @Override
   public void memberPromote(
       MemberPromoteRequest request, StreamObserver<MemberPromoteResponse> client) {
-    UnaryResponder.send(client, () -> engine.memberPromote(request));
+    UnaryResponder.send(
+        client, () -> Callers.serveRoot(engine, () -> engine.memberPromote(request)));
   }
 }

@@ -12,6 +12,8 @@ import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 
 /** etcd's KV service: reads, writes, transactions and compaction. */
@@ -22,13 +24,28 @@ final class KvService extends KVGrpc.KVImplBase {
     this.engine = engine;
   }
 
+  /** Returns this service with a parser of its own for transactions. */
+  ServerServiceDefinition definition() {
+    var definition = ServerServiceDefinition.builder(KVGrpc.SERVICE_NAME);
+    for (var method : bindService().getMethods()) {
+      if (!method.getMethodDescriptor().equals(KVGrpc.getTxnMethod())) {
+        definition.addMethod(method);
+      }
+    }
+    var txn =
+        KVGrpc.getTxnMethod().toBuilder()
+            .setRequestMarshaller(new TxnMarshaller(engine.limits()))
+            .build();
+    return definition.addMethod(txn, ServerCalls.asyncUnaryCall(this::txn)).build();
+  }
+
   @Override
   public void range(RangeRequest request, StreamObserver<RangeResponse> client) {
     UnaryResponder.send(
         client,
         () -> {
           KvChecks.check(request);
-          return engine.range(request);
+          return Callers.serve(engine, caller -> engine.range(request, caller));
         });
   }
 
@@ -38,7 +55,7 @@ final class KvService extends KVGrpc.KVImplBase {
         client,
         () -> {
           KvChecks.check(request);
-          return engine.put(request);
+          return Callers.serve(engine, caller -> engine.put(request, caller));
         });
   }
 
@@ -48,7 +65,7 @@ final class KvService extends KVGrpc.KVImplBase {
         client,
         () -> {
           KvChecks.check(request);
-          return engine.deleteRange(request);
+          return Callers.serve(engine, caller -> engine.deleteRange(request, caller));
         });
   }
 
@@ -58,12 +75,12 @@ final class KvService extends KVGrpc.KVImplBase {
         client,
         () -> {
           KvChecks.check(request, engine.limits().txnOps());
-          return engine.txn(request);
+          return Callers.serve(engine, caller -> engine.txn(request, caller));
         });
   }
 
   @Override
   public void compact(CompactionRequest request, StreamObserver<CompactionResponse> client) {
-    UnaryResponder.send(client, () -> engine.compact(request));
+    UnaryResponder.send(client, () -> Callers.serveAnyone(engine, () -> engine.compact(request)));
   }
 }

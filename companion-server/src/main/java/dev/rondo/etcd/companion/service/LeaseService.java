@@ -1,6 +1,7 @@
 package dev.rondo.etcd.companion.service;
 
 import dev.rondo.etcd.companion.engine.Engine;
+import dev.rondo.etcd.companion.storage.Interval;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
 import dev.rondo.etcd.wire.LeaseGrantResponse;
 import dev.rondo.etcd.wire.LeaseGrpc;
@@ -14,6 +15,7 @@ import dev.rondo.etcd.wire.LeaseTimeToLiveRequest;
 import dev.rondo.etcd.wire.LeaseTimeToLiveResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
 
 /** etcd's Lease service. */
 final class LeaseService extends LeaseGrpc.LeaseImplBase {
@@ -25,12 +27,14 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   @Override
   public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> client) {
-    UnaryResponder.send(client, () -> engine.leaseGrant(request));
+    UnaryResponder.send(
+        client, () -> Callers.serveAnyone(engine, () -> engine.leaseGrant(request)));
   }
 
   @Override
   public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> client) {
-    UnaryResponder.send(client, () -> engine.leaseRevoke(request));
+    UnaryResponder.send(
+        client, () -> Callers.serve(engine, caller -> engine.leaseRevoke(request, caller)));
   }
 
   @Override
@@ -43,7 +47,27 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
   @Override
   public void leaseTimeToLive(
       LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> client) {
-    UnaryResponder.send(client, () -> engine.leaseTimeToLive(request));
+    UnaryResponder.send(
+        client,
+        () -> request.getKeys() ? timeToLiveWithKeys(request) : engine.leaseTimeToLive(request));
+  }
+
+  /** Checks the keys in the leader's response, of which this member may not know all yet. */
+  private CompletableFuture<LeaseTimeToLiveResponse> timeToLiveWithKeys(
+      LeaseTimeToLiveRequest request) {
+    return Callers.serve(
+        engine,
+        caller -> {
+          var rights = engine.rights(caller);
+          rights.checkLogin();
+          return engine
+              .leaseTimeToLive(request)
+              .thenApply(
+                  response -> {
+                    response.getKeysList().forEach(key -> rights.checkRead(Interval.of(key)));
+                    return response;
+                  });
+        });
   }
 
   @Override

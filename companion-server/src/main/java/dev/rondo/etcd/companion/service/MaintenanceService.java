@@ -1,6 +1,7 @@
 package dev.rondo.etcd.companion.service;
 
 import dev.rondo.etcd.companion.engine.Engine;
+import dev.rondo.etcd.companion.error.EtcdErrorException;
 import dev.rondo.etcd.wire.AlarmRequest;
 import dev.rondo.etcd.wire.AlarmResponse;
 import dev.rondo.etcd.wire.DefragmentRequest;
@@ -14,7 +15,10 @@ import dev.rondo.etcd.wire.MoveLeaderRequest;
 import dev.rondo.etcd.wire.MoveLeaderResponse;
 import dev.rondo.etcd.wire.StatusRequest;
 import dev.rondo.etcd.wire.StatusResponse;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** etcd's Maintenance service, without snapshots. */
 final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
@@ -26,7 +30,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
   @Override
   public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> client) {
-    UnaryResponder.send(client, () -> engine.alarm(request));
+    UnaryResponder.send(client, () -> Callers.serveAnyone(engine, () -> engine.alarm(request)));
   }
 
   @Override
@@ -36,17 +40,33 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
   @Override
   public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> client) {
-    UnaryResponder.send(client, engine::defragment);
+    UnaryResponder.send(client, () -> serveRoot(engine::defragment));
   }
 
   @Override
   public void hash(HashRequest request, StreamObserver<HashResponse> client) {
-    UnaryResponder.send(client, engine::hash);
+    UnaryResponder.send(client, () -> serveRoot(engine::hash));
   }
 
   @Override
   public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> client) {
-    UnaryResponder.send(client, () -> engine.hashKv(request));
+    UnaryResponder.send(client, () -> serveRoot(() -> engine.hashKv(request)));
+  }
+
+  /** Unlike elsewhere, etcd gives these refusals no code, and the texts that it uses inside. */
+  private <T> CompletableFuture<T> serveRoot(Supplier<CompletableFuture<T>> request) {
+    return Callers.serve(
+        engine,
+        caller -> {
+          try {
+            engine.rights(caller).checkRoot();
+          } catch (EtcdErrorException e) {
+            throw Status.UNKNOWN
+                .withDescription(e.error().text().replace("etcdserver:", "auth:"))
+                .asRuntimeException();
+          }
+          return request.get();
+        });
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.companion.service;
 
+import dev.rondo.etcd.companion.auth.Caller;
+import dev.rondo.etcd.companion.storage.Interval;
 import dev.rondo.etcd.companion.watch.ResponseStream;
 import dev.rondo.etcd.companion.watch.ServerWatchStream;
 import dev.rondo.etcd.companion.watch.WatchHub;
@@ -8,6 +10,9 @@ import dev.rondo.etcd.wire.WatchRequest;
 import dev.rondo.etcd.wire.WatchResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,17 +25,33 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(WatchService.class);
 
   private final WatchHub hub;
+  private final Function<Caller, CompletableFuture<Void>> awaitLogin;
+  private final BiConsumer<Caller, Interval> checkRead;
 
-  /** Creates the service of one member. */
-  public WatchService(WatchHub hub) {
+  /**
+   * Creates the service of one member.
+   *
+   * @param awaitLogin completes when the member can know the caller's token
+   * @param checkRead throws etcd's refusal if the caller may not read the keys now
+   */
+  public WatchService(
+      WatchHub hub,
+      Function<Caller, CompletableFuture<Void>> awaitLogin,
+      BiConsumer<Caller, Interval> checkRead) {
     this.hub = hub;
+    this.awaitLogin = awaitLogin;
+    this.checkRead = checkRead;
   }
 
   @Override
   public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> responses) {
     var call = (ServerCallStreamObserver<WatchResponse>) responses;
     call.disableAutoRequest();
-    var stream = hub.open(new GrpcResponseStream(call));
+    var caller = Callers.current();
+    var stream =
+        hub.open(
+            new GrpcResponseStream(call, awaitLogin.apply(caller)),
+            keys -> checkRead.accept(caller, keys));
     call.setOnReadyHandler(stream::resume);
     call.setOnCancelHandler(stream::end);
     call.setOnCloseHandler(stream::end);
@@ -54,7 +75,8 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
     public void onCompleted() {}
   }
 
-  private record GrpcResponseStream(ServerCallStreamObserver<WatchResponse> call)
+  private record GrpcResponseStream(
+      ServerCallStreamObserver<WatchResponse> call, CompletableFuture<Void> login)
       implements ResponseStream {
     @Override
     public boolean isReady() {
@@ -66,9 +88,12 @@ public final class WatchService extends WatchGrpc.WatchImplBase {
       call.onNext(response);
     }
 
+    /**
+     * Reads no request before the token can be checked. If that wait fails, the token is refused.
+     */
     @Override
     public void request(int count) {
-      call.request(count);
+      var unused = login.whenComplete((done, failure) -> call.request(count));
     }
 
     @Override

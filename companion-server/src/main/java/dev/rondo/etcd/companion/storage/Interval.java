@@ -17,6 +17,18 @@ public record Interval(ByteString key, ByteString end) {
     return new Interval(key, ByteString.EMPTY);
   }
 
+  /** Returns the interval of all keys that begin with {@code prefix}. */
+  public static Interval prefix(ByteString prefix) {
+    for (int i = prefix.size() - 1; i >= 0; i--) {
+      if (prefix.byteAt(i) != (byte) 0xff) {
+        byte[] end = prefix.substring(0, i + 1).toByteArray();
+        end[i]++;
+        return new Interval(prefix, ByteString.copyFrom(end));
+      }
+    }
+    return new Interval(prefix.isEmpty() ? FROM_KEY_ON : prefix, FROM_KEY_ON);
+  }
+
   /** Returns whether this is a single key. */
   public boolean isSingle() {
     return end.isEmpty();

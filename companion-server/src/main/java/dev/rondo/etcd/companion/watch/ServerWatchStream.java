@@ -2,6 +2,7 @@ package dev.rondo.etcd.companion.watch;
 
 import dev.rondo.etcd.companion.error.EtcdErrorException;
 import dev.rondo.etcd.companion.storage.Change;
+import dev.rondo.etcd.companion.storage.Interval;
 import dev.rondo.etcd.companion.storage.Store;
 import dev.rondo.etcd.wire.WatchCreateRequest;
 import dev.rondo.etcd.wire.WatchRequest;
@@ -17,6 +18,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +46,7 @@ public final class ServerWatchStream {
   private final Store store;
   private final WatchResponses watchResponses;
   private final ResponseStream outlet;
+  private final Consumer<Interval> checkRead;
   private final CoalescingTask coalescingTask;
 
   // Filled by any thread, emptied by turn().
@@ -66,7 +69,9 @@ public final class ServerWatchStream {
       Store store,
       WatchResponses watchResponses,
       Executor executor,
-      ResponseStream responses) {
+      ResponseStream responses,
+      Consumer<Interval> checkRead) {
+    this.checkRead = checkRead;
     this.hub = hub;
     this.store = store;
     this.watchResponses = watchResponses;
@@ -277,7 +282,7 @@ public final class ServerWatchStream {
 
   private void create(WatchCreateRequest request) {
     long revision = store.revision();
-    var refusal = watchers.refusal(request);
+    var refusal = refusal(request);
     if (refusal != null) {
       send(watchResponses.refused(refusal, revision));
       return;
@@ -291,6 +296,15 @@ public final class ServerWatchStream {
       unsynced.add(watcher);
     }
     send(watchResponses.created(watcher.id(), revision));
+  }
+
+  private @Nullable String refusal(WatchCreateRequest request) {
+    try {
+      checkRead.accept(Watchers.keys(request));
+    } catch (EtcdErrorException e) {
+      return e.error().goText();
+    }
+    return watchers.refusal(request);
   }
 
   private void cancel(long id) {

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.companion.watch;
 
 import dev.rondo.etcd.companion.storage.Change;
+import dev.rondo.etcd.companion.storage.Interval;
 import dev.rondo.etcd.companion.storage.Store;
 import dev.rondo.etcd.wire.ResponseHeader;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
@@ -57,9 +59,19 @@ public final class WatchHub {
     store.onLoad(this::restored);
   }
 
-  /** Opens a stream, which is served until {@link ServerWatchStream#end}. */
+  /** Opens a stream that may watch all keys. */
   public ServerWatchStream open(ResponseStream responses) {
-    var stream = new ServerWatchStream(this, store, watchResponses, executor, responses);
+    return open(responses, keys -> {});
+  }
+
+  /**
+   * Opens a stream, which is served until {@link ServerWatchStream#end}.
+   *
+   * @param checkRead throws an {@link dev.rondo.etcd.companion.error.EtcdErrorException} for keys
+   *     that the client may not watch
+   */
+  public ServerWatchStream open(ResponseStream responses, Consumer<Interval> checkRead) {
+    var stream = new ServerWatchStream(this, store, watchResponses, executor, responses, checkRead);
     stream.start(timer, settings.progressInterval());
     return stream;
   }

@@ -57,7 +57,7 @@ final class Watchers {
     return Collections.unmodifiableCollection(byId.values());
   }
 
-  private static Interval keys(WatchCreateRequest request) {
+  static Interval keys(WatchCreateRequest request) {
     var key = request.getKey().isEmpty() ? FIRST_KEY : request.getKey();
     return new Interval(key, request.getRangeEnd());
   }

@@ -9,6 +9,7 @@ import static dev.rondo.etcd.companion.engine.LoneMember.done;
 import static dev.rondo.etcd.companion.engine.LoneMember.rangeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.companion.auth.Caller;
 import dev.rondo.etcd.companion.error.EtcdError;
 import dev.rondo.etcd.companion.storage.Change;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
@@ -74,7 +75,7 @@ class EngineLeaseTest {
 
     assertThat(times(7).getKeysList()).isEmpty();
     assertThat(times(8).getKeysList()).containsExactly(bytes("a"));
-    done(engine.deleteRange(deleteOf("a").build()));
+    done(engine.deleteRange(deleteOf("a").build(), Caller.SERVER));
     assertThat(times(8).getKeysList()).isEmpty();
   }
 
@@ -85,7 +86,8 @@ class EngineLeaseTest {
     member.put("a", "1", 7);
     member.put("b", "1");
 
-    var revoked = done(engine.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(7).build()));
+    var revoked =
+        done(engine.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(7).build(), Caller.SERVER));
 
     assertThat(revoked.getHeader().getRevision()).isEqualTo(5);
     var commit = member.store.history(5, 10).commits().get(0);
@@ -94,7 +96,7 @@ class EngineLeaseTest {
         .extracting(change -> change.keyValue().getKey())
         .containsExactly(bytes("a"), bytes("c"));
     assertRefused(
-        engine.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(7).build()),
+        engine.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(7).build(), Caller.SERVER),
         EtcdError.LEASE_NOT_FOUND);
   }
 
@@ -102,7 +104,8 @@ class EngineLeaseTest {
   void aRevokeOfALeaseWithoutKeysIsNoNewRevision() {
     member.grant(7, 10);
 
-    var revoked = done(engine.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(7).build()));
+    var revoked =
+        done(engine.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(7).build(), Caller.SERVER));
 
     assertThat(revoked.getHeader().getRevision()).isOne();
   }

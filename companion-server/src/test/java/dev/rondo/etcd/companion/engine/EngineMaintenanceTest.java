@@ -8,6 +8,7 @@ import static dev.rondo.etcd.companion.engine.LoneMember.putOf;
 import static dev.rondo.etcd.companion.engine.LoneMember.rangeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.companion.auth.Caller;
 import dev.rondo.etcd.companion.error.EtcdError;
 import dev.rondo.etcd.wire.AlarmRequest;
 import dev.rondo.etcd.wire.AlarmRequest.AlarmAction;
@@ -87,12 +88,12 @@ class EngineMaintenanceTest {
     var delete = RequestOp.newBuilder().setRequestDeleteRange(deleteOf("z"));
 
     assertRefused(engine.put(putOf("b", "1").build()), EtcdError.NO_SPACE);
-    assertRefused(engine.txn(failing(put).build()), EtcdError.NO_SPACE);
-    assertRefused(engine.txn(failing(nested).build()), EtcdError.NO_SPACE);
+    assertRefused(engine.txn(failing(put).build(), Caller.SERVER), EtcdError.NO_SPACE);
+    assertRefused(engine.txn(failing(nested).build(), Caller.SERVER), EtcdError.NO_SPACE);
     assertRefused(
         engine.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(9).build()), EtcdError.NO_SPACE);
-    assertThat(engine.txn(failing(delete).build())).isCompleted();
-    assertThat(done(engine.deleteRange(deleteOf("a").build())).getDeleted()).isOne();
+    assertThat(engine.txn(failing(delete).build(), Caller.SERVER)).isCompleted();
+    assertThat(done(engine.deleteRange(deleteOf("a").build(), Caller.SERVER)).getDeleted()).isOne();
 
     alarm(AlarmAction.DEACTIVATE, AlarmType.NOSPACE);
     assertThat(engine.put(putOf("b", "1").build())).isCompleted();
@@ -105,12 +106,13 @@ class EngineMaintenanceTest {
     var delete = RequestOp.newBuilder().setRequestDeleteRange(deleteOf("z"));
 
     assertRefused(engine.put(putOf("b", "1").build()), EtcdError.CORRUPT);
-    assertRefused(engine.deleteRange(deleteOf("b").build()), EtcdError.CORRUPT);
-    assertRefused(engine.txn(failing(delete).build()), EtcdError.CORRUPT);
+    assertRefused(engine.deleteRange(deleteOf("b").build(), Caller.SERVER), EtcdError.CORRUPT);
+    assertRefused(engine.txn(failing(delete).build(), Caller.SERVER), EtcdError.CORRUPT);
     assertRefused(
         engine.compact(CompactionRequest.newBuilder().setRevision(1).build()), EtcdError.CORRUPT);
     assertRefused(
-        engine.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(7).build()), EtcdError.CORRUPT);
+        engine.leaseRevoke(LeaseRevokeRequest.newBuilder().setID(7).build(), Caller.SERVER),
+        EtcdError.CORRUPT);
     assertThat(engine.range(rangeOf("a").build())).isCompleted();
   }
 

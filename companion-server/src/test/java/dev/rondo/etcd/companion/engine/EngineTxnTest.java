@@ -8,6 +8,7 @@ import static dev.rondo.etcd.companion.engine.LoneMember.putOf;
 import static dev.rondo.etcd.companion.engine.LoneMember.rangeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.companion.auth.Caller;
 import dev.rondo.etcd.companion.engine.apply.ResponseHeaders;
 import dev.rondo.etcd.companion.error.EtcdError;
 import dev.rondo.etcd.wire.Compare;
@@ -56,7 +57,7 @@ class EngineTxnTest {
   }
 
   private TxnResponse run(TxnRequest.Builder txn) {
-    return done(engine.txn(txn.build()));
+    return done(engine.txn(txn.build(), Caller.SERVER));
   }
 
   private static Compare.Builder compare(String key, CompareTarget target, CompareResult result) {
@@ -219,17 +220,22 @@ class EngineTxnTest {
     member.put("a", "1");
 
     assertRefused(
-        engine.txn(success(op(putOf("a", "2")), op(putOf("b", "1").setLease(9))).build()),
+        engine.txn(
+            success(op(putOf("a", "2")), op(putOf("b", "1").setLease(9))).build(), Caller.SERVER),
         EtcdError.LEASE_NOT_FOUND);
     assertRefused(
-        engine.txn(success(op(putOf("a", "2")), op(putOf("b", "").setIgnoreValue(true))).build()),
+        engine.txn(
+            success(op(putOf("a", "2")), op(putOf("b", "").setIgnoreValue(true))).build(),
+            Caller.SERVER),
         EtcdError.KEY_NOT_FOUND);
     assertRefused(
-        engine.txn(success(op(putOf("a", "2")), op(rangeOf("a").setRevision(9))).build()),
+        engine.txn(
+            success(op(putOf("a", "2")), op(rangeOf("a").setRevision(9))).build(), Caller.SERVER),
         EtcdError.FUTURE_REVISION);
     assertRefused(
         engine.txn(
-            success(op(putOf("a", "2")), op(success(op(rangeOf("a").setRevision(9))))).build()),
+            success(op(putOf("a", "2")), op(success(op(rangeOf("a").setRevision(9))))).build(),
+            Caller.SERVER),
         EtcdError.FUTURE_REVISION);
     assertThat(member.get(rangeOf("a")).getKvs(0).getValue()).isEqualTo(bytes("1"));
     assertThat(member.store.revision()).isEqualTo(2);
@@ -239,7 +245,7 @@ class EngineTxnTest {
   void putsAreCheckedBeforeRanges() {
     var txn = success(op(rangeOf("a").setRevision(9)), op(putOf("b", "1").setLease(9)));
 
-    assertRefused(engine.txn(txn.build()), EtcdError.LEASE_NOT_FOUND);
+    assertRefused(engine.txn(txn.build(), Caller.SERVER), EtcdError.LEASE_NOT_FOUND);
   }
 
   @Test
@@ -249,7 +255,7 @@ class EngineTxnTest {
     member.put("a", "1", 7);
     var txn = success(op(putOf("a", "2").setLease(8)), op(putOf("b", "1").setLease(9)));
 
-    assertRefused(engine.txn(txn.build()), EtcdError.LEASE_NOT_FOUND);
+    assertRefused(engine.txn(txn.build(), Caller.SERVER), EtcdError.LEASE_NOT_FOUND);
 
     assertThat(member.leases.times(7).orElseThrow().keys()).containsExactly(bytes("a"));
     assertThat(member.leases.times(8).orElseThrow().keys()).isEmpty();
@@ -268,7 +274,8 @@ class EngineTxnTest {
   @Test
   void keysAreMissedBeforeLeases() {
     assertRefused(
-        engine.txn(success(op(putOf("b", "").setIgnoreValue(true).setLease(9))).build()),
+        engine.txn(
+            success(op(putOf("b", "").setIgnoreValue(true).setLease(9))).build(), Caller.SERVER),
         EtcdError.KEY_NOT_FOUND);
   }
 
@@ -291,7 +298,8 @@ class EngineTxnTest {
   @Test
   void whatOnlyReadsIsCheckedToo() {
     assertRefused(
-        engine.txn(success(op(rangeOf("a").setRevision(9))).build()), EtcdError.FUTURE_REVISION);
+        engine.txn(success(op(rangeOf("a").setRevision(9))).build(), Caller.SERVER),
+        EtcdError.FUTURE_REVISION);
   }
 
   @Test

@@ -8,6 +8,7 @@ import static dev.rondo.etcd.companion.engine.LoneMember.putOf;
 import static dev.rondo.etcd.companion.engine.LoneMember.rangeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.companion.auth.Caller;
 import dev.rondo.etcd.companion.error.EtcdError;
 import dev.rondo.etcd.wire.CompactionRequest;
 import dev.rondo.etcd.wire.KeyValue;
@@ -90,8 +91,8 @@ class KeyValueTest {
     member.put("c", "3");
 
     var request = deleteOf("a").setRangeEnd(bytes("c"));
-    var told = done(engine.deleteRange(request.setPrevKv(true).build()));
-    var nothing = done(engine.deleteRange(request.build()));
+    var told = done(engine.deleteRange(request.setPrevKv(true).build(), Caller.SERVER));
+    var nothing = done(engine.deleteRange(request.build(), Caller.SERVER));
 
     assertThat(told.getDeleted()).isEqualTo(2);
     assertThat(told.getPrevKvsList())

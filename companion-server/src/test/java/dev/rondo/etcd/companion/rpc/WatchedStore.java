@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -52,7 +53,9 @@ final class WatchedStore implements Watched {
         NettyServerBuilder.forAddress(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 InsecureServerCredentials.create())
-            .addService(new WatchService(hub));
+            .addService(
+                new WatchService(
+                    hub, caller -> CompletableFuture.completedFuture(null), (caller, keys) -> {}));
     for (var interceptor : interceptors) {
       builder.intercept(interceptor);
     }

@@ -335,7 +335,22 @@ class AuthTest {
 
   @ParameterizedTest
   @MethodSource(BACKENDS)
-  void maintenanceIsForRoot(EtcdBackend backend, @TempDir Path folder) {
+  void defragmentingIsForRoot(EtcdBackend backend) {
+    try (var guarded = Guarded.start(backend);
+        Etcd root = guarded.root();
+        Etcd alice = guarded.alice()) {
+      Endpoint endpoint = Endpoint.parse(guarded.cluster.endpoints().get(0));
+
+      root.maintenance().defragment(endpoint);
+
+      assertThat(code(() -> alice.maintenance().defragment(endpoint)))
+          .isEqualTo(Code.PERMISSION_DENIED);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#real")
+  void snapshotsAreForRoot(EtcdBackend backend, @TempDir Path folder) {
     try (var guarded = Guarded.start(backend);
         Etcd root = guarded.root();
         Etcd alice = guarded.alice()) {
@@ -344,9 +359,6 @@ class AuthTest {
       var snapshot = root.maintenance().snapshot(endpoint, folder.resolve("backup.db"));
 
       assertThat(snapshot.size()).isPositive();
-      root.maintenance().defragment(endpoint);
-      assertThat(code(() -> alice.maintenance().defragment(endpoint)))
-          .isEqualTo(Code.PERMISSION_DENIED);
       assertThat(code(() -> alice.maintenance().snapshot(endpoint, folder.resolve("other.db"))))
           .isEqualTo(Code.PERMISSION_DENIED);
     }

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.differential;
 
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -54,6 +55,8 @@ final class Comparison implements AutoCloseable {
       return false;
     } catch (AnswerDifference e) {
       return true;
+    } catch (StatusRuntimeException e) {
+      return false; // made so small that root has lost its password
     }
   }
 

@@ -7,22 +7,30 @@ import dev.rondo.etcd.wire.MemberPromoteRequest;
 import dev.rondo.etcd.wire.WatchRequest;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the companion with each etcd of this run. Used by one thread. */
 final class Contest implements AutoCloseable {
   private final int members;
+  private final Supplier<List<EtcdBackend>> etcds;
   private @Nullable List<Comparison> comparisons; // made for the first program
 
   /** Their clusters have this many members. */
   Contest(int members) {
+    this(members, EtcdBackend::comparable);
+  }
+
+  /** Compares the companion with these etcds only. */
+  Contest(int members, Supplier<List<EtcdBackend>> etcds) {
     this.members = members;
+    this.etcds = etcds;
   }
 
   private List<Comparison> comparisons() {
     var companion =
         EtcdBackend.all().stream().filter(backend -> !backend.isReal()).findFirst().orElseThrow();
-    return EtcdBackend.comparable().stream()
+    return etcds.get().stream()
         .map(
             etcd ->
                 new Comparison(

@@ -62,12 +62,16 @@ class DifferentialTest {
   static final class SkippedWithoutEtcd implements SkipExecutionHook {
     @Override
     public SkipResult shouldBeSkipped(LifecycleContext context) {
-      try {
-        EtcdBackend.real();
-        return SkipResult.doNotSkip();
-      } catch (MissingPrerequisite e) {
-        return SkipResult.skip(e.toString());
-      }
+      return skipWithout(EtcdBackend::real);
+    }
+  }
+
+  static SkipExecutionHook.SkipResult skipWithout(Runnable prerequisite) {
+    try {
+      prerequisite.run();
+      return SkipExecutionHook.SkipResult.doNotSkip();
+    } catch (MissingPrerequisite e) {
+      return SkipExecutionHook.SkipResult.skip(e.toString());
     }
   }
 
@@ -89,7 +93,7 @@ class DifferentialTest {
     }
   }
 
-  private static PropertyExecutionResult execute(
+  static PropertyExecutionResult execute(
       PropertyLifecycleContext context, PropertyExecutor property, int tries) {
     context.attributes().setTries(tries);
     if (!Lengths.areFull()) {

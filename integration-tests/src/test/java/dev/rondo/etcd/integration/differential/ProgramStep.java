@@ -2,6 +2,9 @@ package dev.rondo.etcd.integration.differential;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
+import dev.rondo.etcd.companion.wire.ElectionGrpc;
+import dev.rondo.etcd.companion.wire.LockGrpc;
+import dev.rondo.etcd.wire.AuthGrpc;
 import dev.rondo.etcd.wire.ClusterGrpc;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.LeaseGrpc;
@@ -20,44 +23,49 @@ import java.util.stream.Stream;
 /**
  * A request to one member.
  *
- * <p>Its text is, for example, {@code @1 Put key: "a" value: "1"}: the number of the member, which
- * is omitted for the first one, the method, and the request in protobuf's text format with {@link
- * Symbols}.
+ * <p>Its text is, for example, {@code @1 alice: Put key: "a" value: "1"}: the number of the member,
+ * which is omitted for the first one, the user if there is one, the method, and the request in
+ * protobuf's text format with {@link Symbols}.
  *
  * @param member the number of the member that receives the request
+ * @param user the user whose latest token is sent; empty for none
  */
-record ProgramStep(int member, MethodDescriptor<?, ?> method, Message request) {
+record ProgramStep(int member, String user, MethodDescriptor<?, ?> method, Message request) {
   private static final Map<String, MethodDescriptor<?, ?>> METHODS =
       Stream.of(
               KVGrpc.getServiceDescriptor(),
               LeaseGrpc.getServiceDescriptor(),
               WatchGrpc.getServiceDescriptor(),
               ClusterGrpc.getServiceDescriptor(),
-              MaintenanceGrpc.getServiceDescriptor())
+              MaintenanceGrpc.getServiceDescriptor(),
+              AuthGrpc.getServiceDescriptor(),
+              LockGrpc.getServiceDescriptor(),
+              ElectionGrpc.getServiceDescriptor())
           .map(ServiceDescriptor::getMethods)
           .flatMap(methods -> methods.stream())
           .collect(Collectors.toMap(MethodDescriptor::getBareMethodName, Function.identity()));
-  private static final Pattern WRITTEN = Pattern.compile("(?:@(\\d) )?(\\w+) ?(.*)");
+  private static final Pattern WRITTEN = Pattern.compile("(?:@(\\d) )?(?:(\\w+): )?(\\w+) ?(.*)");
 
   /** Returns a request to the first member. */
   static ProgramStep of(MethodDescriptor<?, ?> method, Message request) {
-    return new ProgramStep(0, method, request);
+    return new ProgramStep(0, "", method, request);
   }
 
   static ProgramStep parse(String line) {
     var written = WRITTEN.matcher(line);
-    if (!written.matches() || !METHODS.containsKey(written.group(2))) {
+    if (!written.matches() || !METHODS.containsKey(written.group(3))) {
       throw new IllegalArgumentException("not a step: " + line);
     }
-    var method = METHODS.get(written.group(2));
+    var method = METHODS.get(written.group(3));
     var request = prototype(method).newBuilderForType();
     try {
-      TextFormat.merge(Symbols.number(written.group(3)), request);
+      TextFormat.merge(Symbols.number(written.group(4)), request);
     } catch (TextFormat.ParseException e) {
       throw new IllegalArgumentException("not a request: " + line, e);
     }
     int member = written.group(1) == null ? 0 : Integer.parseInt(written.group(1));
-    return new ProgramStep(member, method, request.build());
+    return new ProgramStep(
+        member, Objects.requireNonNullElse(written.group(2), ""), method, request.build());
   }
 
   private static Message prototype(MethodDescriptor<?, ?> method) {
@@ -66,7 +74,11 @@ record ProgramStep(int member, MethodDescriptor<?, ?> method, Message request) {
   }
 
   ProgramStep askedOf(int member) {
-    return new ProgramStep(member, method, request);
+    return new ProgramStep(member, user, method, request);
+  }
+
+  ProgramStep sentBy(String user) {
+    return new ProgramStep(member, user, method, request);
   }
 
   boolean is(MethodDescriptor<?, ?> method) {
@@ -76,6 +88,8 @@ record ProgramStep(int member, MethodDescriptor<?, ?> method, Message request) {
   @Override
   public String toString() {
     var asked = member == 0 ? "" : "@" + member + " ";
-    return (asked + method.getBareMethodName() + " " + Symbols.name(Texts.of(request))).strip();
+    var sender = user.isEmpty() ? "" : user + ": ";
+    return (asked + sender + method.getBareMethodName() + " " + Symbols.name(Texts.of(request)))
+        .strip();
   }
 }

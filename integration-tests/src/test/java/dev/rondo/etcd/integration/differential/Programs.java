@@ -54,16 +54,16 @@ final class Programs {
    * shorter only while they shrink.
    */
   static Arbitrary<Program> of(int steps, int members) {
-    RandomDistribution full = (tries, min, max, center) -> random -> max;
-    return step(members)
-        .list()
-        .ofMinSize(1)
-        .ofMaxSize(steps)
-        .withSizeDistribution(full)
-        .map(Program::new);
+    return of(steps, step(members));
   }
 
-  private static Arbitrary<ProgramStep> step(int members) {
+  /** Generates programs of {@code steps} requests. */
+  static Arbitrary<Program> of(int steps, Arbitrary<ProgramStep> step) {
+    RandomDistribution full = (tries, min, max, center) -> random -> max;
+    return step.list().ofMinSize(1).ofMaxSize(steps).withSizeDistribution(full).map(Program::new);
+  }
+
+  static Arbitrary<ProgramStep> step(int members) {
     var step =
         Arbitraries.frequencyOf(
             Tuple.of(30, call(KVGrpc.getPutMethod(), put())),
@@ -91,7 +91,7 @@ final class Programs {
     return Arbitraries.of(values).map(ByteString::copyFromUtf8);
   }
 
-  private static Arbitrary<ByteString> key() {
+  static Arbitrary<ByteString> key() {
     return Arbitraries.frequencyOf(
         Tuple.of(30, bytes("a", "b", "c", "ab")),
         Tuple.of(3, Arbitraries.of(ByteString.copyFrom(new byte[] {(byte) 0xff}), zero())),
@@ -105,7 +105,7 @@ final class Programs {
   /**
    * Generates range ends: before, at and after a key, the end of a prefix, and the end of all keys.
    */
-  private static Arbitrary<ByteString> end() {
+  static Arbitrary<ByteString> end() {
     return Arbitraries.of(List.of("b", "ac", "c", "d", "\0", "a", "a\0"))
         .map(ByteString::copyFromUtf8);
   }

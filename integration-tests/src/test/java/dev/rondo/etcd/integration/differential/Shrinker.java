@@ -49,7 +49,10 @@ final class Shrinker {
       var programStep = failing.steps().get(i);
       for (var request : simpler(programStep.request())) {
         var programSteps = new ArrayList<>(failing.steps());
-        programSteps.set(i, new ProgramStep(programStep.member(), programStep.method(), request));
+        programSteps.set(
+            i,
+            new ProgramStep(
+                programStep.member(), programStep.user(), programStep.method(), request));
         var program = new Program(programSteps);
         if (fails.test(program)) {
           return Optional.of(program);

@@ -12,9 +12,21 @@ import static dev.rondo.etcd.wire.LeaseGrpc.getLeaseRevokeMethod;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.rondo.etcd.companion.wire.CampaignRequest;
+import dev.rondo.etcd.companion.wire.CampaignResponse;
+import dev.rondo.etcd.companion.wire.LeaderKey;
+import dev.rondo.etcd.companion.wire.LockRequest;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.wire.AuthDisableRequest;
+import dev.rondo.etcd.wire.AuthGrpc;
+import dev.rondo.etcd.wire.AuthRoleDeleteRequest;
+import dev.rondo.etcd.wire.AuthRoleListRequest;
+import dev.rondo.etcd.wire.AuthUserDeleteRequest;
+import dev.rondo.etcd.wire.AuthUserListRequest;
+import dev.rondo.etcd.wire.AuthenticateRequest;
+import dev.rondo.etcd.wire.AuthenticateResponse;
 import dev.rondo.etcd.wire.ClusterGrpc;
 import dev.rondo.etcd.wire.CompactionRequest;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
@@ -30,26 +42,34 @@ import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.WatchGrpc;
 import dev.rondo.etcd.wire.WatchRequest;
 import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** One of two clusters that receive the same requests. Used by one thread. */
 final class Side implements AutoCloseable {
   private static final long DEADLINE_SECONDS = 12;
+  private static final Set<String> NEEDS_LOGIN =
+      Set.of("etcdserver: user name is empty", "etcdserver: invalid auth token");
   private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
   private static final RangeRequest EVERY_KEY =
       RangeRequest.newBuilder().setKey(FIRST_KEY).setRangeEnd(FIRST_KEY).setCountOnly(true).build();
@@ -59,7 +79,10 @@ final class Side implements AutoCloseable {
   private final List<ManagedChannel> channels = new ArrayList<>(); // by member
   private final Map<Integer, Watches> streams = new TreeMap<>(); // by member
   private final ProgramPeerUrls programPeerUrls = new ProgramPeerUrls();
+  private final Map<String, String> tokens = new HashMap<>(); // the latest of each user
+  private final Map<ByteString, LeaderKey> leaders = new HashMap<>(); // the latest of each election
   private final List<Member> founders;
+  private @Nullable String ownToken; // of root, for requests that are no steps
   private Roles roles;
   private long now;
 
@@ -80,7 +103,7 @@ final class Side implements AutoCloseable {
 
   /** Starts a cluster whose clients use {@code interceptors}. */
   static Side start(EtcdBackend backend, int members, ClientInterceptor... interceptors) {
-    var builder = backend.cluster().members(members);
+    var builder = backend.cluster().members(members).flag("--bcrypt-cost=4");
     if (members > 1) {
       builder.flag("--strict-reconfig-check=false"); // allows new members that never run
     }
@@ -127,10 +150,41 @@ final class Side implements AutoCloseable {
     var request = roles.resolve(programStep.request(), now);
     if (programStep.is(getCompactMethod())) {
       settle();
-      return answer(
-          programStep.member(), programStep.method(), compaction((CompactionRequest) request));
+      return answer(programStep, compaction((CompactionRequest) request));
     }
-    return answer(programStep.member(), programStep.method(), request);
+    return wouldWait(request)
+        ? new ServerAnswer.NoAnswer()
+        : answer(programStep, withLeaderKey(request));
+  }
+
+  /** Returns whether a request would wait for a lock or an election. Such a step is skipped. */
+  private boolean wouldWait(Message request) {
+    if (request instanceof LockRequest lock) {
+      return hasOtherHolder(lock.getName(), lock.getLease());
+    }
+    return request instanceof CampaignRequest campaign
+        && hasOtherHolder(campaign.getName(), campaign.getLease());
+  }
+
+  private boolean hasOtherHolder(ByteString name, long lease) {
+    var queue =
+        RangeRequest.newBuilder()
+            .setKey(name.concat(ByteString.copyFromUtf8("/")))
+            .setRangeEnd(name.concat(ByteString.copyFromUtf8("0")));
+    return call(0, getRangeMethod(), queue.build()).getKvsList().stream()
+        .anyMatch(kv -> kv.getLease() != lease);
+  }
+
+  /** Replaces a leader that has only a name by the latest one of that election. */
+  private Message withLeaderKey(Message request) {
+    var field = request.getDescriptorForType().findFieldByName("leader");
+    if (field == null
+        || !(request.getField(field) instanceof LeaderKey given)
+        || !given.getKey().isEmpty()
+        || !leaders.containsKey(given.getName())) {
+      return request;
+    }
+    return request.toBuilder().setField(field, leaders.get(given.getName())).build();
   }
 
   /**
@@ -150,7 +204,7 @@ final class Side implements AutoCloseable {
 
   private ServerAnswer watch(ProgramStep programStep) {
     var request = (WatchRequest) roles.resolve(programStep.request(), now);
-    var stream = streams.computeIfAbsent(programStep.member(), this::openStream);
+    var stream = streams.computeIfAbsent(programStep.member(), member -> openStream(programStep));
     if (request.hasCancelRequest()) {
       stream.settle(now);
     }
@@ -161,14 +215,24 @@ final class Side implements AutoCloseable {
     return answer;
   }
 
-  private Watches openStream(int member) {
-    return new Watches(channels.get(member), roles::normalise);
+  private Watches openStream(ProgramStep first) {
+    return new Watches(channel(first.member(), tokens.get(first.user())), roles::normalise);
   }
 
-  private ServerAnswer answer(int member, MethodDescriptor<?, ?> method, Message request) {
+  private ServerAnswer answer(ProgramStep step, Message request) {
     try {
-      var response = call(member, taking(method), request);
+      var response = send(step.member(), tokens.get(step.user()), taking(step.method()), request);
       noteRevision(response);
+      if (response instanceof CampaignResponse won) {
+        leaders.put(won.getLeader().getName(), won.getLeader());
+      }
+      if (response instanceof AuthenticateResponse login) {
+        tokens.put(((AuthenticateRequest) request).getName(), login.getToken());
+        response =
+            login.toBuilder()
+                .setToken(login.getToken().replaceAll("[a-zA-Z]", "x").replaceAll("\\d+", "1"))
+                .build();
+      }
       return new ServerAnswer.AnswerGiven(roles.normalise(response));
     } catch (StatusRuntimeException e) {
       return ServerAnswer.AnswerRefused.by(e.getStatus());
@@ -218,6 +282,8 @@ final class Side implements AutoCloseable {
   long clear() {
     streams.values().forEach(Watches::close);
     streams.clear();
+    leaders.clear();
+    clearAccounts();
     call(0, getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance())
         .getLeasesList()
         .forEach(lease -> revoke(lease.getID()));
@@ -230,6 +296,28 @@ final class Side implements AutoCloseable {
         DeleteRangeRequest.newBuilder().setKey(FIRST_KEY).setRangeEnd(FIRST_KEY).build());
     now = call(0, getRangeMethod(), EVERY_KEY).getHeader().getRevision();
     return now;
+  }
+
+  private void clearAccounts() {
+    call(0, AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
+    tokens.clear();
+    ownToken = null;
+    for (var user :
+        call(0, AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance())
+            .getUsersList()) {
+      call(
+          0,
+          AuthGrpc.getUserDeleteMethod(),
+          AuthUserDeleteRequest.newBuilder().setName(user).build());
+    }
+    for (var role :
+        call(0, AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance())
+            .getRolesList()) {
+      call(
+          0,
+          AuthGrpc.getRoleDeleteMethod(),
+          AuthRoleDeleteRequest.newBuilder().setRole(role).build());
+    }
   }
 
   private void revoke(long lease) {
@@ -276,7 +364,31 @@ final class Side implements AutoCloseable {
     return call(0, getDeleteRangeMethod(), request).getHeader().getRevision();
   }
 
+  /** Sends a request as root, whose password is its name in every program. */
   private <Q, R> R call(int member, MethodDescriptor<Q, R> method, Q request) {
+    try {
+      return send(member, ownToken, method, request);
+    } catch (StatusRuntimeException e) {
+      if (!NEEDS_LOGIN.contains(String.valueOf(e.getStatus().getDescription()))) {
+        throw e;
+      }
+      var root = AuthenticateRequest.newBuilder().setName("root").setPassword("root").build();
+      ownToken = send(member, null, AuthGrpc.getAuthenticateMethod(), root).getToken();
+      return send(member, ownToken, method, request);
+    }
+  }
+
+  private Channel channel(int member, @Nullable String token) {
+    var headers = new Metadata();
+    if (token != null) {
+      headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+    }
+    return ClientInterceptors.intercept(
+        channels.get(member), MetadataUtils.newAttachHeadersInterceptor(headers));
+  }
+
+  private <Q, R> R send(
+      int member, @Nullable String token, MethodDescriptor<Q, R> method, Q request) {
     if (ClusterGrpc.SERVICE_NAME.equals(method.getServiceName())) {
       // Before 3.6, etcd drops a change of the members that follows another one at once.
       call(member, getRangeMethod(), EVERY_KEY);
@@ -284,7 +396,7 @@ final class Side implements AutoCloseable {
     var options = CallOptions.DEFAULT.withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
     // A stream with one request and one response works as a unary call.
     var unary = method.toBuilder().setType(MethodType.UNARY).build();
-    return ClientCalls.blockingUnaryCall(channels.get(member), unary, options, request);
+    return ClientCalls.blockingUnaryCall(channel(member, token), unary, options, request);
   }
 
   @Override

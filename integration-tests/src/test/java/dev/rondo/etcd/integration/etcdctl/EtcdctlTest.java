@@ -207,6 +207,49 @@ class EtcdctlTest {
   }
 
   @Test
+  void logsInAndManagesUsers() {
+    start(1);
+    alike(
+        """
+        --user=anybody:anything put a 1
+        user add root:secret
+        user grant-role root root
+        user add alice:password
+        user add bob --no-password
+        role add app
+        role grant-permission app readwrite app/ --prefix
+        role grant-permission app read a
+        user grant-role alice app
+        auth enable
+        --user=alice:password put app/x 1
+        --user=alice:password get app/ --prefix
+        --user=alice:password put a 2
+        --user=alice:wrong get a
+        get a
+        --user=alice:password user get alice --detail
+        --user=alice:password user list
+        --user=root:secret user list
+        --user=root:secret role get app
+        --user=root:secret user delete root
+        --user=root:secret role revoke-permission app a
+        --user=alice:password get a
+        --user=alice:password lock app/lock true
+        --user=root:secret user delete alice
+        --user=alice:password get app/x
+        --user=root:secret auth disable
+        get app/x
+        """);
+  }
+
+  @Test
+  void locksAndElects() {
+    start(1);
+    alike("lock name echo held");
+    firstLinesAlike(2, "elect name candidate");
+    firstLinesAlike(2, "elect name --listen");
+  }
+
+  @Test
   void changesMembers() {
     start(1);
 

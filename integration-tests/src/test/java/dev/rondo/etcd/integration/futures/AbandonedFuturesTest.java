@@ -119,7 +119,7 @@ class AbandonedFuturesTest {
   @ParameterizedTest
   @MethodSource("calls")
   void nothingStaysHeldForNobody(Method method, MethodCase given) throws Exception {
-    try (Caller caller = new Caller(cluster.member(0), folder)) {
+    try (MethodCaller caller = new MethodCaller(cluster.member(0), folder)) {
       Supplier<?> receivers = given.receivers().apply(caller);
       Held before = soon().until(() -> held(caller), held -> held.calls().equals(caller.streams));
 
@@ -147,8 +147,8 @@ class AbandonedFuturesTest {
 
   @Test
   void aBindThatTimesOutLeavesTheEarlierValueBound() {
-    try (Caller caller = new Caller(cluster.member(0), folder);
-        SelfHealingLease lease = caller.etcd.leases().selfHealing(Caller.LONG)) {
+    try (MethodCaller caller = new MethodCaller(cluster.member(0), folder);
+        SelfHealingLease lease = caller.etcd.leases().selfHealing(MethodCaller.LONG)) {
       lease.bind("bound", "earlier");
       caller.handOvers.stopAll();
       CompletableFuture<?> binding = lease.bindAsync(Bytes.utf8("bound"), Bytes.utf8("later"));
@@ -164,7 +164,7 @@ class AbandonedFuturesTest {
 
   @Test
   void anAdditionThatTimesOutBeforeItIsSentIsNotMade() {
-    try (Caller caller = new Caller(cluster.member(0), folder)) {
+    try (MethodCaller caller = new MethodCaller(cluster.member(0), folder)) {
       Counter counter = caller.etcd.coordination().counter("sum");
       caller.handOvers.stopAll();
       CompletableFuture<Long> first = counter.addAsync(1);
@@ -201,7 +201,7 @@ class AbandonedFuturesTest {
     if (handle instanceof AutoCloseable open) {
       open.close();
     } else if (receiver instanceof SelfHealingLease lease) {
-      lease.unbind(Bytes.utf8(Caller.NAME));
+      lease.unbind(Bytes.utf8(MethodCaller.NAME));
     } else if (handle != null) {
       leasedKeys().filter(key -> !before.keys().contains(key)).forEach(observer.kv()::delete);
       leases().filter(id -> !before.leases().contains(id)).forEach(AbandonedFuturesTest::revoke);
@@ -213,7 +213,7 @@ class AbandonedFuturesTest {
     observer.leases().async().revoke(lease).exceptionally(failure -> null).join();
   }
 
-  private Held held(Caller caller) throws IOException {
+  private Held held(MethodCaller caller) throws IOException {
     soon().until(caller.handOvers::isIdle);
     List<String> calls = caller.handOvers.openCalls();
     try (Stream<Path> files = Files.list(folder)) {
@@ -231,7 +231,7 @@ class AbandonedFuturesTest {
 
   /** Returns the keys of queues, and the bound key. */
   private static Stream<String> leasedKeys() {
-    return observer.kv().get(KeyRange.prefix(Caller.NAME)).kvs().stream()
+    return observer.kv().get(KeyRange.prefix(MethodCaller.NAME)).kvs().stream()
         .filter(kv -> !kv.lease().isNone())
         .map(kv -> kv.key().utf8());
   }

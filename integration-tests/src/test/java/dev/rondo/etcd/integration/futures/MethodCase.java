@@ -1,7 +1,7 @@
 package dev.rondo.etcd.integration.futures;
 
-import static dev.rondo.etcd.integration.futures.Caller.LONG;
-import static dev.rondo.etcd.integration.futures.Caller.NAME;
+import static dev.rondo.etcd.integration.futures.MethodCaller.LONG;
+import static dev.rondo.etcd.integration.futures.MethodCaller.NAME;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
@@ -50,7 +50,7 @@ import java.util.stream.Stream;
 record MethodCase(
     Class<?> type,
     String names,
-    Function<Caller, Supplier<?>> receivers,
+    Function<MethodCaller, Supplier<?>> receivers,
     int handOvers,
     String variant) {
   private static final Bytes KEY = Bytes.utf8(NAME);
@@ -68,7 +68,8 @@ record MethodCase(
         && List.of(names.split(" ", -1)).contains(method.getName());
   }
 
-  private static <T> MethodCase on(Class<T> type, String names, Function<Caller, T> receiver) {
+  private static <T> MethodCase on(
+      Class<T> type, String names, Function<MethodCaller, T> receiver) {
     return onEach(
         type,
         names,
@@ -79,7 +80,7 @@ record MethodCase(
   }
 
   private static MethodCase onEach(
-      Class<?> type, String names, Function<Caller, Supplier<?>> receivers) {
+      Class<?> type, String names, Function<MethodCaller, Supplier<?>> receivers) {
     return new MethodCase(type, names, receivers, Integer.MAX_VALUE, "");
   }
 
@@ -107,32 +108,32 @@ record MethodCase(
             .waitingAfter(0));
   }
 
-  private static AsyncKvClient withSlots(Caller caller) {
+  private static AsyncKvClient withSlots(MethodCaller caller) {
     KvClient kv = plain(caller).kv().with(call -> call.exactlyOnce(true));
     kv.put(NAME, "opens the slots");
     return kv.async();
   }
 
-  private static AsyncKvClient batching(Caller caller) {
+  private static AsyncKvClient batching(MethodCaller caller) {
     return plain(caller).kv().async().with(call -> call.batching(true));
   }
 
-  private static AsyncKvClient bulk(Caller caller, Object element) {
+  private static AsyncKvClient bulk(MethodCaller caller, Object element) {
     Iterable<Object> elements = () -> List.of(element).iterator(); // not a Collection
     return plain(caller.with(Map.of(NAME, NAME)).with(List.of(NAME)).with(elements)).kv().async();
   }
 
   /** A key that a caller puts with its lease is not held for nobody: it knows both. */
-  private static Etcd plain(Caller caller) {
+  private static Etcd plain(MethodCaller caller) {
     return caller.with(LeaseId.NONE).etcd;
   }
 
-  private static ScanPage firstPage(Caller caller) {
+  private static ScanPage firstPage(MethodCaller caller) {
     List.of("a", "b").forEach(key -> caller.etcd.kv().put(NAME + key, ""));
     return caller.etcd.kv().async().scan(KeyRange.prefix(NAME), scan -> scan.pageSize(1)).join();
   }
 
-  private static KeyCache cache(Caller caller) {
+  private static KeyCache cache(MethodCaller caller) {
     caller.streams.add("Watch");
     return caller.etcd.kv().cache(KeyRange.prefix(NAME));
   }
@@ -160,7 +161,7 @@ record MethodCase(
             .waitingAfter(0));
   }
 
-  private static Supplier<SelfHealingLease> withBoundKey(Caller caller) {
+  private static Supplier<SelfHealingLease> withBoundKey(MethodCaller caller) {
     SelfHealingLease lease = caller.keeping().selfHealing(LONG);
     return () -> {
       lease.bind(NAME, "");
@@ -183,15 +184,15 @@ record MethodCase(
         on(Counter.class, "addAsync", caller -> caller.etcd.coordination().counter("counter")));
   }
 
-  private static Lock lock(Caller caller) {
+  private static Lock lock(MethodCaller caller) {
     return caller.coordination().lock(NAME);
   }
 
-  private static Election election(Caller caller) {
+  private static Election election(MethodCaller caller) {
     return caller.coordination().election(NAME);
   }
 
-  private static Supplier<HeldLock> heldLocks(Caller caller) {
+  private static Supplier<HeldLock> heldLocks(MethodCaller caller) {
     Lock lock = lock(caller);
     return () -> lock.acquire(LONG);
   }
@@ -252,7 +253,7 @@ record MethodCase(
             caller -> caller.jetcd.getAuthClient()));
   }
 
-  private static Caller withLease(Caller caller) {
+  private static MethodCaller withLease(MethodCaller caller) {
     return caller.with(caller.lease.value());
   }
 }

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,11 +45,22 @@ class JetcdBehaviourTest {
         .containsExactlyElementsOf(recorded("Rondo"));
   }
 
-  private List<String> behaviour(EtcdBackend backend, List<File> jars) throws Exception {
+  @Test
+  void jetcdLocksAndElectsOnTheCompanionAsOnEtcd() throws Exception {
+    var seen = behaviour(EtcdBackend.any(), JetcdJars.original(JetcdJars.VERSION), "LockScenarios");
+
+    assertThat(seen).contains("cancelledLock", "election", "lock");
+    assertThat(recorded("jetcd")).containsSequence(seen);
+  }
+
+  private List<String> behaviour(EtcdBackend backend, List<File> jars, String... only)
+      throws Exception {
     CompiledPrograms programs = CompiledPrograms.of(BehaviourProgram.class, folder);
     Path seen = folder.resolve("seen");
     try (EtcdCluster cluster = Guarded.unguarded(backend.cluster())) {
-      List<String> arguments = List.of(cluster.endpoints().get(0), seen.toString());
+      List<String> arguments =
+          Stream.concat(Stream.of(cluster.endpoints().get(0), seen.toString()), Stream.of(only))
+              .toList();
       var result =
           JavaProgram.run(
               Duration.ofMinutes(4),

@@ -36,7 +36,7 @@ class PermissionAdviceTest {
   @Parameter Guarded guarded;
 
   static Stream<Guarded> clusters() {
-    return Lengths.etcds().stream().map(Guarded::start);
+    return Lengths.backends().stream().map(Guarded::start);
   }
 
   @TestFactory

@@ -73,7 +73,7 @@ class EtcdSurroundingsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Guarded#backends")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#real")
   void aGetThatOneMemberRefusesLeavesTheOutcomeUnknown(EtcdBackend backend) {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         Etcd etcd = once(cluster.endpoints()).build()) {

@@ -246,12 +246,14 @@ class ArchitectureTest {
     "data, consensus",
     "consensus.ratis, consensus",
     "engine.apply, error storage lease membership",
-    "engine, engine.apply error storage lease membership consensus",
-    "http, storage engine",
+    "auth, error storage lease",
+    "engine, engine.apply error storage lease membership consensus auth",
+    "service, error storage membership watch engine engine.apply auth wire",
+    "http, storage engine wire",
     "activity,",
     "recording, activity",
     "console, activity http",
-    "rpc, recording http error storage membership watch engine engine.apply"
+    "rpc, recording http error watch engine service"
   })
   void aPackageOfTheCompanionKnowsOnlyTheOnesBelowIt(String name, String below) {
     List<String> known = new ArrayList<>(List.of(COMPANION + "." + name));

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.integration.packaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
@@ -282,6 +283,19 @@ class GuideTest {
     try (CompanionCluster next =
             CompanionCluster.builder().dataDir(directory).autoCompactKeeping(1000).start();
         Etcd etcd = Etcd.builder().endpoints(next.endpoints()).build()) {
+      assertThat(etcd.kv().get("orders/17")).isPresent();
+    }
+  }
+
+  @Test
+  void logins() {
+    try (CompanionCluster cluster =
+            CompanionCluster.builder().user("shop", "secret", "orders/").start();
+        Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).user("shop", "secret").build()) {
+      etcd.kv().put("orders/17", "paid");
+      assertThatThrownBy(() -> etcd.kv().put("prices/17", "0")).hasMessageContaining("permission");
+
+      cluster.forgetTokens(); // the client must log in again
       assertThat(etcd.kv().get("orders/17")).isPresent();
     }
   }

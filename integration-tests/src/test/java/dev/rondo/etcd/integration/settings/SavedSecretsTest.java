@@ -12,6 +12,7 @@ import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.UserPassword;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.testing.CapturedLog;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -38,7 +39,10 @@ class SavedSecretsTest {
 
   @BeforeAll
   static void start() {
-    guarded = Guarded.start(Guarded.backends().get(0));
+    var backends = Guarded.backends();
+    guarded =
+        Guarded.start(
+            backends.stream().filter(EtcdBackend::isReal).findFirst().orElse(backends.get(0)));
     root = guarded.root();
     addUser("shop", "sésame");
     addUser("spaces", " sésame ");

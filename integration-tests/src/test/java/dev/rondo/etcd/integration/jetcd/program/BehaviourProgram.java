@@ -9,7 +9,10 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
-/** Runs all scenarios on a new etcd, given its endpoint and a file for what they have seen. */
+/**
+ * Runs all scenarios on a new etcd, given its endpoint and a file for what they have seen. A third
+ * argument names the only class of scenarios to run.
+ */
 public final class BehaviourProgram {
   private BehaviourProgram() {}
 
@@ -23,6 +26,9 @@ public final class BehaviourProgram {
             new LeaseScenarios(),
             new LockScenarios(),
             new OperatorScenarios())) {
+      if (arguments.length > 2 && !group.getClass().getSimpleName().equals(arguments[2])) {
+        continue;
+      }
       Method[] methods = group.getClass().getDeclaredMethods();
       Arrays.sort(methods, Comparator.comparing(Method::getName));
       for (Method method : methods) {

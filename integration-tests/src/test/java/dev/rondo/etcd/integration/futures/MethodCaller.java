@@ -46,7 +46,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** An application: its clients, and an argument for each type of parameter. */
-final class Caller implements AutoCloseable {
+final class MethodCaller implements AutoCloseable {
   static final String NAME = "name";
 
   /** So long that nothing goes away by itself. */
@@ -63,7 +63,7 @@ final class Caller implements AutoCloseable {
 
   private final List<Object> arguments = new ArrayList<>();
 
-  Caller(EtcdMember member, Path folder) {
+  MethodCaller(EtcdMember member, Path folder) {
     this.member = member;
     this.etcd =
         Etcd.builder()
@@ -130,7 +130,7 @@ final class Caller implements AutoCloseable {
   }
 
   /** Uses {@code argument} for all parameters of its type. */
-  Caller with(Object argument) {
+  MethodCaller with(Object argument) {
     arguments.add(0, argument);
     return this;
   }
@@ -148,7 +148,7 @@ final class Caller implements AutoCloseable {
   }
 
   /** Lets somebody else hold the lock, which is also the leadership. */
-  Caller behindAHolder() {
+  MethodCaller behindAHolder() {
     LeaseId other = etcd.leases().grant(LONG).id();
     etcd.kv().put(NAME + "/" + Long.toHexString(other.value()), "", put -> put.lease(other));
     return this;
