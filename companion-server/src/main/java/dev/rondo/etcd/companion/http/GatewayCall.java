@@ -1,17 +1,14 @@
 package dev.rondo.etcd.companion.http;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.rondo.etcd.companion.http.MemoryBudget.MemoryAccount;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusException;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.util.AsciiString;
-import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -22,40 +19,30 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class GatewayCall<RequestT, ResponseT> extends ServerCall<RequestT, ResponseT> {
   private static final int MAX_UNSENT_BYTES = 64 * 1024;
-  private static final ByteString RESULT_START = ByteString.copyFromUtf8("{\"result\":");
-  private static final ByteString RESULT_END = ByteString.copyFromUtf8("}\n");
-
-  /** The HTTP headers that the member reads, with their names in gRPC. */
-  private static final Map<AsciiString, String> METADATA =
-      Map.of(
-          HttpHeaderNames.AUTHORIZATION,
-          "token",
-          HttpHeaderNames.USER_AGENT,
-          "user-agent",
-          AsciiString.of("grpc-metadata-hasleader"),
-          "hasleader");
 
   private final MethodDescriptor<Message, Message> rpc; // as generated
   private final MethodDescriptor<RequestT, ResponseT> served; // with the server's marshallers
   private final JsonRequests requests;
-  private final ResponseWriter writer;
+  private final GatewayResponse response;
+  private final MemoryAccount memory;
+  private final Executor loop;
   private final AtomicLong unsentBytes = new AtomicLong();
   private volatile boolean cancelled;
   private Listener<RequestT> listener = new Listener<>() {};
-  private ByteString unaryResponse = ByteString.EMPTY;
   private boolean halfClosed;
-  private boolean streaming;
   private boolean ended;
 
   private GatewayCall(
       MethodDescriptor<Message, Message> rpc,
       MethodDescriptor<RequestT, ResponseT> served,
-      ByteString body,
+      IncomingRequest request,
       ResponseWriter writer) {
     this.rpc = rpc;
     this.served = served;
-    this.requests = new JsonRequests(rpc, body);
-    this.writer = writer;
+    this.memory = request.memory();
+    this.requests = new JsonRequests(rpc, request);
+    this.response = new GatewayResponse(writer, rpc.getType().serverSendsOneMessage());
+    this.loop = writer.loop();
   }
 
   /** Calls {@code method}, which implements {@code rpc}. Must be called on the event loop. */
@@ -64,20 +51,10 @@ final class GatewayCall<RequestT, ResponseT> extends ServerCall<RequestT, Respon
       ServerMethodDefinition<RequestT, ResponseT> method,
       IncomingRequest request,
       ResponseWriter writer) {
-    var call = new GatewayCall<>(rpc, method.getMethodDescriptor(), request.body(), writer);
+    var call = new GatewayCall<>(rpc, method.getMethodDescriptor(), request, writer);
     writer.onClose(call::cancel);
-    call.listener = method.getServerCallHandler().startCall(call, metadata(request));
+    call.listener = method.getServerCallHandler().startCall(call, GatewayMetadata.of(request));
     call.listener.onReady();
-  }
-
-  private static Metadata metadata(IncomingRequest request) {
-    var metadata = new Metadata();
-    METADATA.forEach(
-        (header, name) -> {
-          var key = Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
-          request.header(header).ifPresent(value -> metadata.put(key, value));
-        });
-    return metadata;
   }
 
   @Override
@@ -97,9 +74,13 @@ final class GatewayCall<RequestT, ResponseT> extends ServerCall<RequestT, Respon
         }
       }
     } catch (StatusException malformed) {
-      cancel();
-      respond(malformed.getStatus());
+      fail(malformed.getStatus());
     }
+  }
+
+  private void fail(Status status) {
+    cancel();
+    response.end(status);
   }
 
   /** Does nothing: the HTTP status depends on what follows. */
@@ -108,32 +89,23 @@ final class GatewayCall<RequestT, ResponseT> extends ServerCall<RequestT, Respon
 
   @Override
   public void sendMessage(ResponseT message) {
-    var json = JsonResponses.print(rpc.parseResponse(served.streamResponse(message)));
-    if (isUnary()) {
-      onLoop(() -> unaryResponse = json);
+    var parsed = rpc.parseResponse(served.streamResponse(message));
+    long footprint = ResponseFootprint.of(parsed);
+    if (memory.takeForResponse(footprint)) {
+      unsentBytes.addAndGet(footprint);
+      onLoop(() -> response.add(parsed, () -> sent(footprint)));
     } else {
-      var line = RESULT_START.concat(json).concat(RESULT_END);
-      unsentBytes.addAndGet(line.size());
-      onLoop(() -> writeLine(line));
+      boolean isUnary = rpc.getType().serverSendsOneMessage();
+      onLoop(
+          () ->
+              fail(isUnary ? MemoryBudget.NO_ROOM_FOR_RESPONSE : MemoryBudget.NO_ROOM_FOR_STREAM));
     }
   }
 
-  private void writeLine(ByteString line) {
-    beginStream(HttpResponseStatus.OK);
-    int bytes = line.size();
-    writer.write(line).addListener(written -> onLoop(() -> sent(bytes)));
-  }
-
-  private void beginStream(HttpResponseStatus status) {
-    if (!streaming) {
-      streaming = true;
-      writer.begin(status, HttpReply.JSON);
-    }
-  }
-
-  private void sent(int bytes) {
-    unsentBytes.addAndGet(-bytes);
-    if (isReady()) {
+  private void sent(long footprint) {
+    memory.releaseResponse(footprint);
+    unsentBytes.addAndGet(-footprint);
+    if (!ended && isReady()) {
       listener.onReady();
     }
   }
@@ -148,20 +120,9 @@ final class GatewayCall<RequestT, ResponseT> extends ServerCall<RequestT, Respon
     onLoop(
         () -> {
           ended = true;
-          respond(status);
+          response.end(status);
           listener.onComplete();
         });
-  }
-
-  private void respond(Status status) {
-    if (!isUnary()) {
-      beginStream(GatewayErrors.httpStatus(status));
-      writer.end(status.isOk() ? ByteString.EMPTY : GatewayErrors.streamLine(status));
-    } else if (status.isOk()) {
-      writer.send(new HttpReply(HttpResponseStatus.OK, HttpReply.JSON, unaryResponse));
-    } else {
-      writer.send(GatewayErrors.reply(status));
-    }
   }
 
   private void cancel() {
@@ -182,14 +143,10 @@ final class GatewayCall<RequestT, ResponseT> extends ServerCall<RequestT, Respon
     return served;
   }
 
-  private boolean isUnary() {
-    return rpc.getType().serverSendsOneMessage();
-  }
-
   /** Queues a task, which is dropped if the call has ended by then. */
   private void onLoop(Runnable task) {
     if (!cancelled) { // the loop of a cancelled call may be shut down
-      writer.loop().execute(() -> runUnlessEnded(task));
+      loop.execute(() -> runUnlessEnded(task));
     }
   }
 

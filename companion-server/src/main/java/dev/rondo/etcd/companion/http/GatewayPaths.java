@@ -3,6 +3,8 @@ package dev.rondo.etcd.companion.http;
 import static java.util.Map.entry;
 
 import com.google.protobuf.Message;
+import dev.rondo.etcd.companion.wire.ElectionGrpc;
+import dev.rondo.etcd.companion.wire.LockGrpc;
 import dev.rondo.etcd.wire.AuthGrpc;
 import dev.rondo.etcd.wire.ClusterGrpc;
 import dev.rondo.etcd.wire.KVGrpc;
@@ -63,7 +65,14 @@ final class GatewayPaths {
           entry("auth/role/list", AuthGrpc.getRoleListMethod()),
           entry("auth/role/delete", AuthGrpc.getRoleDeleteMethod()),
           entry("auth/role/grant", AuthGrpc.getRoleGrantPermissionMethod()),
-          entry("auth/role/revoke", AuthGrpc.getRoleRevokePermissionMethod()));
+          entry("auth/role/revoke", AuthGrpc.getRoleRevokePermissionMethod()),
+          entry("lock/lock", LockGrpc.getLockMethod()),
+          entry("lock/unlock", LockGrpc.getUnlockMethod()),
+          entry("election/campaign", ElectionGrpc.getCampaignMethod()),
+          entry("election/proclaim", ElectionGrpc.getProclaimMethod()),
+          entry("election/leader", ElectionGrpc.getLeaderMethod()),
+          entry("election/observe", ElectionGrpc.getObserveMethod()),
+          entry("election/resign", ElectionGrpc.getResignMethod()));
 
   private GatewayPaths() {}
 

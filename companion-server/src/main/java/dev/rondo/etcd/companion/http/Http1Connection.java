@@ -25,12 +25,10 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.ReferenceCountUtil;
-import io.netty.util.concurrent.Future;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +43,6 @@ final class Http1Connection extends ChannelDuplexHandler implements ResponseWrit
   private static final Logger log = LoggerFactory.getLogger(Http1Connection.class);
   private static final int MAX_HEAD_BYTES = 16 * 1024;
   private static final int CHUNK_BYTES = 64 * 1024;
-  private static final int TIMEOUT_SECONDS = 10;
 
   private enum Http1Phase {
     READING,
@@ -57,7 +54,7 @@ final class Http1Connection extends ChannelDuplexHandler implements ResponseWrit
   private final RequestHandler handler;
   private final Queue<HttpObject> unread = new ArrayDeque<>();
   private Http1Phase phase = Http1Phase.READING;
-  private @Nullable IncomingRequest request;
+  private @Nullable IncomingRequest request; // from its head to the end of its response
   private boolean isHttp11 = true;
   private boolean keepAlive;
   private Runnable onClose = () -> {};
@@ -66,7 +63,7 @@ final class Http1Connection extends ChannelDuplexHandler implements ResponseWrit
   private ChannelHandlerContext context;
 
   @SuppressWarnings("NullAway.Init") // likewise
-  private Future<?> timeout;
+  private RequestTimeout timeout;
 
   private Http1Connection(RequestHandler handler) {
     this.handler = handler;
@@ -81,11 +78,8 @@ final class Http1Connection extends ChannelDuplexHandler implements ResponseWrit
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     this.context = context;
-    timeout = afterTimeout(this::refuseIncomplete);
-  }
-
-  private Future<?> afterTimeout(Runnable task) {
-    return context.executor().schedule(task, TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    timeout = new RequestTimeout(context.channel());
+    timeout.start(() -> refuse(RequestTimeout.LATE_HEAD));
   }
 
   @Override
@@ -120,12 +114,15 @@ final class Http1Connection extends ChannelDuplexHandler implements ResponseWrit
   }
 
   private void readHead(HttpRequest head) {
-    timeout.cancel(false);
+    timeout.start(() -> refuse(RequestTimeout.LATE_BODY));
     isHttp11 = head.protocolVersion().equals(HttpVersion.HTTP_1_1);
     keepAlive = isHttp11 && HttpUtil.isKeepAlive(head);
-    request = new IncomingRequest(head.method().name(), head.uri(), head.headers()::get);
-    if (!IncomingRequest.fits(HttpUtil.getContentLength(head, 0L))) {
-      refuse(IncomingRequest.TOO_LARGE);
+    request =
+        new IncomingRequest(
+            head.method().name(), head.uri(), head.headers()::get, handler.limits());
+    var tooLarge = request.checkLength(HttpUtil.getContentLength(head, 0L));
+    if (tooLarge.isPresent()) {
+      refuse(tooLarge.get());
     } else if (HttpUtil.is100ContinueExpected(head)) {
       var unused =
           context.writeAndFlush(
@@ -134,10 +131,11 @@ final class Http1Connection extends ChannelDuplexHandler implements ResponseWrit
   }
 
   private void readBody(IncomingRequest incoming, HttpContent part) {
-    if (!incoming.append(part.content())) {
-      refuse(IncomingRequest.TOO_LARGE);
+    var refusal = incoming.append(part.content());
+    if (refusal.isPresent()) {
+      refuse(refusal.get());
     } else if (part instanceof LastHttpContent) {
-      request = null;
+      timeout.stop();
       phase = Http1Phase.RESPONDING;
       handler.serve(incoming, this);
     }
@@ -156,24 +154,23 @@ final class Http1Connection extends ChannelDuplexHandler implements ResponseWrit
     return HttpReply.text(HttpResponseStatus.BAD_REQUEST, "the request is not valid HTTP");
   }
 
-  private void refuseIncomplete() {
-    refuse(
-        HttpReply.text(
-            HttpResponseStatus.REQUEST_TIMEOUT,
-            "the request line and headers did not end within " + TIMEOUT_SECONDS + " s"));
-  }
-
   /**
    * Answers a request that is not read to its end. Closing immediately would reset the connection
    * of a client that still sends, before it has read the answer.
    */
   private void refuse(HttpReply reply) {
     phase = Http1Phase.DISCARDING;
-    request = null;
+    releaseRequest();
     keepAlive = false;
-    timeout.cancel(false);
-    timeout = afterTimeout(this::hangUp);
+    timeout.start(this::hangUp);
     send(reply);
+  }
+
+  private void releaseRequest() {
+    if (request != null) {
+      request.memory().close();
+      request = null;
+    }
   }
 
   @Override
@@ -205,6 +202,7 @@ final class Http1Connection extends ChannelDuplexHandler implements ResponseWrit
   }
 
   private void responded(boolean isWritten) {
+    releaseRequest();
     if (phase == Http1Phase.DISCARDING) {
       var unused = ((DuplexChannel) context.channel()).shutdownOutput();
     } else if (isWritten && keepAlive) {
@@ -245,7 +243,8 @@ final class Http1Connection extends ChannelDuplexHandler implements ResponseWrit
   public void channelInactive(ChannelHandlerContext context) {
     phase = Http1Phase.DISCARDING;
     readQueued();
-    timeout.cancel(false);
+    timeout.stop();
+    releaseRequest();
     onClose.run();
   }
 }

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.companion.http;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.etcd.companion.http.MemoryBudget.MemoryAccount;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -10,6 +11,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -28,6 +30,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Http2Streams extends Http2FrameListenerDecorator {
   private static final String GRPC = "application/grpc";
+
+  /** What a stream holds beside its headers and its body. A connection may have any number. */
+  private static final int STREAM_BYTES = 2 * 1024;
+
+  private static final int HEADER_BYTES = 128;
 
   private final Http2ConnectionHandler grpc;
   private final HttpApi api;
@@ -49,7 +56,7 @@ final class Http2Streams extends Http2FrameListenerDecorator {
               public void onStreamClosed(Http2Stream stream) {
                 var exchange = streams.exchanges.remove(stream.id());
                 if (exchange != null) {
-                  exchange.onClose.run();
+                  exchange.closed();
                 }
               }
             });
@@ -66,8 +73,12 @@ final class Http2Streams extends Http2FrameListenerDecorator {
       int padding,
       boolean isLast)
       throws Http2Exception {
-    if (isPlainHttp(headers)) {
-      exchanges.putIfAbsent(id, new Http2Exchange(context, id, headers));
+    if (isPlainHttp(headers) && !exchanges.containsKey(id)) {
+      var opened = new Http2Exchange(context, id, headers);
+      exchanges.put(id, opened);
+      if (!opened.admit(headers)) {
+        return;
+      }
     }
     var exchange = exchanges.get(id);
     if (exchange == null) {
@@ -101,6 +112,9 @@ final class Http2Streams extends Http2FrameListenerDecorator {
     private final ChannelHandlerContext context;
     private final int id;
     private final boolean wantsBody;
+    private final RequestTimeout timeout;
+    private final MemoryAccount streamMemory = MemoryBudget.OF_JVM.open();
+    private final MemoryAccount requestMemory;
     private @Nullable IncomingRequest request; // null once it is served or refused
     private Runnable onClose = () -> {};
 
@@ -109,7 +123,28 @@ final class Http2Streams extends Http2FrameListenerDecorator {
       this.context = context;
       this.id = id;
       this.wantsBody = !method.equals("HEAD");
-      this.request = new IncomingRequest(method, headers.path().toString(), headers::get);
+      this.timeout = new RequestTimeout(context.channel());
+      this.request =
+          new IncomingRequest(method, headers.path().toString(), headers::get, api.limits());
+      this.requestMemory = request.memory();
+    }
+
+    /**
+     * Resets the stream if there is no room for it: even a refusal would have to wait for the
+     * client.
+     */
+    boolean admit(Http2Headers headers) {
+      long bytes = STREAM_BYTES;
+      for (var header : headers) {
+        bytes += HEADER_BYTES + header.getKey().length() + header.getValue().length();
+      }
+      if (!streamMemory.takeForRequest(bytes)) {
+        request = null;
+        reset(Http2Error.REFUSED_STREAM);
+        return false;
+      }
+      timeout.start(() -> refuse(RequestTimeout.LATE_BODY));
+      return true;
     }
 
     void read(ByteBuf part, boolean isLast) {
@@ -117,13 +152,34 @@ final class Http2Streams extends Http2FrameListenerDecorator {
       if (incoming == null) {
         return;
       }
-      if (!incoming.append(part)) {
-        request = null;
-        send(IncomingRequest.TOO_LARGE);
+      var refusal = incoming.append(part);
+      if (refusal.isPresent()) {
+        refuse(refusal.get());
       } else if (isLast) {
         request = null;
+        timeout.stop();
         api.serve(incoming, this);
       }
+    }
+
+    /** Some clients drop the answer if the stream is reset while they send, so the reset waits. */
+    private void refuse(HttpReply reply) {
+      request = null;
+      requestMemory.close();
+      timeout.start(() -> reset(Http2Error.NO_ERROR));
+      send(reply);
+    }
+
+    private void reset(Http2Error error) {
+      var unused = grpc.resetStream(context, id, error.code(), context.newPromise());
+      context.channel().flush();
+    }
+
+    void closed() {
+      timeout.stop();
+      streamMemory.close();
+      requestMemory.close();
+      onClose.run();
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.rondo.etcd.companion.http;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.rondo.etcd.companion.engine.RequestLimits;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
@@ -18,6 +19,7 @@ public final class HttpApi implements RequestHandler {
   private final List<ServerServiceDefinition> services;
   private final Map<String, StatusPage> pages;
   private final AllowedOrigins origins;
+  private final RequestLimits limits;
 
   /**
    * Serves {@code services} through the JSON gateway, and {@code pages} by their paths. Refuses
@@ -37,6 +39,16 @@ public final class HttpApi implements RequestHandler {
       List<ServerServiceDefinition> services,
       Map<String, StatusPage> pages,
       Set<String> allowedOrigins) {
+    this(services, pages, allowedOrigins, RequestLimits.DEFAULT);
+  }
+
+  /** Like {@link #HttpApi(List, Map, Set)}, for a member whose limits may be above the default. */
+  public HttpApi(
+      List<ServerServiceDefinition> services,
+      Map<String, StatusPage> pages,
+      Set<String> allowedOrigins,
+      RequestLimits limits) {
+    this.limits = limits;
     this.services = List.copyOf(services);
     this.pages = Map.copyOf(pages);
     this.origins = new AllowedOrigins(allowedOrigins);
@@ -55,6 +67,11 @@ public final class HttpApi implements RequestHandler {
   /** Serves those streams of gRPC's connection that are not gRPC calls. */
   public void serveHttp2(Http2ConnectionHandler grpc) {
     Http2Streams.install(grpc, this);
+  }
+
+  @Override
+  public RequestLimits limits() {
+    return limits;
   }
 
   @Override

@@ -1,6 +1,8 @@
 package dev.rondo.etcd.companion.http;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.etcd.companion.engine.RequestLimits;
+import dev.rondo.etcd.companion.http.MemoryBudget.MemoryAccount;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -12,38 +14,60 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** An HTTP request, which collects its body up to a limit. */
+/** An HTTP request, which collects its body up to a limit and within the memory budget. */
 public final class IncomingRequest {
-  /** Enough for the largest request that a member accepts, in Base64. */
-  private static final int MAX_BODY_BYTES = 4 * 1024 * 1024;
-
-  static final HttpReply TOO_LARGE =
-      GatewayErrors.reply(
-          HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
-          Status.RESOURCE_EXHAUSTED.withDescription(
-              "the request body is larger than " + MAX_BODY_BYTES + " bytes"));
+  private static final HttpReply NO_ROOM = GatewayErrors.reply(MemoryBudget.NO_ROOM_FOR_REQUEST);
 
   private final String method;
   private final QueryStringDecoder target;
   private final Function<AsciiString, @Nullable CharSequence> headers;
+  private final RequestLimits limits;
+  private final MemoryAccount memory = MemoryBudget.OF_JVM.open();
   private ByteString body = ByteString.EMPTY;
 
   IncomingRequest(
-      String method, String target, Function<AsciiString, @Nullable CharSequence> headers) {
+      String method,
+      String target,
+      Function<AsciiString, @Nullable CharSequence> headers,
+      RequestLimits limits) {
+    this.limits = limits;
     this.method = method;
     this.target = new QueryStringDecoder(target);
     this.headers = headers;
   }
 
-  /** Returns whether a body of this length is within the limit. */
-  static boolean fits(long bytes) {
-    return bytes <= MAX_BODY_BYTES;
+  /** Returns the refusal of a body of this length, unless it is within the limit. */
+  Optional<HttpReply> checkLength(long bytes) {
+    // Enough for the largest message that the member accepts, in Base64.
+    int limit = 2 * Math.max(limits.messageBytes(), RequestLimits.DEFAULT.messageBytes());
+    if (bytes <= limit) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        GatewayErrors.reply(
+            HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
+            Status.RESOURCE_EXHAUSTED.withDescription(
+                "the request body is larger than " + limit + " bytes")));
   }
 
-  /** Adds a part of the body, and returns whether the body is still within the limit. */
-  boolean append(ByteBuf part) {
+  /** Adds a part of the body, or returns why the request is refused. */
+  Optional<HttpReply> append(ByteBuf part) {
+    var tooLarge = checkLength(body.size() + (long) part.readableBytes());
+    if (tooLarge.isPresent()) {
+      return tooLarge;
+    }
+    if (!memory.takeForRequest(part.readableBytes())) {
+      return Optional.of(NO_ROOM);
+    }
     body = body.concat(ByteString.copyFrom(part.nioBuffer()));
-    return fits(body.size());
+    return Optional.empty();
+  }
+
+  /**
+   * Returns what the request holds. Its connection closes that when it needs the request no more.
+   */
+  MemoryAccount memory() {
+    return memory;
   }
 
   public String method() {
@@ -66,6 +90,10 @@ public final class IncomingRequest {
 
   public Optional<String> header(AsciiString name) {
     return Optional.ofNullable(headers.apply(name)).map(CharSequence::toString);
+  }
+
+  RequestLimits limits() {
+    return limits;
   }
 
   ByteString body() {

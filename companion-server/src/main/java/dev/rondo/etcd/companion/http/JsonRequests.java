@@ -1,92 +1,98 @@
 package dev.rondo.etcd.companion.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.rondo.etcd.companion.error.EtcdError;
+import dev.rondo.etcd.companion.http.MemoryBudget.MemoryAccount;
+import dev.rondo.etcd.wire.TxnRequest;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
-import io.grpc.Status;
 import io.grpc.StatusException;
-import java.io.EOFException;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.util.Base64;
+import java.util.BitSet;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the messages of a request body, in protobuf's JSON mapping. As in etcd, unknown fields are
  * ignored, a stream is a sequence of objects, and the body of a unary call may be empty.
+ *
+ * <p>A message needs many times the memory of its JSON, so each value is charged to the budget
+ * before it is built.
  */
 final class JsonRequests {
-  /** Protobuf's own limit. */
-  private static final int MAX_DEPTH = 100;
+  /** A nested transaction takes two levels, and etcd accepts 127 of them around a put. */
+  private static final int MAX_DEPTH = 300;
+
+  /** Of one list, unless a transaction may have more operations. */
+  private static final int MAX_ELEMENTS = 16 * 1024;
+
+  private static final int VALUE_BYTES = 96;
+
+  /** A copy of the bytes, and up to two bytes for each character. */
+  private static final long DECODING_FACTOR = 3;
 
   private final Message prototype;
   private final boolean isUnary;
-  private final JsonReader json;
+  private final JsonScanner json;
+  private final MemoryAccount memory;
+  private final int maxElements;
   private boolean started;
 
-  JsonRequests(MethodDescriptor<Message, Message> rpc, ByteString body) {
+  JsonRequests(MethodDescriptor<Message, Message> rpc, IncomingRequest request) {
     var marshaller = (PrototypeMarshaller<Message>) rpc.getRequestMarshaller();
     this.prototype = requireNonNull(marshaller.getMessagePrototype());
     this.isUnary = rpc.getType().clientSendsOneMessage();
-    this.json = new JsonReader(new InputStreamReader(body.newInput(), UTF_8));
+    this.json = new JsonScanner(request.body());
+    this.memory = request.memory();
+    this.maxElements = Math.max(MAX_ELEMENTS, request.limits().txnOps());
   }
 
   /**
    * Returns the next message, or nothing at the end.
    *
-   * @throws StatusException if it is malformed; the description quotes nothing of the body
+   * @throws StatusException if it is malformed or too large; the description quotes nothing of the
+   *     body
    */
   Optional<Message> next() throws StatusException {
     if (isUnary && started) {
       return Optional.empty();
     }
     started = true;
-    try {
-      if (isAtEnd()) {
-        return isUnary ? Optional.of(prototype) : Optional.empty();
-      }
-      return Optional.of(message(prototype.newBuilderForType(), 0));
-    } catch (IOException | IllegalStateException | NumberFormatException e) {
-      throw invalid("the request body is not a valid JSON object");
+    if (json.peek() == JsonScanner.END) {
+      return isUnary ? Optional.of(prototype) : Optional.empty();
+    }
+    charge(VALUE_BYTES);
+    return Optional.of(message(prototype.newBuilderForType(), 0));
+  }
+
+  private void charge(long bytes) throws StatusException {
+    if (!memory.takeForRequest(bytes)) {
+      throw (isUnary ? MemoryBudget.NO_ROOM_FOR_REQUEST : MemoryBudget.NO_ROOM_FOR_STREAM)
+          .asException();
     }
   }
 
-  /** Only a lenient reader looks beyond the first object. */
-  @SuppressWarnings("deprecation") // applications may bring a Gson without setStrictness
-  private boolean isAtEnd() throws IOException {
-    json.setLenient(true);
-    try {
-      return json.peek() == JsonToken.END_DOCUMENT;
-    } catch (EOFException blank) {
-      return true;
-    } finally {
-      json.setLenient(false);
-    }
-  }
-
-  private Message message(Message.Builder builder, int depth) throws IOException, StatusException {
+  private Message message(Message.Builder builder, int depth) throws StatusException {
     if (depth > MAX_DEPTH) {
-      throw invalid("the request has more than " + MAX_DEPTH + " levels");
+      throw JsonScanner.tooDeep(MAX_DEPTH);
     }
-    json.beginObject();
-    while (json.hasNext()) {
-      var field = find(builder, json.nextName());
-      if (field == null || json.peek() == JsonToken.NULL) {
+    json.expect('{');
+    var seen = new BitSet();
+    for (boolean more = !json.skip('}'); more; more = json.hasMore('}')) {
+      var field = find(builder, json.name());
+      if (field == null) {
         json.skipValue();
+      } else if (seen.get(field.getIndex())) {
+        throw JsonScanner.invalid("the field " + field.getName() + " is given twice");
       } else {
+        seen.set(field.getIndex());
         readField(builder, field, depth);
       }
     }
-    json.endObject();
     return builder.build();
   }
 
@@ -100,54 +106,103 @@ final class JsonRequests {
   }
 
   private void readField(Message.Builder builder, FieldDescriptor field, int depth)
-      throws IOException, StatusException {
-    try {
-      if (field.isRepeated()) {
-        json.beginArray();
-        while (json.hasNext()) {
-          builder.addRepeatedField(field, value(builder, field, depth));
-        }
-        json.endArray();
-      } else {
-        builder.setField(field, value(builder, field, depth));
-      }
-    } catch (IllegalArgumentException | IllegalStateException wrongType) {
+      throws StatusException {
+    if (json.peek() == 'n') {
+      json.skipValue(); // null
+    } else if (field.isRepeated()) {
+      readList(builder, field, depth);
+    } else {
+      checkOneof(builder, field);
+      builder.setField(field, value(builder, field, depth));
+    }
+  }
+
+  private static void checkOneof(Message.Builder builder, FieldDescriptor field)
+      throws StatusException {
+    var oneof = field.getContainingOneof();
+    if (oneof != null && builder.hasOneof(oneof)) {
+      var other = builder.getOneofFieldDescriptor(oneof).getName();
+      throw JsonScanner.invalid(
+          "the fields " + other + " and " + field.getName() + " exclude each other");
+    }
+  }
+
+  private void readList(Message.Builder builder, FieldDescriptor field, int depth)
+      throws StatusException {
+    if (!json.skip('[')) {
       throw mismatch(field);
+    }
+    int count = 0;
+    for (boolean more = !json.skip(']'); more; more = json.hasMore(']')) {
+      if (++count > maxElements) {
+        throw builder instanceof TxnRequest.Builder
+            ? EtcdError.TOO_MANY_OPS.status().asException()
+            : JsonScanner.invalid(
+                "the field " + field.getName() + " has more than " + maxElements + " elements");
+      }
+      builder.addRepeatedField(field, value(builder, field, depth));
     }
   }
 
   private Object value(Message.Builder builder, FieldDescriptor field, int depth)
-      throws IOException, StatusException {
+      throws StatusException {
+    charge(VALUE_BYTES);
+    if (field.getType() == FieldDescriptor.Type.MESSAGE && json.peek() == '{') {
+      return message(builder.newBuilderForField(field), depth + 1);
+    }
+    if (json.peek() == '{' || json.peek() == '[') {
+      throw mismatch(field);
+    }
+    try {
+      return json.peek() == '"' ? fromString(field, json.string()) : fromWord(field, json.word());
+    } catch (IllegalArgumentException wrongValue) {
+      throw mismatch(field);
+    }
+  }
+
+  private Object fromString(FieldDescriptor field, ByteString string) throws StatusException {
     return switch (field.getType()) {
-      case MESSAGE -> message(builder.newBuilderForField(field), depth + 1);
-      case BYTES -> fromBase64(string(field));
-      case STRING -> string(field);
-      case BOOL -> json.nextBoolean();
-      case INT64 -> Long.parseLong(json.nextString());
-      case UINT64 -> Long.parseUnsignedLong(json.nextString());
-      case ENUM -> constant(field);
-      default -> throw mismatch(field); // etcd's requests have no other types
+      case BYTES -> {
+        charge(string.size());
+        yield JsonScalars.bytes(string);
+      }
+      case STRING -> {
+        charge(DECODING_FACTOR * string.size());
+        yield string.toStringUtf8();
+      }
+      case INT64, UINT64 -> fromWord(field, word(field, string));
+      case ENUM -> known(field, field.getEnumType().findValueByName(word(field, string)));
+      default -> throw mismatch(field);
     };
   }
 
-  /** Accepts both alphabets, and the line breaks that the command {@code base64} writes. */
-  private static ByteString fromBase64(String text) {
-    var standard = text.replace('-', '+').replace('_', '/').replace("\n", "").replace("\r", "");
-    return ByteString.copyFrom(Base64.getDecoder().decode(standard));
-  }
-
-  private String string(FieldDescriptor field) throws IOException, StatusException {
-    if (json.peek() != JsonToken.STRING) {
+  private static String word(FieldDescriptor field, ByteString string) throws StatusException {
+    if (string.size() > JsonScanner.MAX_WORD_BYTES) {
       throw mismatch(field);
     }
-    return json.nextString();
+    return string.toStringUtf8();
   }
 
-  private EnumValueDescriptor constant(FieldDescriptor field) throws IOException, StatusException {
-    var constant =
-        json.peek() == JsonToken.NUMBER
-            ? field.getEnumType().findValueByNumber(json.nextInt())
-            : field.getEnumType().findValueByName(json.nextString());
+  private static Object fromWord(FieldDescriptor field, String word) throws StatusException {
+    return switch (field.getType()) {
+      case INT64 -> Long.parseLong(JsonScalars.integer(word));
+      case UINT64 -> Long.parseUnsignedLong(JsonScalars.integer(word));
+      case ENUM ->
+          known(
+              field,
+              field.getEnumType().findValueByNumber(Integer.parseInt(JsonScalars.integer(word))));
+      case BOOL ->
+          switch (word) {
+            case "true" -> true;
+            case "false" -> false;
+            default -> throw mismatch(field);
+          };
+      default -> throw mismatch(field); // etcd's requests have no other numbers
+    };
+  }
+
+  private static EnumValueDescriptor known(
+      FieldDescriptor field, @Nullable EnumValueDescriptor constant) throws StatusException {
     if (constant == null) {
       throw mismatch(field);
     }
@@ -165,10 +220,6 @@ final class JsonRequests {
           default -> "an integer of 64 bits";
         };
     var array = field.isRepeated() ? "an array, each element " : "";
-    return invalid("the field " + field.getName() + " must be " + array + expected);
-  }
-
-  private static StatusException invalid(String description) {
-    return Status.INVALID_ARGUMENT.withDescription(description).asException();
+    return JsonScanner.invalid("the field " + field.getName() + " must be " + array + expected);
   }
 }

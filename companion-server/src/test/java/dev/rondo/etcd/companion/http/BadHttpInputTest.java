@@ -54,6 +54,9 @@ class BadHttpInputTest {
       kv/put   | {'lease':'secret'}      | the field lease must be an integer of 64 bits
       kv/put   | {'prev_kv':'secret'}    | the field prev_kv must be true or false
       kv/range | {'sort_order':'secret'} | must be one of [NONE, ASCEND, DESCEND]
+      kv/put   | {'key':'','key':''}     | the field key is given twice
+      kv/txn   | {'compare':[{'version':1,'lease':1}]} | the fields version and lease exclude each other
+      watch    | /* secret */ {}         | the request body is not a valid JSON object
       kv/txn   | {'success':{}}          | must be an array, each element an object
       """)
   void saysWhatIsWrongWithJsonWithoutQuotingIt(String path, String body, String message) {
@@ -67,7 +70,14 @@ class BadHttpInputTest {
   void refusesEndlessNesting() {
     var response = client.post("/v3/kv/txn", "{'success':[{'request_txn':".repeat(50_000));
 
-    assertThat(response.body()).contains("the request has more than 100 levels");
+    assertThat(response.body()).contains("the request has more than 300 levels");
+  }
+
+  @Test
+  void refusesANumberThatFillsTheBody() {
+    var response = client.post("/v3/lease/grant", "{'TTL':" + "7".repeat(4_000_000) + "}");
+
+    assertThat(response.body()).contains("a number of more than 1024 characters");
   }
 
   @Test

@@ -115,6 +115,10 @@ class HttpFaultsTest {
     assertThat(client.get("/health").statusCode()).isEqualTo(503);
     assertThat(client.get("/health").body()).contains("RAFT NO LEADER");
     assertThat(client.get("/health?serializable=true").statusCode()).isEqualTo(200);
+    assertThat(client.get("/readyz").statusCode()).isEqualTo(503);
+    assertThat(client.get("/readyz").body())
+        .contains("[-]linearizable_read failed: etcdserver: no leader");
+    assertThat(client.get("/livez").statusCode()).isEqualTo(200);
     assertThat(client.get("/metrics").body()).contains("\netcd_server_has_leader 0\n");
     member.heal();
   }
