@@ -11,9 +11,23 @@ package dev.rondo.etcd.companion.activity;
  *     still waits, when it was listed
  * @param status the name of a gRPC status code, or {@code WAITING}. It is {@code CANCELLED} if the
  *     client gave up or its deadline passed, and {@code UNAVAILABLE} if the member went down.
+ * @param reason why the call failed, such as {@code etcdserver: no leader}; empty if it has not
+ *     failed. It has at most 200 characters, and no key or value.
  */
 public record RecordedCall(
-    String member, String client, String method, long startNanos, long endNanos, String status) {
+    String member,
+    String client,
+    String method,
+    long startNanos,
+    long endNanos,
+    String status,
+    String reason) {
+
+  /** Describes a call without a reason. */
+  public RecordedCall(
+      String member, String client, String method, long startNanos, long endNanos, String status) {
+    this(member, client, method, startNanos, endNanos, status, "");
+  }
 
   /** Returns whether the call has ended with the status {@code OK}. */
   public boolean isOk() {

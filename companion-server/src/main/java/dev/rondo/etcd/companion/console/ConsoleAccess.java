@@ -18,6 +18,10 @@ final class ConsoleAccess {
   private static final Pattern BEARER = Pattern.compile("(?i)Bearer +(\\S+)");
   private static final AsciiString FETCH_SITE = AsciiString.of("sec-fetch-site");
 
+  private static final String WHERE =
+      "the right one is in the line \"console\" that the companion printed at its start, unless"
+          + " you chose it with --console-token or console(port, token)";
+
   private final byte[] token;
 
   ConsoleAccess(String token) {
@@ -47,10 +51,11 @@ final class ConsoleAccess {
     var given = BEARER.matcher(request.header(HttpHeaderNames.AUTHORIZATION).orElse(""));
     if (!given.matches()) {
       throw new ConsoleRefusal(
-          HttpResponseStatus.UNAUTHORIZED, "send the token as Authorization: Bearer TOKEN");
+          HttpResponseStatus.UNAUTHORIZED,
+          "send the token as Authorization: Bearer TOKEN; " + WHERE);
     }
     if (!MessageDigest.isEqual(given.group(1).getBytes(UTF_8), token)) {
-      throw new ConsoleRefusal(HttpResponseStatus.UNAUTHORIZED, "the token is wrong");
+      throw new ConsoleRefusal(HttpResponseStatus.UNAUTHORIZED, "the token is wrong; " + WHERE);
     }
   }
 

@@ -11,17 +11,32 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Hands the calls of all members to the open recordings. This class is thread-safe. */
 public final class CallRecorder {
+  private static final String DOWN_REASON = "the member went down";
+
+  static final Status GIVEN_UP =
+      Status.CANCELLED.withDescription("the client gave up, or its deadline passed");
+  static final Status MEMBER_DOWN = Status.UNAVAILABLE.withDescription(DOWN_REASON);
+
   private static final int CAPACITY = 100_000;
+  private static final int MAX_REASON_LENGTH = 200;
   private static final String WAITING = "WAITING";
 
   private record BegunCall(String member, String client, String method, long nanos) {
-    RecordedCall until(long end, String status) {
-      return new RecordedCall(member, client, method, nanos, end, status);
+    RecordedCall ended(long end, Status status) {
+      var reason = Objects.requireNonNullElse(status.getDescription(), "");
+      var shortened = reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH));
+      return new RecordedCall(
+          member, client, method, nanos, end, status.getCode().name(), shortened);
+    }
+
+    RecordedCall waiting(long now) {
+      return new RecordedCall(member, client, method, nanos, now, WAITING);
     }
   }
 
@@ -49,18 +64,18 @@ public final class CallRecorder {
   }
 
   /** Does nothing unless the call has begun and has not ended. */
-  synchronized void end(Object call, Status.Code status) {
+  synchronized void end(Object call, Status status) {
     var begun = waiting.remove(call);
     if (begun != null) {
-      publish(begun.until(catchUp(), status.name()));
+      publish(begun.ended(catchUp(), status));
     }
   }
 
   /** As {@link #end}, but at a slow member the call ends only when its response leaves. */
-  synchronized void answer(Object call, Status.Code status) {
+  synchronized void answer(Object call, Status status) {
     var begun = waiting.remove(call);
     if (begun != null) {
-      var answered = begun.until(catchUp(), status.name());
+      var answered = begun.ended(catchUp(), status);
       if (!heldAt(begun.member()).hold(answered)) {
         publish(answered);
       }
@@ -84,7 +99,7 @@ public final class CallRecorder {
   /** Ends the calls whose responses are lost, because their member went down. */
   synchronized void loseResponses(String member) {
     var held = heldAt(member);
-    held.list(catchUp(), Status.Code.UNAVAILABLE.name()).forEach(this::publish);
+    held.list(catchUp(), MEMBER_DOWN.getCode().name(), DOWN_REASON).forEach(this::publish);
     held.clear();
   }
 
@@ -135,8 +150,8 @@ public final class CallRecorder {
       synchronized (CallRecorder.this) {
         long now = catchUp();
         var calls = new ArrayList<RecordedCall>();
-        waiting.values().forEach(call -> calls.add(call.until(now, WAITING)));
-        heldByMember.values().forEach(held -> calls.addAll(held.list(now, WAITING)));
+        waiting.values().forEach(call -> calls.add(call.waiting(now)));
+        heldByMember.values().forEach(held -> calls.addAll(held.list(now, WAITING, "")));
         calls.sort(Comparator.comparingLong(call -> call.startNanos() - now));
         return List.copyOf(calls);
       }

@@ -40,13 +40,13 @@ final class DelayedResponses {
     while (!paused && !held.isEmpty() && now - held.element().endNanos() >= delayNanos) {
       var call = held.remove();
       long due = call.endNanos() + delayNanos;
-      sent.add(until(call, due - lastChange > 0 ? due : lastChange, call.status()));
+      sent.add(until(call, due - lastChange > 0 ? due : lastChange, call.status(), call.reason()));
     }
   }
 
   /** Returns the held calls, as if they ended now with this status. */
-  List<RecordedCall> list(long now, String status) {
-    return held.stream().map(call -> until(call, now, status)).toList();
+  List<RecordedCall> list(long now, String status, String reason) {
+    return held.stream().map(call -> until(call, now, status, reason)).toList();
   }
 
   /** Forgets the held calls and the pause, but not the delay. */
@@ -55,8 +55,8 @@ final class DelayedResponses {
     paused = false;
   }
 
-  private static RecordedCall until(RecordedCall call, long end, String status) {
+  private static RecordedCall until(RecordedCall call, long end, String status, String reason) {
     return new RecordedCall(
-        call.member(), call.client(), call.method(), call.startNanos(), end, status);
+        call.member(), call.client(), call.method(), call.startNanos(), end, status, reason);
   }
 }

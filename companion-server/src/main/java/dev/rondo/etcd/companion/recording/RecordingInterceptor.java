@@ -33,7 +33,7 @@ public final class RecordingInterceptor implements ServerInterceptor {
   private final String member;
   private final CallGate gate = new CallGate();
   private final Map<String, Integer> streams = new ConcurrentHashMap<>();
-  private volatile Status.Code unanswered = Status.Code.CANCELLED;
+  private volatile Status unanswered = CallRecorder.GIVEN_UP;
 
   /** Creates the interceptor of the member with this name. */
   public RecordingInterceptor(CallRecorder recorder, String member) {
@@ -106,7 +106,7 @@ public final class RecordingInterceptor implements ServerInterceptor {
 
   /** Records calls that end without a response from now on as ended by the member. */
   public void expectDisconnect() {
-    unanswered = Status.Code.UNAVAILABLE;
+    unanswered = CallRecorder.MEMBER_DOWN;
   }
 
   /** Runs {@code disconnect}, which ends all calls. Those that are held never reach a service. */
@@ -139,7 +139,7 @@ public final class RecordingInterceptor implements ServerInterceptor {
     public void close(Status status, Metadata trailers) {
       gate.pass(
           () -> {
-            recorder.answer(this, status.getCode());
+            recorder.answer(this, status);
             super.close(status, trailers);
           });
     }

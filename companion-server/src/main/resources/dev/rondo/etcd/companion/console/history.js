@@ -2,6 +2,7 @@
 'use strict';
 
 const KEPT_EVENTS = 100;
+const LISTED_FAILURES = 50;
 const RATE_MILLIS = 2000;
 
 /** The band of a lane that an event begins, and those that it ends. */
@@ -57,6 +58,27 @@ class ClusterHistory {
     return (kind === 'waiting' ? [this.latest] : this.frames)
       .filter(frame => lane < frame.lanes.length)
       .flatMap(frame => frame.lanes[lane][kind].map(([age, micros]) => [frame.time - age, micros / 1000]));
+  }
+
+  /** Returns the failed calls of a lane that are in the window. */
+  failures(lane) {
+    const {members, time, window} = this.latest;
+    return this.frames
+      .filter(frame => lane < frame.lanes.length)
+      .flatMap(frame => frame.lanes[lane].failed.map(([age, micros, method, status, reason, client]) =>
+        ({member: members[lane].name, end: frame.time - age, millis: micros / 1000, method, status, reason, client})))
+      .filter(failure => failure.end >= time - window);
+  }
+
+  /** Returns the latest failure of each kind at each member, newest first. */
+  latestFailures() {
+    const kinds = new Map();
+    const all = this.latest.members.flatMap((_, lane) => this.failures(lane));
+    for (const failure of all.sort((a, b) => b.end - a.end)) {
+      const kind = [failure.member, failure.method, failure.status, failure.reason].join('\n');
+      kinds.set(kind, kinds.get(kind) || failure);
+    }
+    return [...kinds.values()].slice(0, LISTED_FAILURES);
   }
 
   /** Returns each client's recent rate, its failures in the window, and what it has open now. */

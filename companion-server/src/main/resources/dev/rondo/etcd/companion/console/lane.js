@@ -7,6 +7,7 @@ const SLOWEST_MILLIS = 20000;
 const GRID_LINES = [[1, '1 ms'], [10, '10 ms'], [100, '100 ms'], [1000, '1 s'], [10000, '10 s']];
 const SLOW_MILLIS = 500;
 const MAX_ROUND_DOTS = 1200;
+const POINTER_REACH = 14;
 const FRAME_DASHES = {isolated: [8, 4], delayed: [2, 3], slow: [12, 3, 2, 3]};
 
 /** One drawing of a member's lane: time to the right, the duration of calls upwards on a log scale. */
@@ -50,6 +51,12 @@ class LaneChart {
     return this.height - 3 - (this.height - 9) * Math.min(Math.max(share, 0), 1);
   }
 
+  /** Returns the call whose mark is nearest to a point of the canvas, if one is within reach. */
+  nearest(calls, x, y) {
+    const distance = ({end, millis}) => Math.hypot(MARGIN.left + this.x(end) - x, this.y(millis) - y);
+    return calls.filter(call => distance(call) <= POINTER_REACH).sort((a, b) => distance(a) - distance(b))[0];
+  }
+
   use(colour) {
     this.pen.fillStyle = this.pen.strokeStyle = this.style.getPropertyValue(`--${colour}`);
   }
@@ -80,7 +87,7 @@ class LaneChart {
     }
     if (pen.measureText(kind).width + 8 < width) {
       this.use('text');
-      pen.fillText(kind, left + 5, {leads: 28, isolated: 49, delayed: 71, slow: 93}[kind] || height - 6);
+      pen.fillText(kind, left + 5, {leads: 24, isolated: 42, delayed: 59, slow: 76}[kind] || height - 6);
     }
     pen.restore();
   }

@@ -24,16 +24,20 @@ class FrameSizeTest {
           new RecordedCall("m0", "client " + i, "Put", end - (1 + i % 100) * 1_000_000, end, "OK"));
     }
     calls.add(new RecordedCall("m0", "", "Put", 0, SECOND, "OK"));
-    calls.add(new RecordedCall("m0", "", "Put", SECOND - 1_000_000, SECOND, "UNAVAILABLE"));
+    calls.add(new RecordedCall("m0", "", "Put", SECOND - 1_000_000, SECOND, "UNAVAILABLE", "down"));
+    calls.add(new RecordedCall("m0", "", "Txn", SECOND - 1_000_000, SECOND, "NOT_FOUND"));
 
     var lanes = new LaneMarks(SECOND, Frames.WINDOW).toJson(MEMBERS, calls, List.of());
     var clients = ClientCounts.toJson(MEMBERS, calls, List.of());
 
     assertThat(lanes.toString())
         .hasSizeLessThan(3000)
-        .contains("[0,1000000]", "\"failed\":[[0,1000]]");
+        .contains(
+            "[0,1000000]",
+            "[0,1000,\"Put\",\"UNAVAILABLE\",\"down\",\"\"]",
+            "[0,1000,\"Txn\",\"NOT_FOUND\"");
     assertThat(clients.toString())
         .hasSizeLessThan(2000)
-        .contains("\"(others)\",\"calls\":99982,\"failed\":1");
+        .contains("\"(others)\",\"calls\":99983,\"failed\":2");
   }
 }

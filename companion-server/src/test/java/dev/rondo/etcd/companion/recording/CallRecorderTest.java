@@ -12,7 +12,7 @@ class CallRecorderTest {
     try (var recording = recorder.open()) {
       for (int i = 0; i < 150_000; i++) {
         recorder.begin(i, "m0", "client " + i, "Put");
-        recorder.end(i, Status.Code.OK);
+        recorder.end(i, Status.OK);
       }
 
       var calls = recording.takeEnded();

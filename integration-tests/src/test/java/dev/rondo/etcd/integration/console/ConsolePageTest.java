@@ -42,11 +42,29 @@ class ConsolePageTest {
   private static final Path PICTURES = Path.of("target", "console-pictures");
   private static final String TOKEN = "test-token";
   private static final String MARKUP = "</script><script>hacked=1</script><img src=x>{{script}}";
-  private static final String BLUE = "0,114,178";
-  private static final String LIGHT_BLUE = "86,180,233";
-  private static final String RED = "196,61,0";
+  private static final String BLUE = "0, 114, 178";
+  private static final String LIGHT_BLUE = "86, 180, 233";
+  private static final String RED = "196, 61, 0";
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  private static final String LARGEST_TEXT =
+      """
+      [...document.querySelectorAll('body *')]
+        .filter(node => node.offsetWidth > 0 && node.children.length === 0)
+        .map(node => [parseFloat(getComputedStyle(node).fontSize), node.textContent])
+        .sort(([a], [b]) => b - a)[0][1]
+      """;
+
+  /** Moves the pointer to the first red pixel of the first lane. */
+  private static final String POINT_AT_RED =
+      """
+      (canvas => {
+        const {data, width} = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height);
+        const red = data.findIndex((part, i) => i % 4 === 0 && part > 180 && data[i + 1] < 100) / 4;
+        const {left, top} = canvas.getBoundingClientRect();
+        return canvas.dispatchEvent(new PointerEvent('pointermove', {clientX: left + red % width, clientY: top + red / width}));
+      })(document.querySelector('canvas'))""";
 
   private static Chromium browser;
 
@@ -55,7 +73,7 @@ class ConsolePageTest {
     if (browser == null) { // here, so that each test is reported as skipped
       browser = Chromium.start();
     }
-    browser.screen(1100, 900, "light");
+    browser.screen(1366, 650, "light"); // what a browser leaves of 1366 x 768
   }
 
   @AfterEach
@@ -129,7 +147,10 @@ class ConsolePageTest {
       checkMarkupIsText();
 
       click(0, "kill");
-      awaitText("Refused: the token is wrong.");
+      awaitText("Refused: the token is wrong; the right one is in the line \"console\"");
+      awaitText("--console-token");
+      awaitText("after #token= in the address");
+      assertThat(browser.evaluate(inView("#notice"))).isEqualTo("true");
       assertThat(cluster.member(0).isRunning()).isTrue();
 
       browser.evaluate("location.hash = 'token=" + TOKEN + "'");
@@ -156,6 +177,106 @@ class ConsolePageTest {
       browser.await("known.bands.some(band => band.kind === 'slow' && band.end < Infinity)");
       browser.await("!document.body.innerText.includes('slow by')");
       assertThat(browser.errors()).isEmpty();
+    }
+  }
+
+  @Test
+  void noLeaderIsTheLoudestThingAndMovesNoButton() throws IOException {
+    try (var cluster = CompanionCluster.builder().console(0, TOKEN).start()) {
+      open(cluster, TOKEN);
+      var place = box("[value=pause]") + ".top";
+      var before = browser.evaluate(place);
+      assertThat(browser.evaluate("document.body.innerText")).doesNotContain("No leader");
+
+      cluster.member(0).pause();
+
+      awaitText("No leader");
+      assertThat(browser.evaluate(LARGEST_TEXT)).isEqualTo("No leader");
+      assertThat(style("header", "backgroundColor")).isEqualTo("rgb(" + RED + ")");
+      assertThat(browser.evaluate("document.title")).startsWith("No leader");
+      assertThat(browser.evaluate(place)).isEqualTo(before);
+      browser.screenshot(PICTURES.resolve("no-leader.png"));
+      browser.screen(360, 300, "dark");
+      browser.await("(scrollTo(0, 1000), scrollY > 100) && " + inView("#alarm"));
+      browser.screenshot(PICTURES.resolve("no-leader-phone.png"));
+      cluster.member(0).resume();
+      browser.await("!(document.title + document.body.innerText).includes('No leader')");
+    }
+  }
+
+  @Test
+  void onlyTheButtonsThatEndAMemberAreRed() {
+    try (var cluster = CompanionCluster.builder().console(0, TOKEN).start()) {
+      open(cluster, TOKEN);
+      var red =
+          """
+          [...document.querySelectorAll('button')]
+            .filter(button => getComputedStyle(button).color === 'rgb(%s)')
+            .map(button => button.value).join()"""
+              .formatted(RED);
+
+      assertThat(browser.evaluate(red)).isEqualTo("kill,restart");
+
+      click(0, "kill");
+      browser.await(red + " === ''"); // now a restart destroys nothing
+    }
+  }
+
+  @Test
+  void aCrossTellsWhichCallFailedAndWhy() throws IOException {
+    try (var cluster = CompanionCluster.builder().console(0, TOKEN).start()) {
+      open(cluster, TOKEN);
+      var failure = "Put NOT_FOUND: etcdserver: requested lease not found";
+
+      post(cluster.member(0), MARKUP, "{\"key\":\"YQ==\",\"lease\":5}").join();
+
+      browser.await(text("#failures") + ".includes('m0 " + failure + "')");
+      browser.await(POINT_AT_RED + " && " + text("#tip") + ".includes('" + failure + "')");
+      assertThat(browser.evaluate(text("#tip")))
+          .contains(MARKUP)
+          .containsPattern("after [\\d.,]+ ms");
+      assertThat(browser.evaluate(inView("#tip") + " && document.images.length === 0"))
+          .isEqualTo("true");
+      browser.screenshot(PICTURES.resolve("cross.png"));
+
+      cluster.member(0).pause();
+      var unused = put(cluster.member(0), "a-script/1.0");
+      awaitText("a-script/1.0");
+      cluster.member(0).kill();
+      awaitText("m0 Put UNAVAILABLE: the member went down");
+      assertThat(browser.errors()).isEmpty();
+    }
+  }
+
+  @Test
+  void theLegendHasAllThatALaneShows() {
+    try (var cluster = CompanionCluster.builder().console(0, TOKEN).start()) {
+      open(cluster, TOKEN);
+
+      var missing =
+          """
+          [...Object.values(BEGINS), ...Object.keys(known.latest.lanes[0]), 'long']
+            .filter(kind => !document.querySelector(`.legend .key.${kind}`)).join()
+          """;
+
+      assertThat(browser.evaluate(missing)).isEmpty();
+    }
+  }
+
+  @Test
+  void clientsAndEventsAreInViewOnALaptop() throws IOException {
+    try (var cluster = CompanionCluster.builder().members(5).console(0, TOKEN).start()) {
+      open(cluster, TOKEN);
+
+      for (int client = 10; client < 30; client++) {
+        post(cluster.member(client % 5), "client/" + client, "{}").join();
+      }
+
+      awaitText("client/29");
+      for (var place : List.of("#clients tr", "#timeline li", "#failures li")) {
+        assertThat(browser.evaluate(inView(place))).as(place).isEqualTo("true");
+      }
+      browser.screenshot(PICTURES.resolve("five-members.png"));
     }
   }
 
@@ -277,6 +398,26 @@ class ConsolePageTest {
     browser.evaluate("document.querySelectorAll('[value=" + action + "]')[" + lane + "].click()");
   }
 
+  private static String text(String selector) {
+    return "document.querySelector('" + selector + "').innerText";
+  }
+
+  private static String style(String selector, String property) {
+    return browser.evaluate(
+        "getComputedStyle(document.querySelector('" + selector + "'))." + property);
+  }
+
+  private static String box(String selector) {
+    return "document.querySelector('" + selector + "').getBoundingClientRect()";
+  }
+
+  private static String inView(String selector) {
+    return """
+        (({top, bottom, left, right}) =>
+          0 <= top && top < bottom && bottom <= innerHeight && 0 <= left && right <= innerWidth)(%s)"""
+        .formatted(box(selector));
+  }
+
   private static String canvas(int lane) {
     return "document.querySelectorAll('canvas')[" + lane + "]";
   }
@@ -296,10 +437,15 @@ class ConsolePageTest {
   }
 
   private static CompletableFuture<HttpResponse<Void>> put(CompanionMember member, String agent) {
+    return post(member, agent, "{\"key\":\"YQ==\"}");
+  }
+
+  private static CompletableFuture<HttpResponse<Void>> post(
+      CompanionMember member, String agent, String put) {
     var request =
         HttpRequest.newBuilder(URI.create(member.endpoint() + "/v3/kv/put"))
             .header("User-Agent", agent)
-            .POST(BodyPublishers.ofString("{\"key\":\"YQ==\"}"));
+            .POST(BodyPublishers.ofString(put));
     return HTTP.sendAsync(request.build(), BodyHandlers.discarding());
   }
 }
