@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.rondo.etcd.companion.engine.RequestLimits;
 import dev.rondo.etcd.companion.error.EtcdError;
 import dev.rondo.etcd.companion.http.MemoryBudget.MemoryAccount;
 import dev.rondo.etcd.wire.TxnRequest;
@@ -24,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  * before it is built.
  */
 final class JsonRequests {
-  /** A nested transaction takes two levels, and etcd accepts 127 of them around a put. */
-  private static final int MAX_DEPTH = 300;
-
   /** Of one list, unless a transaction may have more operations. */
   private static final int MAX_ELEMENTS = 16 * 1024;
 
@@ -77,8 +75,8 @@ final class JsonRequests {
   }
 
   private Message message(Message.Builder builder, int depth) throws StatusException {
-    if (depth > MAX_DEPTH) {
-      throw JsonScanner.tooDeep(MAX_DEPTH);
+    if (depth > RequestLimits.MAX_MESSAGE_DEPTH) {
+      throw JsonScanner.tooDeep(RequestLimits.MAX_MESSAGE_DEPTH);
     }
     json.expect('{');
     var seen = new BitSet();

@@ -70,7 +70,7 @@ class BadHttpInputTest {
   void refusesEndlessNesting() {
     var response = client.post("/v3/kv/txn", "{'success':[{'request_txn':".repeat(50_000));
 
-    assertThat(response.body()).contains("the request has more than 300 levels");
+    assertThat(response.body()).contains("the request has more than 402 levels");
   }
 
   @Test
