@@ -156,7 +156,7 @@ function renderHeader(clients) {
   setText(byId('alarm'), leader ? '' : 'No leader');
   setText(byId('summary'), title
     ? `${title} failed at ${CLOCK.format(time)}`
-    : `${leader ? `${leader.name} leads` : 'Writes and linearizable reads wait or fail'} · ${rate} a second`);
+    : `${leader ? `${leader.name} leads` : 'Writes wait or fail'} · ${rate} a second`);
 }
 
 function render() {

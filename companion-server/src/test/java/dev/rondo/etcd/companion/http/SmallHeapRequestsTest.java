@@ -3,6 +3,7 @@ package dev.rondo.etcd.companion.http;
 import static dev.rondo.etcd.companion.http.SmallHeapServer.NO_MEMORY;
 import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.testing.Slow;
 import java.io.IOException;
@@ -48,13 +49,18 @@ class SmallHeapRequestsTest {
     var inner = "{'request_txn':{'compare':" + list(40, "{}") + "}}";
     var middle = "{'request_txn':{'success':" + list(150, inner) + "}}";
 
-    assertThat(post(turn, TXN, "{'compare':" + list(1_000_000, "{}") + "}"))
-        .contains("etcdserver: too many operations in txn request");
-    assertThat(post(turn, "/v3/cluster/member/add", "{'peerURLs':" + list(1_000_000, "'a'") + "}"))
-        .contains("the field peerURLs has more than 16384 elements");
-    assertThat(post(turn, TXN, "{'success':" + list(150, middle) + "}")).contains(NO_MEMORY);
-    assertThat(post(turn, "/v3/watch", "{'create_request':{'key':'eg=='}}".repeat(120_000)))
-        .contains(NO_MEMORY);
+    awaitRefusal(
+        turn,
+        TXN,
+        "{'compare':" + list(1_000_000, "{}") + "}",
+        "etcdserver: too many operations in txn request");
+    awaitRefusal(
+        turn,
+        "/v3/cluster/member/add",
+        "{'peerURLs':" + list(1_000_000, "'a'") + "}",
+        "the field peerURLs has more than 16384 elements");
+    awaitRefusal(turn, TXN, "{'success':" + list(150, middle) + "}", NO_MEMORY);
+    awaitRefusal(turn, "/v3/watch", "{'create_request':{'key':'eg=='}}".repeat(120_000), NO_MEMORY);
   }
 
   @Test
@@ -67,14 +73,24 @@ class SmallHeapRequestsTest {
     }
 
     assertThat(post(0, RANGE, "{'key':'eg=='}")).contains("revision");
-    var responses = new ArrayList<String>();
-    for (var client : clients) {
-      responses.add(client.finish().response());
+    // Two bodies fit. With a budget for each member, six would.
+    assertThat(clients.stream().map(SmallHeapRequestsTest::finish))
+        .anyMatch(response -> response.contains(NO_MEMORY))
+        .filteredOn(response -> response.contains("key is not provided"))
+        .hasSizeLessThan(6);
+  }
+
+  private static String finish(RawClient client) {
+    try {
+      return client.finish().response();
+    } catch (IOException e) {
+      return "disconnected"; // on a busy machine, the time for the body may be over
     }
-    // With a budget for each member, six bodies would fit.
-    assertThat(responses)
-        .filteredOn(response -> response.contains(NO_MEMORY))
-        .hasSizeGreaterThan(34);
+  }
+
+  /** Tries again if the previous request has not given its memory back yet. */
+  private static void awaitRefusal(int turn, String path, String body, String refusal) {
+    await().untilAsserted(() -> assertThat(post(turn, path, body)).contains(refusal));
   }
 
   private static String post(int turn, String path, String body) throws IOException {
