@@ -21,6 +21,7 @@ final class RequestTimeout {
 
   private final Channel connection;
   private @Nullable Future<?> timer; // null unless it is started
+  private long stops;
 
   RequestTimeout(Channel connection) {
     this.connection = connection;
@@ -39,14 +40,14 @@ final class RequestTimeout {
 
   /** An empty write to the socket completes immediately, unless the member is paused. */
   private void expire(Runnable onTimeout) {
-    var expired = timer;
+    long stopsBefore = stops;
     var written = connection.pipeline().firstContext().writeAndFlush(Unpooled.EMPTY_BUFFER);
     if (written.isDone()) {
       onTimeout.run();
     } else {
       written.addListener(
           resumed -> {
-            if (resumed.isSuccess() && timer != null && timer.equals(expired)) {
+            if (resumed.isSuccess() && stops == stopsBefore) {
               start(onTimeout);
             }
           });
@@ -54,6 +55,7 @@ final class RequestTimeout {
   }
 
   void stop() {
+    stops++;
     if (timer != null) {
       timer.cancel(false);
       timer = null;
