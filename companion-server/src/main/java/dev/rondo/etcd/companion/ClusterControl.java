@@ -22,6 +22,11 @@ record ClusterControl(CompanionCluster cluster) implements ControlledCluster {
   }
 
   @Override
+  public void forgetTokens() {
+    cluster.forgetTokens();
+  }
+
+  @Override
   public CallRecording recordCalls() {
     return cluster.recordCalls();
   }

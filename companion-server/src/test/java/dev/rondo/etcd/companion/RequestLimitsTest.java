@@ -11,7 +11,6 @@ import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -91,11 +90,7 @@ class RequestLimitsTest {
 
   @Test
   void aDirectoryThatADeepTransactionSpoiledOpensAgain() throws IOException {
-    try (var files = Files.list(Path.of("src", "test", "resources", "format-1-deep-txn"))) {
-      for (var file : files.toList()) {
-        Files.copy(file, directory.resolve(file.getFileName()));
-      }
-    }
+    StoredFormatTest.copy("format-1-deep-txn", directory);
 
     assertStored("keep", "me");
     assertStored("a", "b");

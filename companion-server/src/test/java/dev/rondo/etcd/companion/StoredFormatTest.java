@@ -1,11 +1,13 @@
 package dev.rondo.etcd.companion;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.AlarmMember;
 import dev.rondo.etcd.wire.AlarmRequest;
+import dev.rondo.etcd.wire.AuthUserListRequest;
 import dev.rondo.etcd.wire.LeaseTimeToLiveRequest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,26 +15,55 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Opens a directory as the first version with stored data left it when it was killed. If this test
- * fails, change the code and never the directory.
+ * Opens a directory of each format, as the first version with that format left it when it was
+ * killed. If this test fails, change the code and never a directory.
  *
  * <p>The same changes were made under {@code snapshot/} before a snapshot, and under {@code
- * journal/} after it: puts, a delete, a transaction, a compaction, leases, members and alarms.
+ * journal/} after it: puts, a delete, a transaction, a compaction, leases, members and alarms in
+ * format 1, and users, roles and leased keys in format 2.
  */
 @Timeout(60)
 @Slow
 class StoredFormatTest {
   @TempDir private Path directory;
 
-  @Test
-  void opensFormat1() throws IOException {
-    try (var files = Files.list(Path.of("src", "test", "resources", "format-1"))) {
+  /** Copies the sample with this name into a directory. */
+  static void copy(String sample, Path directory) throws IOException {
+    try (var files = Files.list(Path.of("src", "test", "resources", sample))) {
       for (var file : files.toList()) {
         Files.copy(file, directory.resolve(file.getFileName()));
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"snapshot", "journal"})
+  void opensFormat2(String name) throws IOException {
+    copy("format-2", directory);
+
+    try (var cluster = CompanionCluster.builder().members(3).dataDir(directory).start();
+        var client = CompanionClient.of(cluster.member(2))) {
+      var user = client.as(name, name + "-second");
+
+      assertThat(user.get(name + "/key")).isEqualTo("new");
+      assertLease(user, name.equals("snapshot") ? 1 : 2, name + "/lock");
+      assertThatThrownBy(() -> user.get("secret")).hasMessageContaining("permission denied");
+      assertThatThrownBy(() -> client.as(name, name + "-first"))
+          .hasMessageContaining("authentication failed");
+      var root = client.as("root", "root");
+      assertThat(root.get("secret")).as("after a write that was refused").isEqualTo("kept");
+      assertThat(root.auth().userList(AuthUserListRequest.getDefaultInstance()).getUsersList())
+          .containsExactly("journal", "root", "snapshot");
+    }
+  }
+
+  @Test
+  void opensFormat1() throws IOException {
+    copy("format-1", directory);
 
     try (var cluster = CompanionCluster.builder().members(3).dataDir(directory).start();
         var client = CompanionClient.of(cluster.member(2))) {

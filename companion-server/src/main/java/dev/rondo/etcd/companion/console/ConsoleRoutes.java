@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.console;
 
+import com.google.gson.JsonObject;
 import dev.rondo.etcd.companion.http.HttpReply;
 import dev.rondo.etcd.companion.http.IncomingRequest;
 import dev.rondo.etcd.companion.http.RequestHandler;
@@ -16,6 +17,7 @@ import org.slf4j.LoggerFactory;
 final class ConsoleRoutes implements RequestHandler {
   private static final Logger log = LoggerFactory.getLogger(ConsoleRoutes.class);
   private static final Pattern ACTION = Pattern.compile("/members/([^/]+)/([^/]+)");
+  private static final String FORGET_TOKENS = "/tokens/forget";
   private static final Set<String> READABLE = Set.of("/", "/members", "/events");
 
   private final ControlledCluster cluster;
@@ -47,11 +49,11 @@ final class ConsoleRoutes implements RequestHandler {
 
   private void route(IncomingRequest request, ResponseWriter writer) throws ConsoleRefusal {
     var action = ACTION.matcher(request.path());
-    boolean isAction = action.matches();
+    boolean isAction = action.matches() || request.path().equals(FORGET_TOKENS);
     if (!isAction && !READABLE.contains(request.path())) {
       throw new ConsoleRefusal(
           HttpResponseStatus.NOT_FOUND,
-          "no such path; there are /, /members, /events, /members/NAME/ACTION");
+          "no such path; there are /, /members, /events, /members/NAME/ACTION, " + FORGET_TOKENS);
     }
     var method = isAction ? "POST" : "GET";
     if (!request.method().equals(method)) {
@@ -59,7 +61,12 @@ final class ConsoleRoutes implements RequestHandler {
       writer.send(refusal.reply().with("allow", method));
     } else if (isAction) {
       access.checkToken(request);
-      act(ActionRequest.parse(action.group(1), action.group(2), request.parameters()), writer);
+      if (action.matches()) {
+        act(ActionRequest.parse(action.group(1), action.group(2), request.parameters()), writer);
+      } else {
+        cluster.forgetTokens();
+        writer.send(HttpReply.json(HttpResponseStatus.OK, new JsonObject()));
+      }
     } else {
       read(request.path(), writer);
     }

@@ -13,6 +13,9 @@ public interface ControlledCluster {
   /** Returns the latest events, with strictly increasing times. */
   List<ClusterEvent> events();
 
+  /** Makes all members forget all tokens. */
+  void forgetTokens();
+
   /** Starts a recording. */
   CallRecording recordCalls();
 

@@ -14,6 +14,7 @@ import dev.rondo.etcd.wire.AlarmType;
 import dev.rondo.etcd.wire.LeaseCheckpointRequest;
 import dev.rondo.etcd.wire.LeaseCheckpointResponse;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,7 +60,7 @@ final class Applier {
         checkPermissions(command);
       }
       return new ApplyResult.AppliedResponse(run(index, command));
-    } catch (EtcdErrorException e) {
+    } catch (EtcdErrorException | StatusRuntimeException e) {
       return new ApplyResult.ApplyFailure(e);
     } catch (RuntimeException e) {
       // This is a bug, and all members fail alike. The change was rolled back, so the other

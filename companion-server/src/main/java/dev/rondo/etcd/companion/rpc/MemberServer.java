@@ -4,6 +4,7 @@ import dev.rondo.etcd.companion.engine.Engine;
 import dev.rondo.etcd.companion.engine.RequestLimits;
 import dev.rondo.etcd.companion.http.HttpApi;
 import dev.rondo.etcd.companion.http.StatusPage;
+import dev.rondo.etcd.companion.http.UnparsedMessages;
 import dev.rondo.etcd.companion.recording.RecordingInterceptor;
 import dev.rondo.etcd.companion.service.EtcdServices;
 import dev.rondo.etcd.companion.watch.WatchHub;
@@ -165,7 +166,7 @@ public final class MemberServer implements AutoCloseable {
     var leaderStreams = new LeaderStreams(memberAvailability.hasLeader());
     var interceptor = new MemberInterceptor(memberAvailability, leaderStreams);
     var guarded = guarded(services, interceptor, calls, new RequestLimit(limits.messageBytes()));
-    var forClients = new HttpApi(guarded, pages, allowedOrigins);
+    var forClients = new HttpApi(guarded, pages, allowedOrigins, limits);
     var servers =
         listen(
             gate,
@@ -214,7 +215,7 @@ public final class MemberServer implements AutoCloseable {
     var health = new HealthStatusManager().getHealthService();
     return Stream.concat(services.stream(), Stream.of(health))
         .map(service -> ServerInterceptors.intercept(service, interceptor, calls))
-        .map(ServerInterceptors::useInputStreamMessages)
+        .map(UnparsedMessages::of)
         .map(service -> ServerInterceptors.intercept(service, limit))
         .toList();
   }

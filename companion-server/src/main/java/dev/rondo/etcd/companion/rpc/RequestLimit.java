@@ -16,7 +16,7 @@ import java.io.UncheckedIOException;
 /**
  * Refuses messages that are too large or malformed, with the same status as etcd. It checks
  * messages before they are parsed, so it needs {@link
- * io.grpc.ServerInterceptors#useInputStreamMessages}.
+ * dev.rondo.etcd.companion.http.UnparsedMessages}.
  *
  * <p>gRPC for Java has a limit of its own, but its status has another text, which etcd clients do
  * not recognize.

@@ -140,6 +140,13 @@ class GatewayOnEtcdTest {
 
   @ParameterizedTest
   @MethodSource("etcds")
+  void takesNestedTransactionsAsEtcdDoes(EtcdBackend backend) {
+    compare(
+        backend, (etcd, ours) -> assertThat(nested(ours)).containsExactlyElementsOf(nested(etcd)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("etcds")
   void answersProbesAsEtcdDoes(EtcdBackend backend) {
     assumeThat(backend.version().isAtLeast(3, 5) && !backend.version().isAtLeast(3, 6)).isTrue();
     compare(
@@ -177,6 +184,18 @@ class GatewayOnEtcdTest {
               + (response.statusCode() == 200
                   ? withoutIds(response.body())
                   : response.statusCode()));
+    }
+    return responses;
+  }
+
+  private static List<String> nested(GatewayClient client) {
+    var responses = new ArrayList<String>();
+    for (int depth = 1; depth <= 130; depth++) {
+      var body =
+          "{'success':[{'request_txn':".repeat(depth)
+              + "{'success':[{'request_put':{'key':'YQ=='}}]}"
+              + "}]}".repeat(depth);
+      responses.add(depth + " -> " + comparable(client.post("/v3/kv/txn", body)));
     }
     return responses;
   }

@@ -249,7 +249,7 @@ class ArchitectureTest {
     "auth, error storage lease",
     "engine, engine.apply error storage lease membership consensus auth",
     "service, error storage membership watch engine engine.apply auth wire",
-    "http, storage engine wire",
+    "http, error storage engine wire",
     "activity,",
     "recording, activity",
     "console, activity http",

@@ -34,6 +34,23 @@ class ProgramClientsTest {
       """
       kv/put {'key':'YQ==','value':'Yg=='} 200 "revision"
       kv/range {'key':'YQ=='} 200 "value":"Yg=="
+      auth/enable {} 400 root user does not exist
+      auth/disable {} 200 "header"
+      auth/status {} 200 "authRevision"
+      auth/authenticate {} 400 authentication is not enabled
+      auth/user/add {'name':'u'} 200 "header"
+      auth/user/changepw {'name':'u','password':'p'} 200 "header"
+      auth/role/add {'name':'r'} 200 "header"
+      auth/role/grant {'name':'r','perm':{'key':'YQ=='}} 200 "header"
+      auth/user/grant {'user':'u','role':'r'} 200 "header"
+      auth/user/get {'name':'u'} 200 "roles":["r"]
+      auth/user/list {} 200 "users":["u"]
+      auth/role/get {'role':'r'} 200 "perm":[{"key":"YQ=="}]
+      auth/role/list {} 200 "roles":["r"]
+      auth/role/revoke {'role':'r','key':'YQ=='} 200 "header"
+      auth/user/revoke {'name':'u','role':'r'} 200 "header"
+      auth/role/delete {'role':'r'} 200 "header"
+      auth/user/delete {'name':'u'} 200 "header"
       kv/txn {} 200 "succeeded":true
       kv/deleterange {'key':'YQ=='} 200 "deleted":"1"
       kv/compaction {'revision':99999} 400 future revision
@@ -58,13 +75,8 @@ class ProgramClientsTest {
       maintenance/transfer-leadership {} 400 bad leader transferee
       """;
 
-  private static final String UNIMPLEMENTED =
-      """
-      maintenance/snapshot maintenance/downgrade auth/enable auth/disable auth/status
-      auth/authenticate auth/user/add auth/user/get auth/user/list auth/user/delete
-      auth/user/changepw auth/user/grant auth/user/revoke auth/role/add auth/role/get
-      auth/role/list auth/role/delete auth/role/grant auth/role/revoke
-      """;
+  private static final List<String> UNIMPLEMENTED =
+      List.of("maintenance/snapshot", "maintenance/downgrade");
 
   private static Certificates certificates;
   private static ServerProcess plain;
@@ -142,7 +154,7 @@ class ProgramClientsTest {
       var call = line.split(" ", 4);
       assertThat(curl.post("/v3/" + call[0], call[1])).as(line).endsWith(call[2]).contains(call[3]);
     }
-    for (var path : UNIMPLEMENTED.strip().split("\\s", -1)) {
+    for (var path : UNIMPLEMENTED) {
       assertThat(curl.post("/v3/" + path, "{}")).as(path).contains("\"code\":12").endsWith("501");
     }
     var watch =

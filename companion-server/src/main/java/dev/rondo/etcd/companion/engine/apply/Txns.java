@@ -67,9 +67,11 @@ public final class Txns {
     var chosen = Chosen.of(view, request);
     checkRanges(view, chosen);
     var responses = new ArrayList<ResponseOp>(chosen.ops().size());
+    var ranges = new TxnRanges();
     for (var op : chosen.ops()) {
-      responses.add(range(view, op.getRequestRange()));
+      responses.add(ranges.execute(view, op.getRequestRange()));
     }
+    ranges.checkRead();
     return response(chosen, responses).setHeader(responseHeaders.at(view.revision())).build();
   }
 
@@ -80,20 +82,16 @@ public final class Txns {
     checkPuts(view, chosen);
     checkRanges(view, chosen);
     try (var change = store.begin()) {
-      var responses = new Run(change, view.revision()).all(chosen);
+      var run = new Run(change, view.revision());
+      var responses = run.all(chosen);
       long revision = change.commit();
+      run.ranges.checkApplied();
       return response(chosen, responses).setHeader(responseHeaders.at(revision)).build();
     }
   }
 
   private static TxnResponse.Builder response(Chosen chosen, List<ResponseOp> responses) {
     return TxnResponse.newBuilder().setSucceeded(chosen.succeeded()).addAllResponses(responses);
-  }
-
-  private static ResponseOp range(View view, RangeRequest request) {
-    return ResponseOp.newBuilder()
-        .setResponseRange(Ranges.range(view, request, ResponseHeaders::inner))
-        .build();
   }
 
   private void checkPuts(View view, Chosen chosen) {
@@ -156,6 +154,7 @@ public final class Txns {
 
   /** Executes the operations of a transaction, the third step. */
   private final class Run {
+    private final TxnRanges ranges = new TxnRanges();
     private final Writes writes;
     private final View.Changing view;
 
@@ -175,7 +174,7 @@ public final class Txns {
 
     private ResponseOp one(RequestOp op, Iterator<Chosen> nested) {
       return switch (op.getRequestCase()) {
-        case REQUEST_RANGE -> range(view, op.getRequestRange());
+        case REQUEST_RANGE -> ranges.execute(view, op.getRequestRange());
         case REQUEST_PUT -> {
           var response = writes.put(op.getRequestPut());
           yield ResponseOp.newBuilder()
