@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
+import dev.rondo.etcd.companion.wire.CampaignRequest;
+import dev.rondo.etcd.companion.wire.ElectionGrpc;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.AuthGrpc;
+import dev.rondo.etcd.wire.AuthUserAddRequest;
 import dev.rondo.etcd.wire.AuthUserChangePasswordRequest;
 import dev.rondo.etcd.wire.AuthUserDeleteRequest;
 import dev.rondo.etcd.wire.AuthenticateRequest;
 import dev.rondo.etcd.wire.DefragmentRequest;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
+import dev.rondo.etcd.wire.LeaseRevokeRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -180,6 +185,44 @@ class LoginsTest {
       app.kv().put(CompanionClient.put("app/key").toBuilder().setLease(lease).build());
 
       await().until(() -> app.kv().range(CompanionClient.range("app/key")).getCount() == 0);
+    }
+  }
+
+  @Test
+  void aCampaignThatIsCancelledTakesNoPlaceFromItsRetry() throws Exception {
+    try (var cluster = withUsers().start();
+        var client = CompanionClient.of(cluster.member(0))) {
+      var app = client.as("app", APP_PASSWORD);
+      var elections = ElectionGrpc.newFutureStub(client.channel()).withInterceptors(app.login());
+      var campaign = CampaignRequest.newBuilder().setName(ByteString.copyFromUtf8("app"));
+      app.leases().leaseGrant(LeaseGrantRequest.newBuilder().setID(1).setTTL(600).build());
+      app.leases().leaseGrant(LeaseGrantRequest.newBuilder().setID(2).setTTL(600).build());
+      elections.campaign(campaign.setLease(1).build()).get();
+      var first = elections.campaign(campaign.setLease(2).build());
+      await().until(() -> app.kv().range(CompanionClient.range("app/2")).getCount() == 1);
+      var retry = elections.campaign(campaign.setValue(ByteString.copyFromUtf8("again")).build());
+      await().until(() -> app.get("app/2").equals("again"));
+
+      first.cancel(true);
+      app.leases().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(1).build());
+
+      assertThat(retry.get().getLeader().getLease()).isEqualTo(2);
+      assertThat(app.kv().range(CompanionClient.range("app/2")).getCount()).isOne();
+    }
+  }
+
+  @Test
+  void aHashIsNotTakenForAnEmptyPassword() {
+    try (var cluster = CompanionCluster.builder().start();
+        var client = CompanionClient.of(cluster.member(0))) {
+      var add = AuthUserAddRequest.newBuilder().setName("app").setHashedPassword("aGFzaA==");
+      var change =
+          AuthUserChangePasswordRequest.newBuilder().setName("app").setHashedPassword("aGFzaA==");
+      var refusal = "UNIMPLEMENTED: the companion takes no bcrypt hashes: send the password";
+
+      assertThatThrownBy(() -> client.auth().userAdd(add.build())).hasMessage(refusal);
+      assertThatThrownBy(() -> client.auth().userChangePassword(change.build()))
+          .hasMessage(refusal);
     }
   }
 

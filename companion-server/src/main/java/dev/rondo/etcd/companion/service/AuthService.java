@@ -65,6 +65,8 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     var user = UserAccount.newBuilder().setName(request.getName());
     if (request.getOptions().getNoPassword()) {
       send(client, AuthCommand.newBuilder().setUserAdd(user.setNoPassword(true)));
+    } else if (request.getPassword().isEmpty() && !request.getHashedPassword().isEmpty()) {
+      refuseHash(client);
     } else {
       send(
           client,
@@ -87,10 +89,7 @@ final class AuthService extends AuthGrpc.AuthImplBase {
     } else if (request.getHashedPassword().isEmpty()) {
       send(client, AuthCommand.newBuilder().setUserChangePassword(user));
     } else {
-      client.onError(
-          Status.UNIMPLEMENTED
-              .withDescription("the companion takes no bcrypt hashes: send the password")
-              .asRuntimeException());
+      refuseHash(client);
     }
   }
 
@@ -170,6 +169,13 @@ final class AuthService extends AuthGrpc.AuthImplBase {
       AuthRoleRevokePermissionRequest request,
       StreamObserver<AuthRoleRevokePermissionResponse> client) {
     send(client, AuthCommand.newBuilder().setRoleRevokePermission(request));
+  }
+
+  private static void refuseHash(StreamObserver<?> client) {
+    client.onError(
+        Status.UNIMPLEMENTED
+            .withDescription("the companion takes no bcrypt hashes: send the password")
+            .asRuntimeException());
   }
 
   private <T extends MessageLite> void send(StreamObserver<T> client, AuthCommand.Builder command) {

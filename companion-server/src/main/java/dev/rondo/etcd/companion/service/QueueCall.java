@@ -125,7 +125,8 @@ final class QueueCall {
 
   /**
    * Completes when all keys that were created before this one are gone. If the wait fails, the key
-   * leaves the queue.
+   * leaves the queue. As in etcd, that request has no token, so the key stays while authentication
+   * is on.
    */
   CompletableFuture<Void> awaitTurn(ByteString name, ByteString key, long created) {
     return awaitNoneBefore(name, created)
@@ -133,7 +134,7 @@ final class QueueCall {
             (done, failure) -> {
               if (failure != null && !engine.isKilled()) {
                 var leave = QueueRequests.leave(key, created).build();
-                var unused = engine.txn(leave, Caller.SERVER); // the token may have expired
+                var unused = engine.txn(leave, Caller.ANONYMOUS);
               }
             });
   }
