@@ -150,7 +150,7 @@ public final class CompanionCluster implements AutoCloseable {
             command -> {
               get(
                   "add the users",
-                  awaitLeader().running().engine().administer(command, Caller.SERVER));
+                  awaitLeader().running().engine().auth().administer(command, Caller.SERVER));
               // A member that is behind would still serve serializable reads without a login.
               members.forEach(member -> get("add the users", member.running().engine().catchUp()));
             });
@@ -404,7 +404,7 @@ public final class CompanionCluster implements AutoCloseable {
     var engines = members.stream().flatMap(member -> member.engine().stream()).toList();
     long index = engines.stream().mapToLong(Engine::committedIndex).max().orElse(0);
     memberFactory.forgetTokens(index);
-    engines.forEach(engine -> engine.forgetTokens(index));
+    engines.forEach(engine -> engine.auth().forgetTokens(index));
   }
 
   /** Asks the leader for the members, with all changes that are committed. */

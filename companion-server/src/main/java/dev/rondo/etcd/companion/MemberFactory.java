@@ -132,7 +132,7 @@ final class MemberFactory implements AutoCloseable {
             store,
             newLessor(),
             machine -> consensus(member, machine));
-    engine.forgetTokens(forgottenLogins.get());
+    engine.auth().forgetTokens(forgottenLogins.get());
     engine.onFailure(failures::report);
     return new RunningMember(engine, hub);
   }

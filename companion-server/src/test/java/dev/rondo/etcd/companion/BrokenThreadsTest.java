@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.etcd.companion.auth.Caller;
 import dev.rondo.etcd.companion.data.ForgetfulDisk;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.Slow;
@@ -142,7 +143,8 @@ class BrokenThreadsTest {
   /** Ends the cluster, with a write that needs no event loop. */
   private void fillDisk() {
     disk.fillUp(name -> true);
-    var unused = cluster.awaitLeader().running().engine().put(CompanionClient.put("key"));
+    var unused =
+        cluster.awaitLeader().running().engine().put(CompanionClient.put("key"), Caller.SERVER);
   }
 
   private static boolean isDown(List<CompanionMember> members) {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.companion.activity.CallRecording;
 import dev.rondo.etcd.companion.activity.RecordedCall;
+import dev.rondo.etcd.companion.auth.Caller;
 import dev.rondo.etcd.companion.recording.RecordingInterceptor;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.KVGrpc;
@@ -73,7 +74,7 @@ class CallRecordingTest {
     var second = waitingPut("c");
     assertThat(recording.waiting()).extracting(RecordedCall::status).containsOnly("WAITING");
 
-    var direct = member.running().engine().put(CompanionClient.put("d")).get();
+    var direct = member.running().engine().put(CompanionClient.put("d"), Caller.SERVER).get();
     member.resume();
 
     assertThat(List.of(direct, first.get(), second.get()))

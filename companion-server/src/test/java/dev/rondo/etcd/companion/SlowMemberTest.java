@@ -9,6 +9,7 @@ import dev.rondo.etcd.companion.activity.CallRecording;
 import dev.rondo.etcd.companion.activity.ClusterEvent;
 import dev.rondo.etcd.companion.activity.ClusterEventType;
 import dev.rondo.etcd.companion.activity.RecordedCall;
+import dev.rondo.etcd.companion.auth.Caller;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
@@ -110,12 +111,12 @@ class SlowMemberTest {
 
     assertLate(
         () -> {
-          engine.put(CompanionClient.put("a")).get();
+          engine.put(CompanionClient.put("a"), Caller.SERVER).get();
           assertThat(watch.read().getEventsCount()).isOne();
         });
     for (int i = 0; i < 60; i++) {
       member.slowDown(Duration.ofMillis(i % 3 == 0 ? 1 : 200));
-      engine.put(CompanionClient.put("a")).get();
+      engine.put(CompanionClient.put("a"), Caller.SERVER).get();
     }
 
     var revisions = new ArrayList<Long>();

@@ -1,12 +1,8 @@
 package dev.rondo.etcd.companion.engine;
 
 import com.google.protobuf.MessageLite;
-import dev.rondo.etcd.companion.auth.AccessRights;
-import dev.rondo.etcd.companion.auth.AuthCommand;
 import dev.rondo.etcd.companion.auth.AuthState;
 import dev.rondo.etcd.companion.auth.Caller;
-import dev.rondo.etcd.companion.auth.PasswordHash;
-import dev.rondo.etcd.companion.auth.PasswordHashes;
 import dev.rondo.etcd.companion.consensus.Consensus;
 import dev.rondo.etcd.companion.consensus.KnownLeader;
 import dev.rondo.etcd.companion.consensus.StateMachine;
@@ -23,7 +19,6 @@ import dev.rondo.etcd.wire.AlarmMember;
 import dev.rondo.etcd.wire.AlarmRequest;
 import dev.rondo.etcd.wire.AlarmResponse;
 import dev.rondo.etcd.wire.AlarmType;
-import dev.rondo.etcd.wire.AuthenticateResponse;
 import dev.rondo.etcd.wire.CompactionRequest;
 import dev.rondo.etcd.wire.CompactionResponse;
 import dev.rondo.etcd.wire.DefragmentResponse;
@@ -94,7 +89,6 @@ public final class Engine implements AutoCloseable {
   private final Store store;
   private final Lessor leases;
   private final Members table;
-  private final AuthState auth;
   private final ResponseHeaders responseHeaders;
   private final Txns txns;
   private final RemovalDetector removalDetector;
@@ -110,6 +104,7 @@ public final class Engine implements AutoCloseable {
   private final MembershipReconciler membershipReconciler;
   private final LeaderClient leaderClient;
   private final MembershipRequestHandler membershipRequests;
+  private final AuthRequestHandler authRequests;
   private final Publisher publisher;
   private volatile boolean isKilled;
 
@@ -124,7 +119,7 @@ public final class Engine implements AutoCloseable {
     this.store = store;
     this.leases = leases;
     table = new Members(settings.founders());
-    auth = new AuthState(leases, settings.tokenTtl(), executors.nanoTime());
+    var auth = new AuthState(leases, settings.tokenTtl(), executors.nanoTime());
     responseHeaders = new ResponseHeaders(settings.clusterId(), settings.memberId(), store);
     txns = new Txns(store, leases, responseHeaders);
     removalDetector = new RemovalDetector(settings, executors);
@@ -160,6 +155,7 @@ public final class Engine implements AutoCloseable {
             peerMonitor,
             responseHeaders,
             executors);
+    authRequests = new AuthRequestHandler(auth, proposals, reads, applied, executors);
     publisher = new Publisher(settings, proposals, executors);
   }
 
@@ -182,14 +178,9 @@ public final class Engine implements AutoCloseable {
     return engine;
   }
 
-  /**
-   * Completes when this member has applied the caller's login, which another member may have
-   * served. Until then, it would take the caller's token for invalid.
-   */
-  public CompletableFuture<Void> awaitLogin(Caller caller) {
-    return caller.loginIndex() <= applied.get()
-        ? CompletableFuture.completedFuture(null)
-        : catchUp();
+  /** Returns what serves logins and the requests about users and roles. */
+  public AuthRequestHandler auth() {
+    return authRequests;
   }
 
   /** Completes when this member has applied all that is committed now. */
@@ -197,65 +188,18 @@ public final class Engine implements AutoCloseable {
     return reads.confirm().copy();
   }
 
-  /**
-   * Returns what a caller may do now.
-   *
-   * @throws dev.rondo.etcd.companion.error.EtcdErrorException INVALID_AUTH_TOKEN
-   */
-  public AccessRights rights(Caller caller) {
-    return auth.rights(caller);
-  }
-
-  /** Checks a password, and creates a token that all members accept. */
-  public CompletableFuture<AuthenticateResponse> logIn(String user, String password) {
-    return reads
-        .confirm()
-        .thenApplyAsync(done -> auth.checkPassword(user, password), executors.readers())
-        .thenCompose(
-            login ->
-                this.<AuthenticateResponse>administer(login.command(), Caller.SERVER)
-                    .thenApply(login::complete));
-  }
-
-  /** Hashes a password on another thread. */
-  public CompletableFuture<PasswordHash> hashPassword(String password) {
-    return CompletableFuture.supplyAsync(() -> PasswordHashes.hash(password), executors.readers());
-  }
-
-  /** Reads or changes users and roles. */
-  public <T extends MessageLite> CompletableFuture<T> administer(
-      AuthCommand command, Caller caller) {
-    return proposals.propose(commandOf(caller).setAuth(command));
-  }
-
   /** Returns the index of the last entry that this member knows to be committed. */
   public long committedIndex() {
     return consensus.committedIndex();
   }
 
-  /** Forgets the tokens of all logins up to the log entry {@code index}. */
-  public void forgetTokens(long index) {
-    auth.forgetTokens(index);
-  }
-
-  /** Begins a command that is applied only if the caller's permissions allow it. */
-  private Command.Builder commandOf(Caller caller) {
-    var command = Command.newBuilder();
-    return caller == Caller.SERVER ? command : command.setRequester(auth.identify(caller));
-  }
-
-  /** Puts a key for the server itself. */
-  public CompletableFuture<PutResponse> put(PutRequest request) {
-    return put(request, Caller.SERVER);
-  }
-
   public CompletableFuture<PutResponse> put(PutRequest request, Caller caller) {
-    return grow(commandOf(caller).setPut(request));
+    return grow(authRequests.commandOf(caller).setPut(request));
   }
 
   public CompletableFuture<DeleteRangeResponse> deleteRange(
       DeleteRangeRequest request, Caller caller) {
-    return proposals.propose(commandOf(caller).setDeleteRange(request));
+    return proposals.propose(authRequests.commandOf(caller).setDeleteRange(request));
   }
 
   /** Reads keys for the server itself. */
@@ -270,20 +214,20 @@ public final class Engine implements AutoCloseable {
         request.getSerializable(),
         isShort,
         () -> {
-          rights(caller).check(request);
+          authRequests.rights(caller).check(request);
           return Ranges.range(new View.Newest(store), request, responseHeaders::at);
         });
   }
 
   public CompletableFuture<TxnResponse> txn(TxnRequest request, Caller caller) {
     if (!Txns.isReadOnly(request)) {
-      return grow(commandOf(caller).setTxn(request));
+      return grow(authRequests.commandOf(caller).setTxn(request));
     }
     return read(
         Txns.isSerializable(request),
         Txns.isShort(request),
         () -> {
-          rights(caller).check(request);
+          authRequests.rights(caller).check(request);
           return txns.read(request);
         });
   }
@@ -337,7 +281,7 @@ public final class Engine implements AutoCloseable {
 
   public CompletableFuture<LeaseRevokeResponse> leaseRevoke(
       LeaseRevokeRequest request, Caller caller) {
-    return proposals.propose(commandOf(caller).setLeaseRevoke(request));
+    return proposals.propose(authRequests.commandOf(caller).setLeaseRevoke(request));
   }
 
   /** Renews a lease. The TTL in the response is 0 if the lease does not exist. */

@@ -57,7 +57,8 @@ final class AuthService extends AuthGrpc.AuthImplBase {
   @Override
   public void authenticate(
       AuthenticateRequest request, StreamObserver<AuthenticateResponse> client) {
-    UnaryResponder.send(client, () -> engine.logIn(request.getName(), request.getPassword()));
+    UnaryResponder.send(
+        client, () -> engine.auth().logIn(request.getName(), request.getPassword()));
   }
 
   @Override
@@ -180,7 +181,8 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
   private <T extends MessageLite> void send(StreamObserver<T> client, AuthCommand.Builder command) {
     UnaryResponder.send(
-        client, () -> Callers.serve(engine, caller -> engine.administer(command.build(), caller)));
+        client,
+        () -> Callers.serve(engine, caller -> engine.auth().administer(command.build(), caller)));
   }
 
   private <T extends MessageLite> void send(
@@ -194,8 +196,10 @@ final class AuthService extends AuthGrpc.AuthImplBase {
                 engine,
                 caller ->
                     engine
+                        .auth()
                         .hashPassword(password)
                         .thenCompose(
-                            hash -> engine.administer(command.apply(hash).build(), caller))));
+                            hash ->
+                                engine.auth().administer(command.apply(hash).build(), caller))));
   }
 }

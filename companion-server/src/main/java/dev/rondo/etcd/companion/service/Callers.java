@@ -50,7 +50,7 @@ final class Callers implements ServerInterceptor {
   static <T> CompletableFuture<T> serve(
       Engine engine, Function<Caller, CompletableFuture<T>> request) {
     var caller = current();
-    var login = engine.awaitLogin(caller);
+    var login = engine.auth().awaitLogin(caller);
     // Without a wait, the request's own future is returned, so that cancelling it has an effect.
     return login.isDone() && !login.isCompletedExceptionally()
         ? request.apply(caller)
@@ -63,7 +63,7 @@ final class Callers implements ServerInterceptor {
     return serve(
         engine,
         caller -> {
-          check.accept(engine.rights(caller));
+          check.accept(engine.auth().rights(caller));
           return request.get();
         });
   }

@@ -18,8 +18,8 @@ public final class EtcdServices {
             new KvService(engine)::definition,
             new WatchService(
                 watches,
-                engine::awaitLogin,
-                (caller, keys) -> engine.rights(caller).checkRead(keys)),
+                engine.auth()::awaitLogin,
+                (caller, keys) -> engine.auth().rights(caller).checkRead(keys)),
             new LeaseService(engine),
             new ClusterService(engine),
             new MaintenanceService(engine),

@@ -58,7 +58,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     return Callers.serve(
         engine,
         caller -> {
-          var rights = engine.rights(caller);
+          var rights = engine.auth().rights(caller);
           rights.checkLogin();
           return engine
               .leaseTimeToLive(request)

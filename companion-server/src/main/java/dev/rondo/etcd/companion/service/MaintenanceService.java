@@ -59,7 +59,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         engine,
         caller -> {
           try {
-            engine.rights(caller).checkRoot();
+            engine.auth().rights(caller).checkRoot();
           } catch (EtcdErrorException e) {
             throw Status.UNKNOWN
                 .withDescription(e.error().text().replace("etcdserver:", "auth:"))

@@ -60,6 +60,7 @@ final class QueueCall {
   /** Runs steps. As in etcd, a refusal keeps its text but loses its code. */
   <T> CompletableFuture<T> run(Supplier<CompletableFuture<T>> steps) {
     return engine
+        .auth()
         .awaitLogin(caller)
         .thenCompose(done -> steps.get())
         .exceptionally(
@@ -101,7 +102,7 @@ final class QueueCall {
     if (id != Writes.NO_LEASE) {
       return CompletableFuture.completedFuture(id);
     }
-    engine.rights(caller); // refuses an invalid token
+    engine.auth().rights(caller); // refuses an invalid token
     return engine
         .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(DEFAULT_TTL_SECONDS).build())
         .thenApply(LeaseGrantResponse::getID);

@@ -87,7 +87,7 @@ class EngineMaintenanceTest {
     var nested = RequestOp.newBuilder().setRequestTxn(TxnRequest.newBuilder().addSuccess(put));
     var delete = RequestOp.newBuilder().setRequestDeleteRange(deleteOf("z"));
 
-    assertRefused(engine.put(putOf("b", "1").build()), EtcdError.NO_SPACE);
+    assertRefused(engine.put(putOf("b", "1").build(), Caller.SERVER), EtcdError.NO_SPACE);
     assertRefused(engine.txn(failing(put).build(), Caller.SERVER), EtcdError.NO_SPACE);
     assertRefused(engine.txn(failing(nested).build(), Caller.SERVER), EtcdError.NO_SPACE);
     assertRefused(
@@ -96,7 +96,7 @@ class EngineMaintenanceTest {
     assertThat(done(engine.deleteRange(deleteOf("a").build(), Caller.SERVER)).getDeleted()).isOne();
 
     alarm(AlarmAction.DEACTIVATE, AlarmType.NOSPACE);
-    assertThat(engine.put(putOf("b", "1").build())).isCompleted();
+    assertThat(engine.put(putOf("b", "1").build(), Caller.SERVER)).isCompleted();
   }
 
   @Test
@@ -105,7 +105,7 @@ class EngineMaintenanceTest {
     alarm(AlarmAction.ACTIVATE, AlarmType.CORRUPT);
     var delete = RequestOp.newBuilder().setRequestDeleteRange(deleteOf("z"));
 
-    assertRefused(engine.put(putOf("b", "1").build()), EtcdError.CORRUPT);
+    assertRefused(engine.put(putOf("b", "1").build(), Caller.SERVER), EtcdError.CORRUPT);
     assertRefused(engine.deleteRange(deleteOf("b").build(), Caller.SERVER), EtcdError.CORRUPT);
     assertRefused(engine.txn(failing(delete).build(), Caller.SERVER), EtcdError.CORRUPT);
     assertRefused(

@@ -48,8 +48,8 @@ class KeyValueTest {
   @Test
   void putsTellWhatWasThereIfAsked() {
     member.put("a", "1");
-    var told = done(engine.put(putOf("a", "2").setPrevKv(true).build()));
-    var first = done(engine.put(putOf("b", "2").setPrevKv(true).build()));
+    var told = done(engine.put(putOf("a", "2").setPrevKv(true).build(), Caller.SERVER));
+    var first = done(engine.put(putOf("b", "2").setPrevKv(true).build(), Caller.SERVER));
     var untold = member.put("a", "3");
 
     assertThat(told.getPrevKv().getValue()).isEqualTo(bytes("1"));
@@ -63,9 +63,9 @@ class KeyValueTest {
     member.grant(8, 10);
     member.put("a", "1", 7);
 
-    done(engine.put(putOf("a", "").setIgnoreValue(true).setLease(8).build()));
+    done(engine.put(putOf("a", "").setIgnoreValue(true).setLease(8).build(), Caller.SERVER));
     var moved = member.get(rangeOf("a")).getKvs(0);
-    done(engine.put(putOf("a", "2").setIgnoreLease(true).build()));
+    done(engine.put(putOf("a", "2").setIgnoreLease(true).build(), Caller.SERVER));
     var kept = member.get(rangeOf("a")).getKvs(0);
 
     assertThat(moved.getValue()).isEqualTo(bytes("1"));
@@ -76,10 +76,14 @@ class KeyValueTest {
 
   @Test
   void putsThatKeepWhatIsNotThereAreRefused() {
-    assertRefused(engine.put(putOf("a", "").setIgnoreValue(true).build()), EtcdError.KEY_NOT_FOUND);
-    assertRefused(engine.put(putOf("a", "").setIgnoreLease(true).build()), EtcdError.KEY_NOT_FOUND);
     assertRefused(
-        engine.put(putOf("a", "").setIgnoreValue(true).setLease(9).build()),
+        engine.put(putOf("a", "").setIgnoreValue(true).build(), Caller.SERVER),
+        EtcdError.KEY_NOT_FOUND);
+    assertRefused(
+        engine.put(putOf("a", "").setIgnoreLease(true).build(), Caller.SERVER),
+        EtcdError.KEY_NOT_FOUND);
+    assertRefused(
+        engine.put(putOf("a", "").setIgnoreValue(true).setLease(9).build(), Caller.SERVER),
         EtcdError.LEASE_NOT_FOUND);
     assertThat(member.store.revision()).isEqualTo(1);
   }

@@ -5,6 +5,7 @@ import static dev.rondo.etcd.companion.engine.RatisCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.etcd.companion.auth.Caller;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.CompactionRequest;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -43,7 +44,7 @@ class LargeEntriesTest {
   private static void overwrite(Engine engine, int times) {
     var put = putOf("key", "").setValue(ByteString.copyFrom(new byte[(int) MB])).build();
     for (int i = 1; i <= times; i++) {
-      long revision = await(engine.put(put)).getHeader().getRevision();
+      long revision = await(engine.put(put, Caller.SERVER)).getHeader().getRevision();
       if (i % 5 == 0) {
         await(engine.compact(CompactionRequest.newBuilder().setRevision(revision).build()));
       }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.etcd.companion.auth.Caller;
 import dev.rondo.etcd.companion.consensus.StateMachine;
 import dev.rondo.etcd.companion.error.EtcdError;
 import dev.rondo.etcd.companion.lease.Lessor;
@@ -88,11 +89,11 @@ final class LoneMember implements AutoCloseable {
   }
 
   PutResponse put(String key, String value) {
-    return done(engine.put(putOf(key, value).build()));
+    return done(engine.put(putOf(key, value).build(), Caller.SERVER));
   }
 
   PutResponse put(String key, String value, long lease) {
-    return done(engine.put(putOf(key, value).setLease(lease).build()));
+    return done(engine.put(putOf(key, value).setLease(lease).build(), Caller.SERVER));
   }
 
   RangeResponse get(RangeRequest.Builder request) {

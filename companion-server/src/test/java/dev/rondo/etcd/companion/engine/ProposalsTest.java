@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.etcd.companion.auth.Caller;
 import dev.rondo.etcd.companion.consensus.NotProposedException;
 import dev.rondo.etcd.companion.consensus.NotProposedException.NotProposedReason;
 import dev.rondo.etcd.companion.consensus.ProposalOutcomeUnknownException;
@@ -35,7 +36,7 @@ class ProposalsTest {
   }
 
   private CompletableFuture<PutResponse> put(String key) {
-    return engine.put(putOf(key, "1").build());
+    return engine.put(putOf(key, "1").build(), Caller.SERVER);
   }
 
   private List<CompletableFuture<PutResponse>> puts(int count) {
@@ -67,7 +68,7 @@ class ProposalsTest {
     int before = consensus.proposals;
 
     for (int i = 0; i < Proposals.MAX_IN_FLIGHT + 5; i++) {
-      puts.add(engine.put(putOf("k" + i, "").setValue(value).build()));
+      puts.add(engine.put(putOf("k" + i, "").setValue(value).build(), Caller.SERVER));
     }
     consensus.commitHeld();
 
@@ -232,9 +233,10 @@ class ProposalsTest {
     var fits = ByteString.copyFrom(new byte[RequestLimits.DEFAULT.bytes() - 100]);
     var exceeds = ByteString.copyFrom(new byte[RequestLimits.DEFAULT.bytes()]);
 
-    assertThat(engine.put(putOf("a", "").setValue(fits).build())).isCompleted();
+    assertThat(engine.put(putOf("a", "").setValue(fits).build(), Caller.SERVER)).isCompleted();
     assertRefused(
-        engine.put(putOf("a", "").setValue(exceeds).build()), EtcdError.REQUEST_TOO_LARGE);
+        engine.put(putOf("a", "").setValue(exceeds).build(), Caller.SERVER),
+        EtcdError.REQUEST_TOO_LARGE);
   }
 
   @Test

@@ -7,6 +7,7 @@ import static dev.rondo.etcd.companion.engine.RatisCluster.await;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.companion.auth.Caller;
 import dev.rondo.etcd.companion.consensus.Configuration;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
@@ -50,7 +51,7 @@ class RatisEnginesTest {
     try (var cluster = three()) {
       var follower = cluster.follower();
       for (int i = 0; i < 20; i++) {
-        var put = await(follower.put(putOf("a", "v" + i).build()));
+        var put = await(follower.put(putOf("a", "v" + i).build(), Caller.SERVER));
 
         assertThat(put.getHeader().getMemberId()).isEqualTo(follower.id());
         for (long id : List.of(1L, 2L, 3L)) {
@@ -70,7 +71,7 @@ class RatisEnginesTest {
       var follower = cluster.follower();
       var puts = new ArrayList<CompletableFuture<?>>();
       for (int i = 0; i < 400; i++) {
-        puts.add(follower.put(putOf("k" + i, "v").build()));
+        puts.add(follower.put(putOf("k" + i, "v").build(), Caller.SERVER));
         if (i == 200) {
           cluster.kill(leader.id());
         }
@@ -102,8 +103,8 @@ class RatisEnginesTest {
       var follower = cluster.follower();
       var grant = LeaseGrantRequest.newBuilder().setTTL(3).build();
       long id = await(follower.leaseGrant(grant)).getID();
-      await(follower.put(putOf("a", "1").setLease(id).build()));
-      await(follower.put(putOf("b", "1").setLease(id).build()));
+      await(follower.put(putOf("a", "1").setLease(id).build(), Caller.SERVER));
+      await(follower.put(putOf("b", "1").setLease(id).build(), Caller.SERVER));
       assertThat(await(follower.leaseRenew(id)).getTTL()).isEqualTo(3);
       assertThat(await(leader.leaseRenew(id)).getTTL()).isEqualTo(3);
 
@@ -130,7 +131,7 @@ class RatisEnginesTest {
       long lease =
           await(leader.leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build())).getID();
       for (int i = 0; i < 500; i++) {
-        await(leader.put(putOf("k" + i, "v".repeat(5_000)).setLease(lease).build()));
+        await(leader.put(putOf("k" + i, "v".repeat(5_000)).setLease(lease).build(), Caller.SERVER));
       }
       var add = MemberAddRequest.newBuilder().setIsLearner(true).addPeerURLs("http://4").build();
       awaitCondition(() -> leader.memberAdd(add).handle((done, failure) -> failure == null).join());
@@ -186,7 +187,7 @@ class RatisEnginesTest {
 
       await(told);
       cluster.kill(removed.id());
-      await(leader.put(putOf("a", "1").build()));
+      await(leader.put(putOf("a", "1").build(), Caller.SERVER));
       assertThat(value(cluster.follower(), "a")).isEqualTo("1");
     }
   }
@@ -205,7 +206,7 @@ class RatisEnginesTest {
 
       await(told);
       cluster.kill(leader.id());
-      await(cluster.leader().put(putOf("a", "1").build()));
+      await(cluster.leader().put(putOf("a", "1").build(), Caller.SERVER));
       assertThat(value(cluster.follower(), "a")).isEqualTo("1");
     }
   }
@@ -218,7 +219,7 @@ class RatisEnginesTest {
       var away = cluster.follower().id();
       cluster.kill(away);
       for (int i = 0; i < 300; i++) {
-        await(leader.put(putOf("k" + i % 10, "v" + i).build()));
+        await(leader.put(putOf("k" + i % 10, "v" + i).build(), Caller.SERVER));
       }
 
       var back = cluster.restart(away);
@@ -234,10 +235,10 @@ class RatisEnginesTest {
   void theMinorityNeitherWritesNorReadsLinearizably() {
     try (var cluster = three()) {
       var leader = cluster.leader();
-      await(leader.put(putOf("a", "1").build()));
+      await(leader.put(putOf("a", "1").build(), Caller.SERVER));
       cluster.isolate(leader.id());
 
-      var write = leader.put(putOf("a", "2").build());
+      var write = leader.put(putOf("a", "2").build(), Caller.SERVER);
       var read = leader.range(rangeOf("a").build());
       awaitCondition(() -> !leader.hasLeader());
       assertThat(await(leader.range(rangeOf("a").setSerializable(true).build())).getCount())

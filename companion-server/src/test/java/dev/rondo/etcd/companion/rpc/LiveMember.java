@@ -3,6 +3,7 @@ package dev.rondo.etcd.companion.rpc;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.etcd.companion.auth.Caller;
 import dev.rondo.etcd.companion.consensus.Configuration;
 import dev.rondo.etcd.companion.consensus.Consensus;
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
@@ -89,7 +90,8 @@ final class LiveMember implements AutoCloseable {
             .build();
     // It waits for the leader.
     engine
-        .put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("first")).build())
+        .put(
+            PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("first")).build(), Caller.SERVER)
         .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
   }
 

@@ -358,8 +358,9 @@ class JetcdClientTest {
     }
   }
 
+  /** jetcd gives a failed login a code of its own, which {@code JetcdBehaviourTest} checks. */
   @ParameterizedTest
-  @EnumSource(EtcdError.class)
+  @EnumSource(value = EtcdError.class, names = "AUTH_FAILED", mode = EnumSource.Mode.EXCLUDE)
   void errorsHaveTheCodeAndTheTextOfTheServer(EtcdError error) {
     Code code = Code.of(error.status().getCode().value(), error.text());
 

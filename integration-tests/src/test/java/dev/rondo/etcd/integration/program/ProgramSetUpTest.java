@@ -7,6 +7,7 @@ import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.CiOnly;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,6 +47,33 @@ class ProgramSetUpTest {
         assertThat(server.output().lines())
             .contains("Ready to serve client requests. Ctrl-C stops it.");
       }
+    }
+  }
+
+  @Test
+  void aTokenEndsAfterTheTimeThatIsSet() throws Exception {
+    var text = "listen-client-urls: http://127.0.0.1:0\nauth-token-ttl: 1\n";
+    try (var server =
+        ServerProcess.start(
+            "--config-file=" + Files.writeString(folder.resolve("etcd.yml"), text))) {
+      var curl = Curl.of(server);
+      curl.post("/v3/auth/user/add", "{'name':'root','password':'secret'}");
+      curl.post("/v3/auth/user/grant", "{'user':'root','role':'root'}");
+      curl.post("/v3/auth/enable", "{}");
+      var login = curl.post("/v3/auth/authenticate", "{'name':'root','password':'secret'}");
+      assertThat(login).contains("\"token\":");
+      var root =
+          Curl.of(
+              server,
+              "-H",
+              "Authorization: " + login.replaceFirst(".*\"token\":\"([^\"]+)\".*", "$1"));
+
+      // Each use begins the time anew.
+      await()
+          .pollInterval(Duration.ofMillis(1100))
+          .untilAsserted(
+              () ->
+                  assertThat(root.post("/v3/auth/user/list", "{}")).contains("invalid auth token"));
     }
   }
 
