@@ -61,13 +61,29 @@ class CrowdTest {
 
   @Test
   void allAreServedSoonAfterItIsBackAndCostLittleMeanwhile() {
-    Set<Thread> ofEarlierTests = ownThreads();
+    try (EtcdCluster healthy = backend.cluster().members(3).proxied().start();
+        Connection connection = Connection.builder().endpoints(healthy.endpoints()).build()) {
+      AsyncKvClient control = clientOf(connection);
+      crowd(control).join(); // warms up the JVM
+      waitOutAnOutage(control);
+    }
+  }
+
+  private static AsyncKvClient clientOf(Connection connection) {
+    await().until(() -> AllConnected.of(connection));
+    return KvClient.over(connection).with(call -> call.timeout(Duration.ofMinutes(1))).async();
+  }
+
+  /**
+   * The reads take processor time and nothing else, of which other tests leave more or less from
+   * one second to the next. So as many reads of a healthy cluster run at the same time, as the
+   * control.
+   */
+  private void waitOutAnOutage(AsyncKvClient ofHealthyCluster) {
+    Set<Thread> ofOthers = ownThreads();
     try (EtcdCluster cluster = backend.cluster().members(3).proxied().start();
         Connection connection = Connection.builder().endpoints(cluster.endpoints()).build()) {
-      AsyncKvClient kv =
-          KvClient.over(connection).with(call -> call.timeout(Duration.ofMinutes(1))).async();
-      await().until(() -> AllConnected.of(connection));
-      crowd(kv).join(); // warms up the JVM
+      AsyncKvClient kv = clientOf(connection);
       cluster.members().forEach(EtcdMember::kill);
       await().until(() -> connection.endpoints().stream().noneMatch(CrowdTest::isConnected));
       long memoryBefore = usedMemory();
@@ -79,16 +95,16 @@ class CrowdTest {
         Sleep.of(Duration.ofSeconds(1));
       }
       List<Thread> threads =
-          ownThreads().stream().filter(thread -> !ofEarlierTests.contains(thread)).toList();
+          ownThreads().stream().filter(thread -> !ofOthers.contains(thread)).toList();
       long memory = usedMemory() - memoryBefore;
       cluster.members().forEach(EtcdMember::restart);
       await()
           .pollInterval(Duration.ofMillis(20))
           .until(() -> cluster.members().stream().anyMatch(EtcdMember::isServing));
       long back = System.nanoTime();
-      crowd.join();
-      Duration served = Duration.ofNanos(System.nanoTime() - back);
-      Duration control = timeOf(() -> crowd(kv).join()); // as many reads without a fault
+      CompletableFuture<Long> end = crowd.thenApply(done -> System.nanoTime());
+      Duration control = timeOf(() -> crowd(ofHealthyCluster).join());
+      Duration served = Duration.ofNanos(end.join() - back);
 
       System.out.printf(
           "[figure] %s, crowd of %d: %d threads, %d KiB, connection attempts each second %s%n",
