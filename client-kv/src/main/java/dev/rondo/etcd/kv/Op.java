@@ -150,6 +150,9 @@ public final class Op {
    * Runs a nested transaction. Its comparisons see the store as it was before the outer
    * transaction.
    *
+   * <p>protobuf cannot read the response if more than 48 transactions are nested in each other.
+   * Such a call ends with an unknown outcome.
+   *
    * @throws IllegalArgumentException if it has neither comparisons nor operations
    */
   public static Op txn(Txn txn) {

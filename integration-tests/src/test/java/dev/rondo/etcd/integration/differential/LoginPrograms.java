@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import dev.rondo.etcd.wire.AuthGrpc;
 import dev.rondo.etcd.wire.AuthRoleGrantPermissionRequest;
 import dev.rondo.etcd.wire.AuthRoleRevokePermissionRequest;
+import dev.rondo.etcd.wire.MemberPromoteRequest;
 import dev.rondo.etcd.wire.Permission;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.WatchRequest;
@@ -61,7 +62,11 @@ final class LoginPrograms {
                 sentBy(
                     anyone,
                     Programs.step(members)
-                        .filter(one -> isCheckedByEtcd(one) && !hasReversedRange(one.request())))),
+                        .filter(
+                            one ->
+                                isCheckedByEtcd(one)
+                                    && !hasReversedRange(one.request())
+                                    && (members == 1 || isAlikeAtAnyMember(one))))),
             Tuple.of(4, sentBy(anyone, queues())),
             Tuple.of(2, sentBy(anyone, logins())),
             Tuple.of(1, sentBy(anyone, questions())),
@@ -97,6 +102,18 @@ final class LoginPrograms {
     }
     return !(step.request() instanceof WatchRequest watch
         && watch.getCreateRequest().getRangeEnd().toStringUtf8().equals("\0"));
+  }
+
+  /**
+   * Only the member that receives a transaction checks the permissions for its reads. So it may
+   * refuse a transaction that the other members apply, as in etcd issue 18667. And a follower
+   * cannot promote a member while authentication is on.
+   */
+  private static boolean isAlikeAtAnyMember(ProgramStep step) {
+    var text = Texts.of(step.request());
+    boolean writes = text.contains("request_put") || text.contains("request_delete_range");
+    return !(writes && text.contains("request_range"))
+        && !(step.request() instanceof MemberPromoteRequest);
   }
 
   /**

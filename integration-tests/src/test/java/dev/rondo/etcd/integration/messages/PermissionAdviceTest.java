@@ -36,7 +36,7 @@ class PermissionAdviceTest {
   @Parameter Guarded guarded;
 
   static Stream<Guarded> clusters() {
-    return Lengths.backends().stream().map(Guarded::start);
+    return Lengths.etcds().stream().map(Guarded::start);
   }
 
   @TestFactory
