@@ -95,8 +95,15 @@ record CallFailure(
         : exception(ended, ended.code(), calls.withReason("no response" + timeout, null));
   }
 
+  /** The close may catch a retry before it has an endpoint. Then an earlier one is named. */
   private EtcdException clientClosed() {
-    return exception(failures.last(), Code.CLOSED, InFlightCalls.CLOSED, null);
+    AttemptFailure named = failures.last();
+    for (AttemptFailure earlier : failures.retried()) {
+      if (named == null || named.endpoint() == null) {
+        named = earlier;
+      }
+    }
+    return exception(named, Code.CLOSED, InFlightCalls.CLOSED, null);
   }
 
   /** Returns whether an earlier attempt failed before gRPC could look for an endpoint. */
