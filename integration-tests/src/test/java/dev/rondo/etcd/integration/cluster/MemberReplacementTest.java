@@ -190,6 +190,8 @@ class MemberReplacementTest {
               () -> etcd.cluster().promoteWhenInSync(id, Duration.ofSeconds(1), events::add));
       EtcdMember learner = startServer(cluster, added.member(), added.members());
       learner.awaitReady();
+      // The companion knows its leader before it has published its name.
+      await().until(() -> etcd.cluster().list().stream().allMatch(Member::isStarted));
       learner.kill(); // it is in sync, so the server would promote it
       var down =
           catchThrowableOfType(
