@@ -10,6 +10,7 @@ public final class TimedProbe {
     ANSWERED,
     /** It has failed before its timeout, which says nothing about the speed of the member. */
     REFUSED,
+    /** It has waited in vain, until this client, a proxy or the member gave it up. */
     TIMED_OUT
   }
 

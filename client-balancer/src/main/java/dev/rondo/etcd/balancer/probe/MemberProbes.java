@@ -191,7 +191,8 @@ public final class MemberProbes {
     TimedProbe probe = connection.latency(path).newProbe(scheduler.nanoTime());
     scheduler.execute(
         () -> {
-          probe.sent(scheduler.nanoTime());
+          long start = scheduler.nanoTime();
+          probe.sent(start);
           sendNow(
               connection,
               rpc.method(),
@@ -199,20 +200,29 @@ public final class MemberProbes {
               rpc.headers(),
               limit,
               (answer, status) -> {
-                ProbeResult result = result(answer != null && isServed.test(answer), status);
+                boolean hasWaited = scheduler.since(start).compareTo(limit.dividedBy(2)) >= 0;
+                ProbeResult result =
+                    result(answer != null && isServed.test(answer), status, hasWaited);
                 probe.ended(scheduler.nanoTime(), result);
                 then.accept(result);
               });
         });
   }
 
-  private static ProbeResult result(boolean isServed, Status status) {
+  /**
+   * The timer of a server or a proxy may end a probe before ours does, with a reset of the stream
+   * or an error of its own. So a failure after a long wait is a timeout, unless it has news of the
+   * leader.
+   */
+  private static ProbeResult result(boolean isServed, Status status, boolean hasWaited) {
     if (isServed || AUTH_REFUSALS.contains(status.getCode())) {
       return ProbeResult.ANSWERED;
     }
-    return status.getCode() == Status.Code.DEADLINE_EXCEEDED
-        ? ProbeResult.TIMED_OUT
-        : ProbeResult.REFUSED;
+    return switch (Code.of(status.getCode().value(), status.getDescription())) {
+      case DEADLINE_EXCEEDED, SERVER_DEADLINE_EXCEEDED -> ProbeResult.TIMED_OUT;
+      case NO_LEADER, LEADER_CHANGED -> ProbeResult.REFUSED;
+      default -> hasWaited && !status.isOk() ? ProbeResult.TIMED_OUT : ProbeResult.REFUSED;
+    };
   }
 
   private <Q, R> void send(

@@ -13,12 +13,14 @@ import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.slow.SimulatedReaders.Period;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on simulated time what becomes of writes when the leader loses its peers. */
@@ -41,6 +43,51 @@ class IsolatedLeaderTimingTest {
 
       assertThat(doomed).isCompletedExceptionally();
       assertThat(later).allSatisfy(write -> assertThat(write).isCompleted());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "990, DEADLINE_EXCEEDED, context deadline exceeded",
+    "990, UNKNOWN, context deadline exceeded", // etcd 3.4
+    "300, UNKNOWN, context deadline exceeded", // behind a proxy that shortens deadlines
+    "990, CANCELLED, RST_STREAM closed stream. HTTP/2 error code: CANCEL",
+    "990, UNAVAILABLE, etcdserver: request timed out",
+    "500, UNAVAILABLE, HTTP status code 504"
+  })
+  void writesStayHeldIfTheOtherSideEndsTheProbeThatWaits(
+      int millis, Status.Code code, String text) {
+    try (SimulatedCluster cluster = new SimulatedCluster(1)) {
+      AsyncKvClient kv = KvClient.over(cluster.connect()).async();
+      cluster.members().forEach(member -> member.fixElectionTimeout(19));
+      cluster.advance(ofMillis(200));
+      cluster.leader().failReadsAfter(ofMillis(millis), code.toStatus().withDescription(text));
+      cluster.leader().isolate();
+      var doomed = kv.put("first", "value");
+      cluster.advance(ofMillis(400));
+
+      var held = kv.put("held", "value");
+      cluster.advance(ofSeconds(4));
+
+      assertThat(doomed).isCompletedExceptionally();
+      assertThat(held).isCompleted();
+    }
+  }
+
+  @Test
+  void aProxyThatRefusesAllProbesHoldsNoWriteBack() {
+    try (SimulatedCluster cluster = new SimulatedCluster(1)) {
+      AsyncKvClient kv = KvClient.over(cluster.connect()).async();
+      SimulatedMember leader = cluster.leader();
+      leader.failReadsAfter(Duration.ZERO, Status.UNAVAILABLE);
+      leader.lag(ofSeconds(2));
+      var overdue = kv.put("first", "value");
+      cluster.advance(ofMillis(500));
+
+      Duration took = cluster.time(() -> cluster.await(kv.put("second", "value")));
+
+      assertThat(took).isLessThan(ofMillis(2_020));
+      assertThat(overdue).isCompleted();
     }
   }
 

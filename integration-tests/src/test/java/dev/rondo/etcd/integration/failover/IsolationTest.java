@@ -13,10 +13,10 @@ import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
+import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.integration.AllConnected;
-import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.Timed;
@@ -41,6 +41,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(180)
 class IsolationTest {
   private static final int CALLS = 60;
+
+  /** With this, an isolated leader still leads when the first probe of its quorum times out. */
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
 
   @Parameter EtcdBackend backend;
 
@@ -92,22 +95,37 @@ class IsolationTest {
 
   @Test
   void aLeaderWithoutPeersGetsNoNewWritesAndThoseThatItHasEndEarly() {
-    try (EtcdCluster cluster = backend.cluster().members(3).partitionable().start();
-        Connection connection = Connection.builder().endpoints(cluster.endpoints()).build()) {
+    assertThatWritesAvoidAnIsolatedLeader(GrpcTuning.builder().build());
+  }
+
+  @Test
+  void writesStayHeldIfTheLeaderReportsTheTimeoutOfItsProbe() {
+    assertThatWritesAvoidAnIsolatedLeader(
+        GrpcTuning.builder().interceptor(new ServerTimeouts()).build());
+  }
+
+  private void assertThatWritesAvoidAnIsolatedLeader(GrpcTuning tuning) {
+    try (EtcdCluster cluster =
+            backend.cluster().members(3).partitionable().electionTimeout(ELECTION_TIMEOUT).start();
+        Connection connection =
+            Connection.builder().endpoints(cluster.endpoints()).grpc(tuning).build()) {
+      Calls calls = Calls.over(connection);
       AsyncKvClient kv = KvClient.over(connection).async();
       await().until(() -> AllConnected.of(connection));
       EtcdMember leader = cluster.awaitLeader();
-      await().until(() -> connection.endpoints().stream().anyMatch(EndpointStatus::isLeader));
+      await().until(() -> calls.leader().isPresent());
 
       leader.isolate();
       var taken = kv.put("taken", "value");
-      Sleep.of(Duration.ofMillis(700)); // less than an election timeout, so it still leads
+      await().until(() -> calls.leader().isEmpty()); // no endpoint gets writes
       var held = kv.put("held", "value");
+      boolean wasLeading = leader.status().getLeader() == leader.id();
 
       assertThat(CompletableFuture.allOf(taken, held).exceptionally(failure -> null))
           .succeedsWithin(PATIENCE);
       Timed.check(
           () -> {
+            assertThat(wasLeading).as("the old leader would have taken the write").isTrue();
             assertThat(held).isCompleted();
             assertThatThrownBy(taken::join)
                 .cause()

@@ -7,6 +7,7 @@ import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.loop.Lane;
 import dev.rondo.etcd.wire.StatusResponse;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One member: its faults, what it knows of the leader, and the requests that wait for that. */
@@ -59,6 +61,7 @@ public final class SimulatedMember {
   private Duration lag = Duration.ZERO;
   private Duration clientDelay = Duration.ZERO;
   private Duration peerDelay = Duration.ZERO;
+  private Consumer<CallReply> readTimeout = this::timeOut;
   private int throttles; // that have begun or ended; an earlier one has no effect
   private Lane lane;
   private StoreCopy copy;
@@ -134,6 +137,12 @@ public final class SimulatedMember {
     peerDelay = time;
   }
 
+  /** Ends linearizable reads that have waited this long, as etcd or a proxy before it may. */
+  public void failReadsAfter(Duration time, Status failure) {
+    loop.note(this, "fails reads after", time);
+    readTimeout = reply -> lane.after(time, () -> reply.end(failure));
+  }
+
   /** Lets the process run for only {@code running} of every {@code period}. It stops first. */
   public void throttle(Duration running, Duration period) {
     throttle(new Lane(loop, this + " throttle", () -> false), ++throttles, running, period);
@@ -176,6 +185,7 @@ public final class SimulatedMember {
     lag = Duration.ZERO;
     clientDelay = Duration.ZERO;
     peerDelay = Duration.ZERO;
+    readTimeout = this::timeOut;
     throttles++;
     loop.wake();
   }
@@ -327,7 +337,7 @@ public final class SimulatedMember {
    */
   void confirm(CallReply reply, boolean outlastsLeader, Runnable read) {
     reads.add(new PendingRead(reply, read, outlastsLeader, loop.now() + peerDelay.toNanos()));
-    timeOut(reply);
+    readTimeout.accept(reply);
     lane.after(peerDelay.plus(loop.millis(0.2, 2)), this::askLeader);
   }
 
