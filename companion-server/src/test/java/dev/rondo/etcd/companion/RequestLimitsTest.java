@@ -121,6 +121,22 @@ class RequestLimitsTest {
   }
 
   @Test
+  void theUsersOfTheBuilderMayBeLargerThanARequest() {
+    var builder = CompanionCluster.builder().maxRequestBytes(1024);
+    for (int i = 0; i < 20; i++) {
+      builder.user("user" + i, "password", "");
+    }
+    try (var cluster = builder.start();
+        var client = CompanionClient.of(cluster.member(0))) {
+      var user = client.as("user19", "password");
+      user.put("key", "value");
+
+      assertThat(user.get("key")).isEqualTo("value");
+      assertThatThrownBy(() -> user.put("key", "x".repeat(1024))).hasMessage(TOO_LARGE);
+    }
+  }
+
+  @Test
   void aTransactionMayHaveAsManyOperationsAsAreSet() {
     var txn = TxnRequest.newBuilder();
     for (int i = 0; i < 1000; i++) {

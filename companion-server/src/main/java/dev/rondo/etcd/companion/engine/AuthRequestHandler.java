@@ -75,7 +75,8 @@ public final class AuthRequestHandler {
   /** Reads or changes users and roles. */
   public <T extends MessageLite> CompletableFuture<T> administer(
       AuthCommand command, Caller caller) {
-    return proposals.propose(commandOf(caller).setAuth(command));
+    var change = commandOf(caller).setAuth(command);
+    return caller == Caller.SERVER ? proposals.proposeOwn(change) : proposals.propose(change);
   }
 
   /** Forgets the tokens of all logins up to the log entry {@code index}. */

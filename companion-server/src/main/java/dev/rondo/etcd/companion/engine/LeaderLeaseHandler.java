@@ -52,7 +52,7 @@ final class LeaderLeaseHandler {
         LeaseCheckpointRequest.newBuilder()
             .addCheckpoints(LeaseCheckpoint.newBuilder().setID(id).setRemainingTTL(0));
     return proposals
-        .<LeaseCheckpointResponse>propose(Command.newBuilder().setLeaseCheckpoint(reset))
+        .<LeaseCheckpointResponse>proposeOwn(Command.newBuilder().setLeaseCheckpoint(reset))
         .thenApply(done -> leases.renew(id));
   }
 

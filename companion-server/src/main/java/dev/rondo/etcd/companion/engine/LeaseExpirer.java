@@ -80,7 +80,7 @@ final class LeaseExpirer implements AutoCloseable {
     var request = LeaseRevokeRequest.newBuilder().setID(id);
     var unused =
         proposals
-            .propose(Command.newBuilder().setLeaseRevoke(request))
+            .proposeOwn(Command.newBuilder().setLeaseRevoke(request))
             .whenComplete((done, failure) -> revoked(id, failure));
   }
 
@@ -105,7 +105,7 @@ final class LeaseExpirer implements AutoCloseable {
               .setID(checkpoint.id())
               .setRemainingTTL(checkpoint.remainingSeconds()));
     }
-    var unused = proposals.propose(Command.newBuilder().setLeaseCheckpoint(request));
+    var unused = proposals.proposeOwn(Command.newBuilder().setLeaseCheckpoint(request));
   }
 
   @Override

@@ -70,16 +70,21 @@ final class Proposals implements AutoCloseable {
   }
 
   /**
-   * Proposes a command. Completes with the command's response when this member has applied it.
-   * Cancelling the future withdraws the command if it is not in flight yet.
+   * Proposes a client's command. Completes with the command's response when this member has applied
+   * it. Cancelling the future withdraws the command if it is not in flight yet.
    */
   <T extends MessageLite> CompletableFuture<T> propose(Command.Builder change) {
+    return propose(change, maxRequestBytes);
+  }
+
+  private <T extends MessageLite> CompletableFuture<T> propose(
+      Command.Builder change, int maxBytes) {
     if (consensus.committedIndex() - consensus.appliedIndex() > MAX_UNAPPLIED) {
       return CompletableFuture.failedFuture(EtcdError.TOO_MANY_REQUESTS.exception());
     }
     var command = change.setRequestId(requestIds.incrementAndGet()).build();
     var proposal = new Proposal(command, engineExecutors.now());
-    if (proposal.size() > maxBytes(command)) {
+    if (proposal.size() > maxBytes) {
       return CompletableFuture.failedFuture(EtcdError.REQUEST_TOO_LARGE.exception());
     }
     synchronized (this) {
@@ -95,13 +100,12 @@ final class Proposals implements AutoCloseable {
     return result;
   }
 
-  /** A low limit for clients must not keep a member from starting, or a lease from expiring. */
-  private int maxBytes(Command command) {
-    return switch (command.getChangeCase()) {
-      case MEMBER_PUBLISH, LEASE_CHECKPOINT, LEASE_REVOKE, ALARM ->
-          Math.max(maxRequestBytes, RequestLimits.DEFAULT.bytes());
-      default -> maxRequestBytes;
-    };
+  /**
+   * Proposes a command of the server itself. A low limit for clients must not keep a member from
+   * starting, or a lease from expiring.
+   */
+  <T extends MessageLite> CompletableFuture<T> proposeOwn(Command.Builder change) {
+    return propose(change, RequestLimits.MAX_BYTES);
   }
 
   private void pump() {

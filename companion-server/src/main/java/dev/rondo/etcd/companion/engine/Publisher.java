@@ -30,7 +30,7 @@ final class Publisher implements AutoCloseable {
   void publish() {
     var unused =
         proposals
-            .propose(Command.newBuilder().setMemberPublish(self))
+            .proposeOwn(Command.newBuilder().setMemberPublish(self))
             .whenComplete((done, failure) -> published(failure));
   }
 

@@ -40,7 +40,7 @@ final class Quota {
             .setAction(AlarmAction.ACTIVATE)
             .setAlarm(AlarmType.NOSPACE)
             .setMemberID(settings.memberId());
-    var unused = proposals.propose(Command.newBuilder().setAlarm(alarm));
+    var unused = proposals.proposeOwn(Command.newBuilder().setAlarm(alarm));
     return Optional.of(EtcdError.NO_SPACE.exception());
   }
 
