@@ -12,6 +12,7 @@ import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
+import java.util.List;
 
 /**
  * What one client may do at one moment. Each check throws etcd's refusal as an {@link
@@ -25,11 +26,13 @@ public final class AccessRights {
   private final Accounts accounts;
   private final Requester requester;
   private final Lessor leases;
+  private final List<Permission> granted; // sorted by key
 
   AccessRights(Accounts accounts, Requester requester, Lessor leases) {
     this.accounts = accounts;
     this.requester = requester;
     this.leases = leases;
+    this.granted = accounts.permissionsOf(requester.getUser());
   }
 
   /** Checks that the client has the role root. */
@@ -116,7 +119,7 @@ public final class AccessRights {
       return;
     }
     checkLogin();
-    if (!isRoot() && !Grants.cover(accounts.permissionsOf(requester.getUser()), access, keys)) {
+    if (!isRoot() && !Grants.cover(granted, access, keys)) {
       throw EtcdError.PERMISSION_DENIED.exception();
     }
   }

@@ -73,12 +73,13 @@ record Accounts(
     return account != null && account.getRolesList().contains(role);
   }
 
-  /** Returns the permissions of all roles of a user. */
+  /** Returns the permissions of all roles of a user, sorted by key. */
   List<Permission> permissionsOf(String user) {
     var granted = new ArrayList<Permission>();
     for (var role : users.getOrDefault(user, UserAccount.getDefaultInstance()).getRolesList()) {
       granted.addAll(roles.getOrDefault(role, Role.getDefaultInstance()).getKeyPermissionList());
     }
+    granted.sort(Grants.BY_KEY);
     return granted;
   }
 

@@ -11,8 +11,7 @@ import java.util.List;
 final class Grants {
   private static final Comparator<ByteString> ORDER =
       ByteString.unsignedLexicographicalComparator();
-  private static final Comparator<Permission> BY_KEY =
-      Comparator.comparing(Permission::getKey, ORDER);
+  static final Comparator<Permission> BY_KEY = Comparator.comparing(Permission::getKey, ORDER);
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   private Grants() {}
@@ -46,11 +45,15 @@ final class Grants {
   /**
    * Returns whether the permissions together allow {@code access} to all of {@code keys}. An empty
    * range counts as its first key.
+   *
+   * @param granted sorted by key
    */
   static boolean cover(List<Permission> granted, Permission.Type access, Interval keys) {
     var reached = keys.key(); // all keys before it are allowed
-    for (var permission :
-        granted.stream().filter(one -> allows(one, access)).sorted(BY_KEY).toList()) {
+    for (var permission : granted) {
+      if (!allows(permission, access)) {
+        continue;
+      }
       var range = keysOf(permission);
       if (ORDER.compare(range.key(), reached) > 0) {
         return false;
