@@ -2,6 +2,7 @@ package dev.rondo.etcd.cluster;
 
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MemberChanges;
 import dev.rondo.etcd.balancer.internal.Rpc;
@@ -14,9 +15,11 @@ import dev.rondo.etcd.wire.MemberPromoteRequest;
 import dev.rondo.etcd.wire.MemberRemoveRequest;
 import dev.rondo.etcd.wire.MemberUpdateRequest;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Lists and changes the members of the cluster without blocking. Has the operations of {@link
@@ -28,9 +31,11 @@ import java.util.function.Consumer;
  */
 public class AsyncClusterClient {
   private final Calls calls;
+  private final Supplier<List<Endpoint>> endpoints;
 
-  AsyncClusterClient(Calls calls) {
+  AsyncClusterClient(Calls calls, Supplier<List<Endpoint>> endpoints) {
     this.calls = calls;
+    this.endpoints = endpoints;
   }
 
   /** Returns a client with changed call settings; {@code changes} receives the current ones. */
@@ -40,7 +45,13 @@ public class AsyncClusterClient {
 
   /** Returns a client with these call settings in place of all current ones. */
   public AsyncClusterClient with(CallSettings settings) {
-    return new AsyncClusterClient(calls.with(settings));
+    return new AsyncClusterClient(calls.with(settings), endpoints);
+  }
+
+  /** See {@link ClusterClient#checkQuorum}. */
+  public CompletableFuture<QuorumStatus> checkQuorum(Duration timeout) {
+    CallSettings limited = calls.settings().with(call -> call.timeout(timeout));
+    return new QuorumCheck(calls.with(limited), endpoints).start();
   }
 
   /** See {@link ClusterClient#list}. */

@@ -5,6 +5,8 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import java.net.URI;
@@ -26,35 +28,40 @@ import java.util.function.Supplier;
  * cluster.promoteWhenInSync(added.member().id(), Duration.ofMinutes(10), System.out::println);
  * }</pre>
  *
- * <p>All methods throw an {@link EtcdException} if the call fails; each method lists the codes that
- * callers may want to handle. If a change may have been applied, the exception is an {@link
- * OutcomeUnknownException}: list the members to find out.
+ * <p>All methods except {@link #checkQuorum} throw an {@link EtcdException} if the call fails; each
+ * method lists the codes that callers may want to handle. If a change may have been applied, the
+ * exception is an {@link OutcomeUnknownException}: list the members to find out.
  */
 public class ClusterClient {
   private final Calls calls;
+  private final Supplier<List<Endpoint>> endpoints;
   private final Supplier<Connection> connector;
   private final AsyncClusterClient direct; // completes on I/O threads: only for Blocking.await
 
   /**
    * Creates a client.
    *
+   * @param endpoints returns the current endpoints of the connection
    * @param connector opens another connection to the same endpoints
    */
-  ClusterClient(Calls calls, Supplier<Connection> connector) {
+  ClusterClient(Calls calls, Supplier<List<Endpoint>> endpoints, Supplier<Connection> connector) {
     this.calls = calls;
+    this.endpoints = endpoints;
     this.connector = connector;
-    this.direct = new AsyncClusterClient(calls);
+    this.direct = new AsyncClusterClient(calls, endpoints);
   }
 
   /** Returns a client that uses {@code connection}. The caller closes the connection. */
   public static ClusterClient over(Connection connection) {
     return new ClusterClient(
         Calls.over(connection),
+        () -> endpoints(connection),
         () ->
-            connection.connectTo(
-                connection.endpoints().stream()
-                    .map(status -> status.endpoint().toString())
-                    .toList()));
+            connection.connectTo(endpoints(connection).stream().map(Endpoint::toString).toList()));
+  }
+
+  private static List<Endpoint> endpoints(Connection connection) {
+    return connection.endpoints().stream().map(EndpointStatus::endpoint).toList();
   }
 
   /** Returns a client with changed call settings; {@code changes} receives the current ones. */
@@ -64,12 +71,13 @@ public class ClusterClient {
 
   /** Returns a client with these call settings in place of all current ones. */
   public ClusterClient with(CallSettings settings) {
-    return new ClusterClient(calls.with(settings), connector);
+    return new ClusterClient(calls.with(settings), endpoints, connector);
   }
 
   /** Returns a client with the same call settings that uses another connection. */
   ClusterClient on(Connection other) {
-    return new ClusterClient(Calls.over(other).with(calls.settings()), connector);
+    return new ClusterClient(
+        Calls.over(other).with(calls.settings()), () -> endpoints(other), connector);
   }
 
   /**
@@ -77,7 +85,26 @@ public class ClusterClient {
    * #promoteWhenInSync} and {@link #replace}, which take minutes.
    */
   public AsyncClusterClient async() {
-    return new AsyncClusterClient(calls.async());
+    return new AsyncClusterClient(calls.async(), endpoints);
+  }
+
+  /**
+   * Checks that this client reaches a leader that has a quorum, for a health check. An outage is a
+   * result, not an exception.
+   *
+   * <p>The check is a linearizable read that returns no keys. If there is no response within 250
+   * ms, all endpoints are asked, so that a frozen or isolated follower does not fail the check. If
+   * the leader is lost, the check succeeds only if the election ends in time.
+   *
+   * <p>The user needs no role or permission. But if etcd refuses the login or the token, the check
+   * fails with that reason.
+   *
+   * @param timeout from one millisecond to 365 days, in place of the timeout of this client; it
+   *     includes the time to connect and to log in
+   * @throws EtcdException if the thread is interrupted
+   */
+  public QuorumStatus checkQuorum(Duration timeout) {
+    return Blocking.await(direct.checkQuorum(timeout));
   }
 
   /**

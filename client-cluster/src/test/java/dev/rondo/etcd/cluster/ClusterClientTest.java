@@ -48,7 +48,7 @@ class ClusterClientTest {
   private final FakeClusterCalls calls = new FakeClusterCalls();
   private final ClusterClient cluster =
       new ClusterClient(
-          calls, () -> Connection.builder().endpoints("http://10.0.0.1:2379").build());
+          calls, List::of, () -> Connection.builder().endpoints("http://10.0.0.1:2379").build());
 
   @BeforeEach
   void replyToReads() {

@@ -201,7 +201,7 @@ record MethodCase(
     return List.of(
         on(
             AsyncClusterClient.class,
-            "list listLocally add addLearner promote update remove",
+            "checkQuorum list listLocally add addLearner promote update remove",
             caller -> caller.etcd.cluster().async()),
         on(
             AsyncMaintenanceClient.class,

@@ -1,0 +1,168 @@
+package dev.rondo.etcd.integration.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.balancer.Tls;
+import dev.rondo.etcd.cluster.QuorumStatus;
+import dev.rondo.etcd.integration.FullRun;
+import dev.rondo.etcd.integration.Guarded;
+import dev.rondo.etcd.testing.CertificateFiles;
+import dev.rondo.etcd.testing.Certificates;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.wire.AuthGrpc;
+import dev.rondo.etcd.wire.AuthenticateRequest;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests that a check of the quorum is right for each kind of user, whom etcd may deny the read. */
+@Timeout(120)
+class QuorumTest {
+  private static final String ETCDS = "dev.rondo.etcd.integration.Lengths#etcds";
+  private static final Duration PATIENT = Duration.ofSeconds(30);
+
+  @ParameterizedTest
+  @MethodSource(ETCDS)
+  void everyUserSeesAFrozenMajority(EtcdBackend backend) {
+    checkAsEveryUser(backend, EtcdMember::pause, EtcdMember::resume);
+  }
+
+  @FullRun
+  @ParameterizedTest
+  @MethodSource(ETCDS)
+  void everyUserSeesAnIsolatedMajority(EtcdBackend backend) {
+    checkAsEveryUser(backend, EtcdMember::isolate, EtcdMember::heal);
+  }
+
+  @FullRun
+  @ParameterizedTest
+  @MethodSource(ETCDS)
+  void everyUserSeesAKilledMajority(EtcdBackend backend) {
+    checkAsEveryUser(backend, EtcdMember::kill, EtcdMember::restart);
+  }
+
+  @FullRun
+  @ParameterizedTest
+  @MethodSource(ETCDS)
+  void aUserWithACertificateSeesAFrozenMajority(EtcdBackend backend) {
+    try (Certificates certificates = Certificates.create();
+        EtcdCluster cluster =
+            Guarded.unguarded(backend.cluster().members(3).tls(certificates).clientAuth());
+        Etcd bob = connect(cluster, certificates, "bob")) {
+      List<EtcdMember> majority = cluster.followers();
+      bob.auth().addUser("bob", "unused");
+      bob.auth().addUser(Guarded.ROOT, Guarded.ROOT_PASSWORD);
+      bob.auth().grantRole(Guarded.ROOT, "root");
+      bob.auth().enable();
+
+      assertOutageIsSeen(List.of(bob), majority, EtcdMember::pause, EtcdMember::resume);
+    }
+  }
+
+  @FullRun
+  @ParameterizedTest
+  @MethodSource(ETCDS)
+  void aFrozenOrIsolatedFollowerIsNoOutage(EtcdBackend backend) {
+    try (Guarded guarded = Guarded.start(backend.cluster().members(3).partitionable());
+        Etcd alice = guarded.alice()) {
+      EtcdMember follower = guarded.cluster.followers().get(0);
+      assertThat(failure(alice)).isEmpty();
+
+      follower.isolate();
+      assertQuorumInEachTurn(alice);
+      follower.pause();
+      assertQuorumInEachTurn(alice);
+      follower.resume();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(ETCDS)
+  void aRefusedLoginOrTokenIsTheFailure(EtcdBackend backend) {
+    try (Guarded guarded = Guarded.start(backend);
+        Etcd anonymous = guarded.client().build();
+        Etcd wrongPassword = guarded.client().user(Guarded.ALICE, "wrong").build();
+        Etcd unknownToken = guarded.client().token("expired.1").build()) {
+      assertThat(failure(anonymous)).contains(Code.USER_EMPTY);
+      assertThat(failure(wrongPassword)).contains(Code.AUTH_FAILED);
+      assertThat(failure(unknownToken)).contains(Code.INVALID_AUTH_TOKEN);
+    }
+  }
+
+  private static void checkAsEveryUser(
+      EtcdBackend backend, Consumer<EtcdMember> fault, Consumer<EtcdMember> repair) {
+    try (Guarded guarded = Guarded.start(backend.cluster().members(3).partitionable());
+        Etcd root = guarded.root()) {
+      root.auth().addUser("bob", "secret");
+      try (Etcd narrowRole = guarded.alice();
+          Etcd noRole = guarded.client().user("bob", "secret").build();
+          Etcd token = guarded.client().token(alicesToken(guarded.cluster.leader())).build()) {
+        List<Etcd> users = List.of(root, narrowRole, noRole, token);
+        assertOutageIsSeen(users, guarded.cluster.followers(), fault, repair);
+      }
+    }
+  }
+
+  /** The leader still takes itself for one at first, so it would deny a read if it could alone. */
+  private static void assertOutageIsSeen(
+      List<Etcd> users,
+      List<EtcdMember> followers,
+      Consumer<EtcdMember> fault,
+      Consumer<EtcdMember> repair) {
+    assertThat(users).allSatisfy(user -> assertThat(failure(user)).isEmpty());
+
+    followers.forEach(fault);
+    List<CompletableFuture<QuorumStatus>> checks =
+        users.stream()
+            .map(user -> user.cluster().async().checkQuorum(Duration.ofMillis(600)))
+            .toList();
+    assertThat(checks).map(CompletableFuture::join).noneMatch(QuorumStatus::hasQuorum);
+
+    followers.forEach(repair);
+    assertThat(users).allSatisfy(user -> assertThat(failure(user)).isEmpty());
+  }
+
+  private static void assertQuorumInEachTurn(Etcd etcd) {
+    for (int turn = 0; turn < 6; turn++) {
+      assertThat(etcd.cluster().checkQuorum(Duration.ofMillis(1_500)).failure()).isEmpty();
+    }
+  }
+
+  private static Optional<Code> failure(Etcd etcd) {
+    return etcd.cluster().checkQuorum(PATIENT).failure().map(EtcdException::code);
+  }
+
+  private static Etcd connect(EtcdCluster cluster, Certificates certificates, String user) {
+    CertificateFiles files = certificates.client(user);
+    Tls tls =
+        Tls.builder().trust(certificates.ca()).identity(files.certificate(), files.key()).build();
+    return Etcd.builder().endpoints(cluster.endpoints()).tls(tls).build();
+  }
+
+  private static String alicesToken(EtcdMember member) {
+    String address = URI.create(member.endpoint()).getAuthority();
+    ManagedChannel channel = NettyChannelBuilder.forTarget(address).usePlaintext().build();
+    try {
+      var login =
+          AuthenticateRequest.newBuilder()
+              .setName(Guarded.ALICE)
+              .setPassword(Guarded.ALICE_PASSWORD);
+      return AuthGrpc.newBlockingStub(channel).authenticate(login.build()).getToken();
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+}
