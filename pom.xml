@@ -141,8 +141,8 @@
               <sourceFileIncludes>
                 <include>%regex[dev/rondo/etcd/[^/]+]</include>
                 <include>%regex[dev/rondo/etcd/(api|coordination|lease|jetcd|testcontainers)/[^/]+]</include>
-                <include>%regex[dev/rondo/etcd/balancer(/endpoint|/grpc)?/[^/]+]</include>
-                <include>%regex[dev/rondo/etcd/kv(/cache|/transact|/watch)?/[^/]+]</include>
+                <include>%regex[dev/rondo/etcd/balancer(/endpoint|/grpc|/observer)?/[^/]+]</include>
+                <include>%regex[dev/rondo/etcd/kv(/bulk|/cache|/transact|/watch)?/[^/]+]</include>
                 <include>%regex[dev/rondo/etcd/cluster(/auth|/maintenance)?/[^/]+]</include>
                 <include>%regex[dev/rondo/etcd/companion(/activity)?/[^/]+]</include>
                 <include>%regex[io/etcd/jetcd/(?!api/).+]</include>

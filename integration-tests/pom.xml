@@ -37,6 +37,11 @@
     </dependency>
     <dependency>
       <groupId>dev.rondo</groupId>
+      <artifactId>rondo-simulation</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.rondo</groupId>
       <artifactId>rondo-client-testing</artifactId>
       <scope>test</scope>
     </dependency>

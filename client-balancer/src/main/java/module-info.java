@@ -21,10 +21,17 @@ module dev.rondo.etcd.balancer {
   exports dev.rondo.etcd.balancer;
   exports dev.rondo.etcd.balancer.endpoint;
   exports dev.rondo.etcd.balancer.grpc;
+  exports dev.rondo.etcd.balancer.observer;
   exports dev.rondo.etcd.balancer.internal to
       dev.rondo.etcd.kv,
       dev.rondo.etcd.lease,
       dev.rondo.etcd.cluster,
+      dev.rondo.etcd.jetcd;
+  exports dev.rondo.etcd.balancer.internal.observed to
+      dev.rondo.etcd.kv,
+      dev.rondo.etcd.lease,
+      dev.rondo.etcd.cluster,
+      dev.rondo.etcd.coordination,
       dev.rondo.etcd.jetcd;
   exports dev.rondo.etcd.balancer.internal.time to
       dev.rondo.etcd.kv,

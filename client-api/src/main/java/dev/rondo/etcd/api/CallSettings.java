@@ -28,6 +28,7 @@ public final class CallSettings {
   private final boolean batching;
   private final boolean waitForReady;
   private final boolean dropIn;
+  private final @Nullable Object parent;
   private final @Nullable Executor executor;
 
   private CallSettings(Builder builder) {
@@ -37,6 +38,7 @@ public final class CallSettings {
     this.batching = builder.batching;
     this.waitForReady = builder.waitForReady;
     this.dropIn = builder.dropIn;
+    this.parent = builder.parent;
     this.executor = builder.executor;
   }
 
@@ -54,6 +56,7 @@ public final class CallSettings {
     builder.batching = batching;
     builder.waitForReady = waitForReady;
     builder.dropIn = dropIn;
+    builder.parent = parent;
     builder.executor = executor;
     changes.accept(builder);
     return builder.build();
@@ -97,6 +100,17 @@ public final class CallSettings {
     return dropIn;
   }
 
+  /**
+   * Returns the call of which observers see these calls as steps; null for the application's own.
+   *
+   * @hidden
+   */
+  @Internal
+  @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
+  public @Nullable Object parent() {
+    return parent;
+  }
+
   /** Returns the executor for callbacks; empty for that of the connection. */
   public Optional<Executor> executor() {
     return Optional.ofNullable(executor);
@@ -123,6 +137,7 @@ public final class CallSettings {
     private boolean batching;
     private boolean waitForReady = true;
     private boolean dropIn;
+    private @Nullable Object parent;
     private @Nullable Executor executor;
 
     private Builder() {}
@@ -211,6 +226,18 @@ public final class CallSettings {
     @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
     public Builder dropIn(boolean dropIn) {
       this.dropIn = dropIn;
+      return this;
+    }
+
+    /**
+     * See {@link CallSettings#parent}.
+     *
+     * @hidden
+     */
+    @Internal
+    @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
+    public Builder parent(Object parent) {
+      this.parent = parent;
       return this;
     }
 

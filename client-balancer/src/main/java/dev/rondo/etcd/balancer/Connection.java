@@ -1,7 +1,9 @@
 package dev.rondo.etcd.balancer;
 
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.balancer.observer.CallObserver;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -51,6 +53,21 @@ public sealed interface Connection extends AutoCloseable permits GrpcConnection 
   Optional<String> outageReason();
 
   /**
+   * Adds a listener for the events from now on, like that of {@link ConnectionBuilder#listener}.
+   * Each listener has its own queue of events.
+   *
+   * @return removes the listener when it is closed
+   */
+  Subscription addListener(ConnectionListener listener);
+
+  /**
+   * Adds an observer for the calls that start from now on, with any client over this connection.
+   *
+   * @return removes the observer when it is closed; calls in flight are observed until they end
+   */
+  Subscription addObserver(CallObserver observer);
+
+  /**
    * Replaces the list of endpoints. Calls in flight on a removed endpoint finish there; streams
    * move to another endpoint. Endpoints that are in both lists stay connected.
    *
@@ -80,8 +97,8 @@ public sealed interface Connection extends AutoCloseable permits GrpcConnection 
 
   /**
    * Opens another connection with the settings and the credentials of this one, but without its
-   * listener. It is for members that this connection does not use, such as a learner whose status
-   * is of interest. The caller closes it.
+   * listeners and observers. It is for members that this connection does not use, such as a learner
+   * whose status is of interest. The caller closes it.
    *
    * @param urls at least one, under the same rules as in the builder; without a scheme, they use
    *     TLS if this connection does

@@ -15,11 +15,13 @@ import dev.rondo.etcd.balancer.internal.Environment;
 import dev.rondo.etcd.balancer.internal.WriteSettings;
 import dev.rondo.etcd.balancer.liveness.LivenessSettings;
 import dev.rondo.etcd.balancer.login.UserCredentials;
+import dev.rondo.etcd.balancer.observer.CallObserver;
 import dev.rondo.etcd.balancer.transport.HttpProxy;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -47,6 +49,7 @@ public final class ConnectionBuilder<T> {
   private WriteSettings writes = WriteSettings.DEFAULT;
   private int maxResponseBytes = Integer.MAX_VALUE;
   private ConnectionListener listener = event -> {};
+  private final List<CallObserver> observers = new ArrayList<>();
   private @Nullable Executor executor;
   private PickPolicy policy = PickPolicy.QUICKEST;
   private LivenessSettings liveness = LivenessSettings.DEFAULT;
@@ -354,6 +357,12 @@ public final class ConnectionBuilder<T> {
     return this;
   }
 
+  /** Adds an observer of calls, for metrics and traces. There may be several. */
+  public ConnectionBuilder<T> observer(CallObserver observer) {
+    observers.add(Objects.requireNonNull(observer, "observer"));
+    return this;
+  }
+
   /**
    * Completes futures and calls listeners on {@code executor}. The connection does not shut it
    * down. By default, this happens on a pool of the connection, which grows as needed.
@@ -495,7 +504,7 @@ public final class ConnectionBuilder<T> {
             userAgent,
             dropIn,
             environment);
-    return client.apply(ConnectionFactory.open(settings, source(), tls, listener));
+    return client.apply(ConnectionFactory.open(settings, source(), tls, listener, observers));
   }
 
   private EndpointSource source() {

@@ -12,6 +12,8 @@ import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.libraries.LibraryAdvice;
 import dev.rondo.etcd.balancer.libraries.LibraryCheck;
 import dev.rondo.etcd.balancer.login.UserCredentials;
+import dev.rondo.etcd.balancer.observer.CallObserver;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that settings and libraries fit together, and opens a connection. */
@@ -23,7 +25,8 @@ final class ConnectionFactory {
       ConnectionSettings settings,
       EndpointSource source,
       @Nullable Tls tls,
-      ConnectionListener listener) {
+      ConnectionListener listener,
+      List<CallObserver> observers) {
     for (Endpoint endpoint : source.fixed()) {
       checkTls(tls, endpoint.scheme(), endpoint);
       checkTcp("followMembers", source.members(), endpoint);
@@ -35,7 +38,7 @@ final class ConnectionFactory {
     Scheduler scheduler = environment == null ? Scheduler.start() : environment.newScheduler();
     try {
       LibraryCheck.run();
-      return new GrpcConnection(settings, source, tls, listener, scheduler);
+      return new GrpcConnection(settings, source, tls, listener, observers, scheduler);
     } catch (LinkageError e) {
       scheduler.close();
       throw EtcdException.of(

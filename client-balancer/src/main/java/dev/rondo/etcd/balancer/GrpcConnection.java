@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.call.CallContext;
 import dev.rondo.etcd.balancer.call.CallbackExecutor;
@@ -24,10 +25,12 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.BeforeClose;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.CallsSource;
+import dev.rondo.etcd.balancer.internal.observed.CallObservers;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.login.TokenSource;
 import dev.rondo.etcd.balancer.login.UserCredentials;
+import dev.rondo.etcd.balancer.observer.CallObserver;
 import io.grpc.Metadata;
 import java.time.Duration;
 import java.util.Collection;
@@ -50,12 +53,18 @@ import org.slf4j.LoggerFactory;
  * Connects to a cluster over a gRPC channel. Owns the channel, its threads and the discovery of
  * endpoints, and closes them.
  */
-final class GrpcConnection implements Connection, CallsSource, Scheduler.Owner, ChannelListener {
+final class GrpcConnection
+    implements Connection,
+        CallsSource,
+        Scheduler.Owner,
+        CallObservers.ObservedConnection,
+        ChannelListener {
   private static final Logger log = LoggerFactory.getLogger(Connection.class);
 
   private final ConnectionSettings settings;
   private final Scheduler scheduler;
   private final EventDispatcher events;
+  private final CallObservers observers;
   private final ConnectionCredentials credentials;
   private final EndpointChannel channel;
   private final @Nullable TokenSource tokens;
@@ -82,13 +91,17 @@ final class GrpcConnection implements Connection, CallsSource, Scheduler.Owner, 
       EndpointSource source,
       @Nullable Tls tls,
       ConnectionListener listener,
+      List<CallObserver> firstObservers,
       Scheduler scheduler) {
     this.settings = settings;
     this.scheduler = scheduler;
     Executor threads = scheduler.callbacks();
     Executor callbacks =
         settings.executor() == null ? threads : new CallbackExecutor(settings.executor(), threads);
-    this.events = new EventDispatcher(listener, callbacks);
+    this.events = new EventDispatcher(callbacks);
+    events.add(listener);
+    this.observers = new CallObservers(scheduler);
+    firstObservers.forEach(observers::add);
     this.scheme = source.scheme();
     this.dns = new DnsClient(settings.dnsServers(), scheduler::nanoTime);
     this.credentials =
@@ -119,7 +132,8 @@ final class GrpcConnection implements Connection, CallsSource, Scheduler.Owner, 
             shared,
             scheduler,
             callbacks,
-            events::dispatch);
+            events::dispatch,
+            observers);
     UserCredentials user = settings.user();
     this.tokens =
         user == null
@@ -173,6 +187,21 @@ final class GrpcConnection implements Connection, CallsSource, Scheduler.Owner, 
   }
 
   @Override
+  public CallObservers observers() {
+    return observers;
+  }
+
+  @Override
+  public Subscription addListener(ConnectionListener listener) {
+    return events.add(Objects.requireNonNull(listener, "listener"));
+  }
+
+  @Override
+  public Subscription addObserver(CallObserver observer) {
+    return observers.add(observer);
+  }
+
+  @Override
   public Executor executor() {
     return calls.async().executor();
   }
@@ -221,7 +250,7 @@ final class GrpcConnection implements Connection, CallsSource, Scheduler.Owner, 
     requireOpen("connectTo");
     List<Endpoint> given = Endpoints.parse(urls, scheme.isSecure()).list();
     return ConnectionFactory.open(
-        settings, EndpointSource.of(given), credentials.tls(), event -> {});
+        settings, EndpointSource.of(given), credentials.tls(), event -> {}, List.of());
   }
 
   @Override

@@ -51,7 +51,9 @@ public class AsyncClusterClient {
   /** See {@link ClusterClient#checkQuorum}. */
   public CompletableFuture<QuorumStatus> checkQuorum(Duration timeout) {
     CallSettings limited = calls.settings().with(call -> call.timeout(timeout));
-    return new QuorumCheck(calls.with(limited), endpoints).start();
+    return calls
+        .with(limited)
+        .observe(QuorumCheck.OPERATION, steps -> new QuorumCheck(steps, endpoints).start());
   }
 
   /** See {@link ClusterClient#list}. */

@@ -31,7 +31,9 @@ import org.jspecify.annotations.Nullable;
  * extra reads can only confirm the quorum: a failure is always that of the first read.
  */
 final class QuorumCheck {
-  private static final Rpc<RangeRequest, RangeResponse> READ = Rpcs.Kv.GET.named("check quorum");
+  static final String OPERATION = "check quorum";
+
+  private static final Rpc<RangeRequest, RangeResponse> READ = Rpcs.Kv.GET.named(OPERATION);
   private static final RangeRequest NO_KEYS =
       RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[1])).setCountOnly(true).build();
   private static final Duration LATE = Duration.ofMillis(250);
@@ -50,7 +52,7 @@ final class QuorumCheck {
     this.deadline = new SharedDeadline(calls);
     this.result =
         new OperationFuture<>(
-            READ.operation(), WriteOutcome.NOT_APPLIED, calls.scheduler(), Runnable::run);
+            OPERATION, WriteOutcome.NOT_APPLIED, calls.scheduler(), Runnable::run);
   }
 
   CompletableFuture<QuorumStatus> start() {
@@ -103,6 +105,7 @@ final class QuorumCheck {
     if (confirmsQuorum(failure)) {
       result.end(CONFIRMED, null);
     } else if (failure instanceof EtcdException known) {
+      calls.parent().end(known); // a result for the caller, but a failure in metrics
       result.end(new QuorumStatus(Optional.of(known)), null);
     } else {
       result.end(null, failure);

@@ -3,6 +3,7 @@ package dev.rondo.etcd.coordination;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
 import java.util.Objects;
@@ -17,16 +18,22 @@ import java.util.function.Function;
  * The outcome of a {@link Contender}, for callers that block and for those that do not.
  *
  * @param outcome completes in the recipes' tasks; cancelling it ends the attempt
+ * @param observed ends when the caller gets the outcome
  * @param operation what is acquired, for messages
  * @param timeout the timeout of the attempt
  */
 record Acquisition<H extends HeldLock>(
     CompletableFuture<Optional<H>> outcome,
+    ObservedCall observed,
     Scheduler scheduler,
     String operation,
     Duration timeout) {
   /** Waits for the outcome. An interrupt ends the attempt. */
   Optional<H> await() {
+    return observed.endAfter(this::awaitOutcome);
+  }
+
+  private Optional<H> awaitOutcome() {
     try {
       return scheduler.get(outcome);
     } catch (InterruptedException e) {
@@ -41,7 +48,8 @@ record Acquisition<H extends HeldLock>(
 
   /** Returns a future for the application, which completes on its executor. */
   <T> CompletableFuture<T> future(Function<Optional<H>, T> result, Executor callbacks) {
-    return new Delivery<>(outcome, result, Acquisition::release, this::failure).start(callbacks);
+    return new Delivery<>(observed, outcome, result, Acquisition::release, this::failure)
+        .start(callbacks);
   }
 
   private static void release(Optional<? extends HeldLock> held) {

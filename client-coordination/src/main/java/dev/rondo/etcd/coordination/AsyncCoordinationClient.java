@@ -1,6 +1,7 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.CallSettings;
+import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.lease.LeaseClient;
 import java.time.Duration;
@@ -68,6 +69,7 @@ public final class AsyncCoordinationClient {
   /** Wraps what {@code call} opens, and closes that if the caller does not get it. */
   private <R, T> CompletableFuture<T> open(
       CompletableFuture<R> call, Function<R, T> wrap, Consumer<R> close) {
-    return new Delivery<>(call, wrap, close).start(recipes.callbacks());
+    // The call is observed by itself, and completes on the application's executor.
+    return new Delivery<>(ObservedCall.NONE, call, wrap, close).start(Runnable::run);
   }
 }

@@ -11,6 +11,7 @@ import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.Compare;
@@ -51,6 +52,7 @@ final class Contender<H extends HeldLock> {
   private final QueueRole role;
   private final boolean isWaiting; // else it leaves unless it holds at once
   private final long deadline;
+  private final ObservedCall observed;
   private final Function<QueueKey, H> hold;
 
   /** What became of the attempt; empty if it does not wait and somebody else holds. */
@@ -74,6 +76,7 @@ final class Contender<H extends HeldLock> {
     this.isWaiting = isWaiting;
     this.deadline = recipes.scheduler().nanoTime() + timeout.toNanos();
     this.hold = hold;
+    this.observed = recipes.startObserved(role.operation());
   }
 
   /**
@@ -95,7 +98,8 @@ final class Contender<H extends HeldLock> {
     }
     Contender<H> contender = new Contender<>(recipes, role, timeout, isWaiting, hold);
     recipes.tasks().execute(contender::run);
-    return new Acquisition<>(contender.outcome, recipes.scheduler(), role.operation(), timeout);
+    return new Acquisition<>(
+        contender.outcome, contender.observed, recipes.scheduler(), role.operation(), timeout);
   }
 
   private void run() {
@@ -143,7 +147,7 @@ final class Contender<H extends HeldLock> {
 
   private AsyncKvClient kv() {
     Duration timeout = timeLeft();
-    return recipes.background().with(settings -> settings.timeout(timeout));
+    return recipes.stepsOf(observed).with(settings -> settings.timeout(timeout));
   }
 
   private void openSession() {

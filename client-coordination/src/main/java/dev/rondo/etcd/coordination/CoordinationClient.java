@@ -46,7 +46,9 @@ public final class CoordinationClient {
         new Recipes(
             connection,
             kv,
-            kv.async().with(settings -> settings.executor(tasks).idempotent(false).batching(false)),
+            kv.async()
+                .with(Recipes.inBackground(tasks))
+                .with(settings -> settings.idempotent(false).batching(false)),
             tasks,
             connection.executor(),
             new SharedSession(connection, leases, TTL, tasks));

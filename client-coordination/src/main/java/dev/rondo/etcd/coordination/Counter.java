@@ -7,6 +7,7 @@ import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.api.ResultLostException;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
@@ -30,8 +31,10 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class Counter {
+  private static final String OPERATION = "counter";
+
   /** A change that was not made yet. */
-  private record Addition(long change, CompletableFuture<Long> sum) {}
+  private record Addition(long change, ObservedCall observed, CompletableFuture<Long> sum) {}
 
   /** The key as it was last seen. */
   private record Known(Revision revision, Bytes value, long number) {
@@ -76,7 +79,8 @@ public final class Counter {
    * @throws ArithmeticException if the sum would overflow; nothing changes then
    */
   public long add(long change) {
-    return recipes.await(sum(change), "counter");
+    ObservedCall observed = recipes.startObserved(OPERATION);
+    return observed.endAfter(() -> recipes.await(sum(change, observed), OPERATION));
   }
 
   /**
@@ -84,11 +88,13 @@ public final class Counter {
    * addition, unless it has been sent.
    */
   public CompletableFuture<Long> addAsync(long change) {
-    return new Delivery<>(sum(change), Function.identity(), sum -> {}).start(recipes.callbacks());
+    ObservedCall observed = recipes.startObserved(OPERATION);
+    return new Delivery<>(observed, sum(change, observed), Function.identity(), sum -> {})
+        .start(recipes.callbacks());
   }
 
-  private CompletableFuture<Long> sum(long change) {
-    Addition addition = new Addition(change, new CompletableFuture<>());
+  private CompletableFuture<Long> sum(long change, ObservedCall observed) {
+    Addition addition = new Addition(change, observed, new CompletableFuture<>());
     recipes
         .tasks()
         .execute(
@@ -122,7 +128,7 @@ public final class Counter {
             : Op.put(key, value, PutOptions::ignoreLease);
     var unused =
         recipes
-            .background()
+            .stepsOf(addition.observed())
             .txn(known.whenUnchanged(key).then(put).orElse(Op.get(key)))
             .whenComplete(
                 (result, failure) -> {

@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
 import java.util.concurrent.CompletableFuture;
@@ -144,7 +145,7 @@ public class HeldLock implements AutoCloseable {
   @Override
   public void close() {
     try {
-      recipes.scheduler().get(release());
+      recipes.scheduler().get(release(startUnlock()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException e) {
@@ -154,18 +155,23 @@ public class HeldLock implements AutoCloseable {
 
   /** Releases the lock as {@link #close} does, without blocking. The future never fails. */
   public CompletableFuture<Void> closeAsync() {
-    return release().thenRunAsync(() -> {}, recipes.callbacks());
+    ObservedCall observed = startUnlock();
+    return release(observed).thenRunAsync(() -> {}, observed.inContext(recipes.callbacks()));
   }
 
-  private CompletableFuture<Void> release() {
+  private ObservedCall startUnlock() {
+    return isHeld() ? recipes.startObserved("unlock") : ObservedCall.NONE;
+  }
+
+  private CompletableFuture<Void> release(ObservedCall observed) {
     CompletableFuture<Void> released = new CompletableFuture<>();
     if (isHeld()) {
-      recipes.tasks().execute(() -> key.remove(released));
+      recipes.tasks().execute(() -> key.remove(observed, released));
     } else {
       released.complete(null);
     }
     isClosed = true;
-    return released;
+    return released.thenRun(() -> observed.end(null));
   }
 
   /**

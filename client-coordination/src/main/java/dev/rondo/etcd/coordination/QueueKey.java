@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.DeleteResult;
@@ -107,24 +108,27 @@ final class QueueKey {
    * @param wait completes when the first attempt to delete the key has ended, or earlier during an
    *     outage
    */
-  void remove(CompletableFuture<Void> wait) {
+  void remove(ObservedCall observed, CompletableFuture<Void> wait) {
     var unused =
-        session.releaseWait().start(delete()).handle((deleted, failure) -> wait.complete(null));
+        session
+            .releaseWait()
+            .start(delete(observed))
+            .handle((deleted, failure) -> wait.complete(null));
   }
 
   /** Deletes the key as {@link #remove(CompletableFuture)} does. */
   void remove() {
-    var unused = delete();
+    var unused = delete(ObservedCall.NONE);
   }
 
-  private CompletableFuture<?> delete() {
+  private CompletableFuture<?> delete(ObservedCall observed) {
     isRemoved = true;
     stopWatching();
     if (!mayExist && !mayAppearLater) {
       session.remove(this, Revision.NONE);
       return CompletableFuture.completedFuture(null);
     }
-    AsyncKvClient client = recipes.background().with(settings -> settings.idempotent(true));
+    AsyncKvClient client = recipes.stepsOf(observed).with(settings -> settings.idempotent(true));
     return client.delete(key).whenComplete((deleted, failure) -> removed(client, deleted, failure));
   }
 

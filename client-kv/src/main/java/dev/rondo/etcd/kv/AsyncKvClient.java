@@ -334,13 +334,13 @@ public class AsyncKvClient {
    * but its writes are dropped.
    */
   public <T extends @Nullable Object> CompletableFuture<T> transact(Function<Transaction, T> code) {
-    return new TransactCall<>(transactScope(), code).start(TransactResult::value);
+    return TransactCall.start(transactScope(), code, TransactResult::value);
   }
 
   /** Does the same as {@link #transact}, and also returns the revision of the transaction. */
   public <T extends @Nullable Object> CompletableFuture<TransactResult<T>> transactWithRevision(
       Function<Transaction, T> code) {
-    return new TransactCall<>(transactScope(), code).start(Function.identity());
+    return TransactCall.start(transactScope(), code, Function.identity());
   }
 
   TransactScope transactScope() {
@@ -495,7 +495,9 @@ public class AsyncKvClient {
    */
   public CompletableFuture<Watch> watch(
       KeyRange range, Consumer<WatchOptions> options, WatchListener listener) {
-    return new WatchHandle(calls, namespace, range, WatchOptions.of(options), listener).start();
+    WatchOptions chosen = WatchOptions.of(options);
+    return calls.observe(
+        "watch", steps -> new WatchHandle(steps, namespace, range, chosen, listener).start());
   }
 
   /** Returns a client for the keys under a prefix; see {@link KvClient#namespace(String)}. */
@@ -530,6 +532,8 @@ public class AsyncKvClient {
    *     that, by {@code cancel}, {@code orTimeout} or in any other way, closes the cache
    */
   public CompletableFuture<KeyCache> cache(KeyRange range, Consumer<CacheOptions> options) {
-    return new WatchedKeyCache(calls, namespace, range, CacheOptions.of(options)).start();
+    CacheOptions chosen = CacheOptions.of(options);
+    return calls.observe(
+        "cache", steps -> new WatchedKeyCache(steps, namespace, range, chosen).start());
   }
 }

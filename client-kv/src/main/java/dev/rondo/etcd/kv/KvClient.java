@@ -335,7 +335,7 @@ public class KvClient {
   /** Does the same as {@link #transact}, and also returns the revision of the transaction. */
   public <T extends @Nullable Object> TransactResult<T> transactWithRevision(
       Function<Transaction, T> code) {
-    return new TransactCall<>(direct.transactScope(), code).run();
+    return TransactCall.run(direct.transactScope(), code);
   }
 
   /** Writes a key if it does not exist. The key and the value are encoded in UTF-8. */
@@ -467,7 +467,9 @@ public class KvClient {
    * @throws EtcdException as for the method with a listener
    */
   public WatchIterator watchIterator(KeyRange range, Consumer<WatchOptions> options) {
-    return WatchHandle.iterate(calls, namespace, range, WatchOptions.of(options));
+    WatchOptions chosen = WatchOptions.of(options);
+    return calls.observeBlocking(
+        "watch", steps -> WatchHandle.iterate(steps, namespace, range, chosen));
   }
 
   /**

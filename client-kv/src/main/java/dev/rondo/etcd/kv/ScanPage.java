@@ -54,10 +54,15 @@ public final class ScanPage {
 
   private static CompletableFuture<ScanPage> read(
       RangeReader reader, KeyRange range, Revision revision, PageSize size, ScanOptions options) {
-    return Operations.map(
-        OPERATION,
-        reader.read(range, revision, size, options.isKeysOnly),
-        page -> new ScanPage(reader, options, page));
+    return reader
+        .calls()
+        .observe(
+            OPERATION,
+            steps ->
+                Operations.map(
+                    OPERATION,
+                    reader.with(steps).read(range, revision, size, options.isKeysOnly),
+                    page -> new ScanPage(reader, options, page)));
   }
 
   /** Returns the keys of this page, in key order. */

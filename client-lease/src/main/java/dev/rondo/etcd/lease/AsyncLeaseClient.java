@@ -67,6 +67,16 @@ public class AsyncLeaseClient {
 
   /** See {@link LeaseClient#grant(Duration)}. */
   public CompletableFuture<LeaseGrant> grant(Duration ttl) {
+    return observe(GRANT, steps -> steps.grantNew(ttl));
+  }
+
+  /** Starts an operation that observers see as one call; see {@link Calls#observe}. */
+  private <T> CompletableFuture<T> observe(
+      String operation, Function<AsyncLeaseClient, CompletableFuture<T>> start) {
+    return calls.observe(operation, steps -> start.apply(new AsyncLeaseClient(steps, namespace)));
+  }
+
+  private CompletableFuture<LeaseGrant> grantNew(Duration ttl) {
     // The client chooses the id, because if the server did and its response was lost, a lease with
     // an unknown id would remain.
     LeaseId id = LeaseId.of(calls.scheduler().uniqueId());
@@ -155,6 +165,10 @@ public class AsyncLeaseClient {
 
   /** See {@link LeaseClient#revoke}. */
   public CompletableFuture<Void> revoke(LeaseId id) {
+    return observe(REVOKE, steps -> steps.sendRevoke(id));
+  }
+
+  private CompletableFuture<Void> sendRevoke(LeaseId id) {
     CompletableFuture<Void> revoked =
         calls.call(
             Rpcs.Lease.REVOKE,
@@ -243,13 +257,22 @@ public class AsyncLeaseClient {
    * KeptLease#closeAsync}.
    */
   public CompletableFuture<KeptLease> keep(Duration ttl) {
-    return keep(
-        calls.scheduler().nanoTime(), grant(ttl), grant -> revokeClosed(grant.id(), grant.ttl()));
+    return observe(
+        KEEP,
+        steps ->
+            keep(
+                calls.scheduler().nanoTime(),
+                steps.grant(ttl),
+                grant -> revokeClosed(grant.id(), grant.ttl())));
   }
 
   /** See {@link LeaseClient#keep(LeaseId)}. */
   public CompletableFuture<KeptLease> keep(LeaseId id) {
     checked(id);
+    return observe(KEEP, steps -> steps.keepExisting(id));
+  }
+
+  private CompletableFuture<KeptLease> keepExisting(LeaseId id) {
     if (!calls.settings().isWaitForReady()) { // as only calls do, but not streams
       return keep(calls.scheduler().nanoTime(), keepAliveOnce(id), AsyncLeaseClient::revokeNothing);
     }
@@ -319,10 +342,14 @@ public class AsyncLeaseClient {
 
   /** See {@link LeaseClient#selfHealing}. */
   public CompletableFuture<SelfHealingLease> selfHealing(Duration ttl) {
+    return observe(KEEP, steps -> selfHealing(ttl, steps));
+  }
+
+  private CompletableFuture<SelfHealingLease> selfHealing(Duration ttl, AsyncLeaseClient steps) {
     long start = calls.scheduler().nanoTime();
     return Operations.open(
         KEEP,
-        grant(ttl),
+        steps.grant(ttl),
         grant -> {
           KeptLeaseHandle first = renewed(start, grant, AsyncLeaseClient::revokeNothing);
           RegrantingLease lease = new RegrantingLease(calls, namespace, background(), ttl, first);

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BindingRpcs {
   static final String OPERATION = "lease bind";
+  static final String UNBIND = "lease unbind";
 
   /**
    * What a request has left or found.
@@ -122,8 +123,7 @@ final class BindingRpcs {
             .addCompare(isUnder(id, key))
             .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(delete))
             .build();
-    return calls.call(
-        Rpcs.Kv.REPEATABLE_TXN.named("lease unbind"), ifOurs, answer -> StoredKey.MISSING);
+    return calls.call(Rpcs.Kv.REPEATABLE_TXN.named(UNBIND), ifOurs, answer -> StoredKey.MISSING);
   }
 
   private static Compare isUnder(LeaseId id, Bytes key) {

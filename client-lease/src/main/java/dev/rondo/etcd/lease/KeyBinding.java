@@ -7,6 +7,7 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
+import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.internal.time.Timer;
@@ -53,7 +54,6 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   }
 
   private final Owner owner;
-  private final Calls calls;
   private final TaskLoop tasks;
   private final BoundKeyWatcher watcher;
   private final Bytes fullKey; // with the prefix of the namespace
@@ -67,6 +67,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   private boolean isInDoubt; // the key may have changed since the last request was sent
 
   // The requests.
+  private Calls calls;
   private @Nullable Request inFlight;
   private @Nullable Request next; // sent when the lease is kept and nothing is in flight
   private @Nullable Timer retry;
@@ -107,6 +108,11 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
       Timer.stop(retry);
     }
     return left;
+  }
+
+  /** Makes the next requests steps of {@code call}, for as long as that lasts. */
+  void reportTo(ObservedCall call) {
+    calls = calls.stepsOf(call);
   }
 
   void bind(Bytes value, OperationFuture<Void> caller) {

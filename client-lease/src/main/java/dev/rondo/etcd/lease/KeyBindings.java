@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
+import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,20 +55,25 @@ final class KeyBindings implements KeyBinding.Owner {
     return listeners.add(listener);
   }
 
-  CompletableFuture<Void> bind(Bytes key, Bytes value, Executor completion) {
+  CompletableFuture<Void> bind(Bytes key, Bytes value, ObservedCall call, Executor completion) {
     if (key.isEmpty()) {
       throw new IllegalArgumentException("a key must have at least one byte, was empty");
     }
     OperationFuture<Void> caller =
         new OperationFuture<>(
-            BindingRpcs.OPERATION, WriteOutcome.UNKNOWN, calls.scheduler(), completion);
+            BindingRpcs.OPERATION,
+            WriteOutcome.UNKNOWN,
+            calls.scheduler(),
+            call.inContext(completion));
     caller.onAbandoned(() -> tasks.execute(() -> abandoned(key, caller)));
     tasks.execute(
         () -> {
           if (leasePhase() instanceof RegrantPhase.Over) {
             caller.end(null, BindingRpcs.closed());
           } else {
-            bindings.computeIfAbsent(key, this::binding).bind(value, caller);
+            KeyBinding binding = bindings.computeIfAbsent(key, this::binding);
+            binding.reportTo(call);
+            binding.bind(value, caller);
           }
         });
     return caller;
@@ -84,16 +90,20 @@ final class KeyBindings implements KeyBinding.Owner {
     }
   }
 
-  CompletableFuture<Void> unbind(Bytes key, Executor completion) {
+  CompletableFuture<Void> unbind(Bytes key, ObservedCall call, Executor completion) {
     OperationFuture<Void> caller =
         new OperationFuture<>(
-            BindingRpcs.OPERATION, WriteOutcome.UNKNOWN, calls.scheduler(), completion);
+            BindingRpcs.OPERATION,
+            WriteOutcome.UNKNOWN,
+            calls.scheduler(),
+            call.inContext(completion));
     tasks.execute(
         () -> {
           KeyBinding binding = bindings.get(key);
           if (binding == null || !binding.isBound()) {
             caller.end(null, null);
           } else {
+            binding.reportTo(call);
             binding.unbind(caller);
           }
         });

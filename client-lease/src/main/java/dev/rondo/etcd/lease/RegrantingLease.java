@@ -227,22 +227,32 @@ final class RegrantingLease implements SelfHealingLease {
 
   @Override
   public void bind(Bytes key, Bytes value) {
-    Blocking.await(bindings.bind(key, value, Runnable::run));
+    Blocking.await(startBind(key, value, Runnable::run));
   }
 
   @Override
   public CompletableFuture<Void> bindAsync(Bytes key, Bytes value) {
-    return bindings.bind(key, value, calls.executor());
+    return startBind(key, value, calls.executor());
+  }
+
+  private CompletableFuture<Void> startBind(Bytes key, Bytes value, Executor completion) {
+    return calls.observe(
+        BindingRpcs.OPERATION, steps -> bindings.bind(key, value, steps.parent(), completion));
   }
 
   @Override
   public void unbind(Bytes key) {
-    Blocking.await(bindings.unbind(key, Runnable::run));
+    Blocking.await(startUnbind(key, Runnable::run));
   }
 
   @Override
   public CompletableFuture<Void> unbindAsync(Bytes key) {
-    return bindings.unbind(key, calls.executor());
+    return startUnbind(key, calls.executor());
+  }
+
+  private CompletableFuture<Void> startUnbind(Bytes key, Executor completion) {
+    return calls.observe(
+        BindingRpcs.UNBIND, steps -> bindings.unbind(key, steps.parent(), completion));
   }
 
   @Override

@@ -40,6 +40,7 @@ final class Application {
 
   final SimulatedProcess process;
   final Etcd etcd;
+  final ObserverChecks observed;
   private final SeededRun run;
   private final EventLoop loop;
   private final boolean isExactlyOnce;
@@ -71,6 +72,7 @@ final class Application {
                             .idempotent(isIdempotent)
                             .batching(run.isBatching()))
                 .listener(this::onEvent));
+    this.observed = new ObserverChecks(run, etcd.connection());
   }
 
   private void onEvent(ConnectionEvent event) {
@@ -129,7 +131,7 @@ final class Application {
     loop.note(name, what, timeout == null ? "" : timeout);
     inFlight++;
     run.callBegins();
-    CompletableFuture<T> future = call.get();
+    CompletableFuture<T> future = observed.call(name, call);
     if (loop.chance(impatience)) {
       process.after(loop.millis(0.01, 30), () -> giveUp(future));
     }

@@ -111,6 +111,9 @@ final class SeededRun {
     applications.forEach(Application::close);
     awaitNone("connected", () -> applications.stream().filter(Application::isConnected).toList());
     awaitNone("leased", cluster.consensus()::leaseIds);
+    awaitNone(
+        "observed",
+        () -> applications.stream().flatMap(each -> each.observed.unfinished()).toList());
   }
 
   /** Each seed has only some of the workloads, so that they do not always disturb each other. */
@@ -145,6 +148,11 @@ final class SeededRun {
   /** Returns whether the clients batch their calls, as those of every eighth seed do. */
   boolean isBatching() {
     return seed % 8 == 0;
+  }
+
+  /** Returns whether the clients have an observer. */
+  boolean isObserved() {
+    return seed % 3 == 0;
   }
 
   /** Returns whether nothing has happened yet that a client could blame. */

@@ -9,6 +9,7 @@ import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.liveness.PendingWrite;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
@@ -41,6 +42,7 @@ final class AttemptSender<Q, R> {
   private final Deadline deadline;
   private volatile @Nullable ClientCall<Q, R> current; // null between two attempts
   private volatile @Nullable CallAttempt currentAttempt; // likewise
+  private volatile @Nullable ObservedAttempt observed; // the latest; null without observers
   private volatile int attempts;
   private volatile int losses; // attempts that were taken for lost
   private volatile FailedAttempts failures = FailedAttempts.NONE;
@@ -62,6 +64,17 @@ final class AttemptSender<Q, R> {
 
   /** Makes one attempt, at another endpoint than the avoided ones if there is one. */
   void send(Set<Endpoint> avoided, @Nullable Token token, AttemptCallback<R> callback) {
+    ObservedCall parent = calls.parent();
+    if (parent.isOpen()) {
+      observed = new ObservedAttempt(parent, calls.scheduler(), /* isRetry= */ observed != null);
+      parent.runInContext(() -> sendRequest(avoided, token, callback));
+    } else {
+      sendRequest(avoided, token, callback);
+    }
+  }
+
+  private void sendRequest(
+      Set<Endpoint> avoided, @Nullable Token token, AttemptCallback<R> callback) {
     int earlier = attempts;
     CallAttempt attempt =
         new CallAttempt(
@@ -116,6 +129,11 @@ final class AttemptSender<Q, R> {
     return call;
   }
 
+  /** Runs {@code task} in the context that observers have taken from the caller. */
+  void runInContext(Runnable task) {
+    calls.parent().runInContext(task);
+  }
+
   private ClientCall<Q, R> newCall(CallAttempt attempt) {
     CallOptions options = attempt.addTo(GrpcCalls.OPTIONS.withDeadline(deadline));
     return calls.context().channel().newCall(rpc.method(), options);
@@ -129,8 +147,13 @@ final class AttemptSender<Q, R> {
     // A stream of requests stays open until the response: etcd's grpc-proxy drops the responses of
     // one that has ended.
     boolean isStream = !rpc.method().getType().clientSendsOneMessage();
+    ObservedAttempt report = observed;
+    AttemptCallback<R> ended =
+        report == null
+            ? callback
+            : report.reporting(attempt, /* isCopy= */ attempt != currentAttempt, callback);
     call.start(
-        new ResponseListener(attempt, callback, isStream ? call::halfClose : null),
+        new ResponseListener(attempt, ended, isStream ? call::halfClose : null),
         GrpcCalls.headers(rpc, token));
     call.request(2); // one response, and another one to detect a server that sends too many
     call.sendMessage(request);

@@ -6,6 +6,7 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.WriteSettings;
+import dev.rondo.etcd.balancer.internal.observed.CallObservers;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.wire.ResponseHeader;
 import java.util.Map;
@@ -25,6 +26,7 @@ import java.util.function.Consumer;
  * @param scheduler has the clock, the timers and the connection's own threads
  * @param callbacks runs the application's code
  * @param events is notified of what happens to calls
+ * @param observers are notified of each call
  */
 public record CallContext(
     EndpointChannel channel,
@@ -36,7 +38,8 @@ public record CallContext(
     Map<Class<?>, Object> shared,
     Scheduler scheduler,
     Executor callbacks,
-    Consumer<ConnectionEvent> events) {
+    Consumer<ConnectionEvent> events,
+    CallObservers observers) {
   /**
    * Updates the shared state after a successful call, with what the header of its response says
    * about the cluster.

@@ -8,15 +8,18 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
+import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.WriteSettings;
+import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.login.TokenSource;
+import dev.rondo.etcd.balancer.observer.CallStart;
 import io.grpc.CallOptions;
 import io.grpc.Metadata;
 import java.time.Duration;
@@ -78,7 +81,7 @@ public record GrpcCalls(
   }
 
   @Override
-  public Calls with(CallSettings changed) {
+  public GrpcCalls with(CallSettings changed) {
     return new GrpcCalls(context, changed, completionMode, pinned, avoided, tokens, isFollowUp);
   }
 
@@ -138,9 +141,28 @@ public record GrpcCalls(
   @Override
   public <Q, R, T> CompletableFuture<T> call(
       Rpc<Q, R> rpc, Q request, Function<? super R, ? extends T> result) {
+    ObservedCall call = startObserved(rpc.operation());
+    return call.isOpen()
+        ? OperationFuture.observed(
+            call, () -> with(settings.with(call::addTo)).send(rpc, request, result))
+        : send(rpc, request, result);
+  }
+
+  private <Q, R, T> CompletableFuture<T> send(
+      Rpc<Q, R> rpc, Q request, Function<? super R, ? extends T> result) {
     UnaryCall<Q, R, T> call = new UnaryCall<>(this, rpc, request, result);
     call.start();
     return call;
+  }
+
+  @Override
+  public ObservedCall startObserved(String operation) {
+    if (context.observers().isEmpty() || parent().isOpen()) {
+      return ObservedCall.NONE;
+    }
+    boolean isBackground =
+        completionMode == CompletionMode.BACKGROUND || isFollowUp || settings.parent() != null;
+    return context.observers().start(new CallStart(operation, isBackground));
   }
 
   @Override
@@ -182,7 +204,9 @@ public record GrpcCalls(
 
   @Override
   public Executor completion() {
-    return completionMode == CompletionMode.BLOCKING ? Runnable::run : executor();
+    return completionMode == CompletionMode.BLOCKING
+        ? Runnable::run
+        : parent().inContext(executor());
   }
 
   @Override

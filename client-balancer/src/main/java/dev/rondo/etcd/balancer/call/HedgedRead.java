@@ -36,7 +36,7 @@ final class HedgedRead<R> implements Hedge, AttemptCallback<R> {
     if (isOver.get()) {
       return;
     }
-    copy = sender.sendCopy(late, token, this::copyEnded);
+    sender.runInContext(() -> copy = sender.sendCopy(late, token, this::copyEnded));
     if (isOver.get()) { // meanwhile
       cancelCopy();
     }

@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
 import java.util.Optional;
@@ -85,6 +86,42 @@ public interface Calls {
    */
   <Q, R, T> CompletableFuture<T> call(
       Rpc<Q, R> rpc, Q request, Function<? super R, ? extends T> result);
+
+  /**
+   * Starts an operation that observers see as one call, whatever it sends with the calls that
+   * {@code steps} is given. A single {@link #call} does not need this.
+   */
+  default <T extends @Nullable Object> CompletableFuture<T> observe(
+      String operation, Function<Calls, CompletableFuture<T>> steps) {
+    ObservedCall call = startObserved(operation);
+    return call.isOpen()
+        ? OperationFuture.observed(call, () -> steps.apply(stepsOf(call)))
+        : steps.apply(this);
+  }
+
+  /** Like {@link #observe}, for an operation that runs on this thread. */
+  default <T> T observeBlocking(String operation, Function<Calls, T> steps) {
+    ObservedCall call = startObserved(operation);
+    return call.endAfter(() -> steps.apply(stepsOf(call)));
+  }
+
+  /**
+   * Notifies the observers of the start of a call. Returns {@link ObservedCall#NONE} if there are
+   * none, or if these calls are the steps of another call.
+   */
+  default ObservedCall startObserved(String operation) {
+    return ObservedCall.NONE;
+  }
+
+  /** Returns calls that observers see as steps of {@code call}; these calls if it is not open. */
+  default Calls stepsOf(ObservedCall call) {
+    return call.isOpen() ? with(settings().with(call::addTo)) : this;
+  }
+
+  /** Returns the call of which these calls are steps, or {@link ObservedCall#NONE}. */
+  default ObservedCall parent() {
+    return ObservedCall.of(settings());
+  }
 
   /**
    * Opens a stream to the next endpoint, or to the one given to {@link #at}. It does not request

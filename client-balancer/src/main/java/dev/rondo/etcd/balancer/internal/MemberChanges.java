@@ -21,6 +21,11 @@ public final class MemberChanges {
    */
   public static <Q, R, T> CompletableFuture<T> call(
       Calls calls, Rpc<Q, R> rpc, Q request, Function<R, T> result) {
+    return calls.observe(rpc.operation(), steps -> readAndCall(steps, rpc, request, result));
+  }
+
+  private static <Q, R, T> CompletableFuture<T> readAndCall(
+      Calls calls, Rpc<Q, R> rpc, Q request, Function<R, T> result) {
     SharedDeadline deadline = new SharedDeadline(calls);
     Duration timeout = calls.settings().timeout();
     var read = Rpcs.Kv.GET.named(rpc.operation());

@@ -3,10 +3,13 @@ package dev.rondo.etcd.balancer.internal;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -39,6 +42,14 @@ public class OperationFuture<T extends @Nullable Object> extends CompletableFutu
   private volatile @Nullable Runnable onAbandoned;
   private volatile @Nullable Timer deadline;
 
+  // The owner may end this future before it is observed. Whoever writes second reports the end.
+  private volatile @Nullable ObservedCall observed;
+  private volatile @Nullable OwnersEnd ownersEnd;
+
+  private record OwnersEnd(@Nullable Throwable failure) {
+    static final OwnersEnd SUCCESS = new OwnersEnd(null);
+  }
+
   /**
    * Creates a future.
    *
@@ -53,6 +64,51 @@ public class OperationFuture<T extends @Nullable Object> extends CompletableFutu
     this.outcome = outcome;
     this.scheduler = scheduler;
     this.completion = completion;
+  }
+
+  /** Starts an operation, and ends {@code call} with it, before the future's callbacks run. */
+  public static <T extends @Nullable Object> CompletableFuture<T> observed(
+      ObservedCall call, Supplier<CompletableFuture<T>> start) {
+    CompletableFuture<T> future;
+    try {
+      future = start.get();
+    } catch (RuntimeException | Error e) {
+      call.end(e);
+      throw e;
+    }
+    if (future instanceof OperationFuture<T> operation) {
+      operation.observed = call;
+      operation.reportOwnersEnd();
+    }
+    boolean reportsItself = future instanceof OperationFuture && !future.isDone();
+    var unused =
+        future.whenComplete(
+            (result, failure) -> {
+              if (!reportsItself) {
+                call.end(failure);
+              }
+              call.delivered();
+            });
+    return future;
+  }
+
+  private void reportOwnersEnd() {
+    ObservedCall call = observed;
+    OwnersEnd end = ownersEnd;
+    if (call != null && end != null && !isDone()) {
+      call.end(end.failure());
+    }
+  }
+
+  private void reportCallersEnd(@Nullable Throwable failure) {
+    ObservedCall call = observed;
+    if (call != null && call.isOpen()) {
+      Throwable cause = Objects.requireNonNullElseGet(failure, CancellationException::new);
+      call.end(
+          cause instanceof EtcdException
+              ? cause
+              : abandonment(Code.CANCELLED, "the caller gave up", cause));
+    }
   }
 
   /** Returns the name of the operation. */
@@ -90,6 +146,8 @@ public class OperationFuture<T extends @Nullable Object> extends CompletableFutu
   /** Ends this future, unless the caller has; with {@code failure} unless that is null. */
   public final void end(@Nullable T result, @Nullable Throwable failure) {
     stopDeadline();
+    ownersEnd = failure == null ? OwnersEnd.SUCCESS : new OwnersEnd(failure);
+    reportOwnersEnd();
     completion.execute(
         () -> {
           if (failure == null) {
@@ -100,19 +158,32 @@ public class OperationFuture<T extends @Nullable Object> extends CompletableFutu
         });
   }
 
+  /** Fails this future and stops its work, unless it has ended when its executor gets to it. */
+  public final void abort(Supplier<EtcdException> reason) {
+    completion.execute(
+        () -> {
+          if (ownersEnd == null) {
+            EtcdException failure = reason.get();
+            ownersEnd = new OwnersEnd(failure);
+            reportOwnersEnd();
+            completeExceptionally(failure);
+          }
+        });
+  }
+
   @Override
   public final boolean cancel(boolean mayInterruptIfRunning) {
-    return isDone() ? isCancelled() : stopIf(super.cancel(mayInterruptIfRunning));
+    return isDone() ? isCancelled() : stopIf(super.cancel(mayInterruptIfRunning), null);
   }
 
   @Override
   public final boolean complete(T value) {
-    return stopIf(super.complete(value));
+    return stopIf(super.complete(value), null);
   }
 
   @Override
   public final boolean completeExceptionally(Throwable failure) {
-    return stopIf(super.completeExceptionally(failure));
+    return stopIf(super.completeExceptionally(failure), failure);
   }
 
   @Override
@@ -126,9 +197,10 @@ public class OperationFuture<T extends @Nullable Object> extends CompletableFutu
     return this;
   }
 
-  private boolean stopIf(boolean isEndedByCaller) {
+  private boolean stopIf(boolean isEndedByCaller, @Nullable Throwable failure) {
     if (isEndedByCaller) {
       stopWork();
+      reportCallersEnd(failure);
       release();
     }
     return isEndedByCaller;

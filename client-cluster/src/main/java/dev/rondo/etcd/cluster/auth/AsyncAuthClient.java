@@ -225,7 +225,12 @@ public class AsyncAuthClient {
    * the object already exists, another client may have added it.
    */
   private <Q, R> CompletableFuture<Void> removal(Rpc<Q, R> rpc, Q request, Code gone) {
-    CompletableFuture<Void> removed = change(rpc, request);
+    return calls.observe(rpc.operation(), steps -> removal(steps, rpc, request, gone));
+  }
+
+  private static <Q, R> CompletableFuture<Void> removal(
+      Calls calls, Rpc<Q, R> rpc, Q request, Code gone) {
+    CompletableFuture<Void> removed = calls.call(rpc, request, answer -> null);
     return Operations.chain(
         rpc.operation(),
         removed,

@@ -168,8 +168,12 @@ public class AsyncMaintenanceClient {
       throw new IllegalArgumentException(
           "file must name a file in an existing directory, was \"" + file + '"');
     }
-    SnapshotDownload download = new SnapshotDownload(calls, endpoint, target, progress);
-    download.start();
-    return download;
+    return calls.observe(
+        Rpcs.Maintenance.SNAPSHOT.operation(),
+        steps -> {
+          SnapshotDownload download = new SnapshotDownload(steps, endpoint, target, progress);
+          download.start();
+          return download;
+        });
   }
 }

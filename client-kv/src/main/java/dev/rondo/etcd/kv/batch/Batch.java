@@ -8,6 +8,7 @@ import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MalformedResponse;
 import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.kv.write.Guards;
 import dev.rondo.etcd.kv.write.WriteSender;
 import dev.rondo.etcd.wire.Compare;
@@ -16,8 +17,10 @@ import dev.rondo.etcd.wire.TxnResponse;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -55,7 +58,7 @@ final class Batch {
   /** Sends the calls. */
   void start() {
     if (calls.size() > 1 && kind.isDelete()) {
-      Calls connection = youngest().calls();
+      Calls connection = sharedCalls();
       SpaceCheck check = SpaceCheck.of(connection);
       spaceCheck = check;
       check.run(connection, this::spaceChecked);
@@ -76,6 +79,17 @@ final class Batch {
   /** Need not be the last one, because its thread may have been paused on the way. */
   private BatchedCall<?> youngest() {
     return Collections.max(calls, Comparator.comparingLong(BatchedCall::nanosLeft));
+  }
+
+  /** Returns the calls for a shared request, whose attempts the observers of all calls see. */
+  private Calls sharedCalls() {
+    Set<ObservedCall> observed = new LinkedHashSet<>();
+    for (BatchedCall<?> call : calls) {
+      if (call.parent().isOpen()) {
+        observed.add(call.parent());
+      }
+    }
+    return youngest().calls().stepsOf(ObservedCall.sharedBy(observed));
   }
 
   private void send() {
@@ -105,9 +119,9 @@ final class Batch {
       conditions.addAll(call.request().conditions());
     }
     if (kind.isRead()) {
-      return youngest().calls().call(Rpcs.Kv.READ_TXN, txn.build(), Function.identity());
+      return sharedCalls().call(Rpcs.Kv.READ_TXN, txn.build(), Function.identity());
     }
-    return new WriteSender(youngest().calls(), Guards.NONE.and(conditions))
+    return new WriteSender(sharedCalls(), Guards.NONE.and(conditions))
         .send(calls.get(0).operation(), txn.build(), Function.identity());
   }
 

@@ -8,6 +8,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.SharedDeadline;
+import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.kv.write.Guards;
 import dev.rondo.etcd.kv.write.WriteSender;
 import dev.rondo.etcd.wire.TxnResponse;
@@ -24,6 +25,7 @@ final class BatchedCall<T> extends OperationFuture<T> {
   private final Guards guards;
   private final SharedDeadline deadline;
   private final Runnable onEnd;
+  private final ObservedCall parent;
   private volatile @Nullable Batch batch; // the last one that may have sent it
   private volatile boolean mayHaveBeenApplied; // by an earlier batch
 
@@ -42,10 +44,16 @@ final class BatchedCall<T> extends OperationFuture<T> {
     this.guards = sender.guards();
     this.deadline = new SharedDeadline(sender.calls().followUp());
     this.onEnd = onEnd;
+    this.parent = sender.calls().parent();
   }
 
   KeyRequest<T> request() {
     return request;
+  }
+
+  /** Returns the call as observers see it. */
+  ObservedCall parent() {
+    return parent;
   }
 
   /** Returns calls with the time that this one has left. */

@@ -33,7 +33,7 @@ public final class BulkCall<E, R, T> {
 
   private final String operation;
   private final Calls calls;
-  private final WriteSender sender; // completes on I/O threads
+  private final Guards guards;
   private final BatchLimits limits;
   private final BulkJob<E, R, T> job;
   private final BulkProgress progress;
@@ -53,7 +53,7 @@ public final class BulkCall<E, R, T> {
       BulkJob<E, R, T> job) {
     this.operation = operation;
     this.calls = calls;
-    this.sender = new WriteSender(calls.followUp(), guards);
+    this.guards = guards;
     this.limits = BatchLimits.of(calls);
     this.progress = new BulkProgress(operation);
     this.source = new BulkSource<>(elements, job, progress);
@@ -62,9 +62,13 @@ public final class BulkCall<E, R, T> {
 
   /** Runs the call on this thread. */
   public T run() {
+    return calls.observeBlocking(operation, this::run);
+  }
+
+  private T run(Calls steps) {
     Runnable onEnd = begin();
     try {
-      while (fill()) {
+      while (fill(steps)) {
         takeOldest();
       }
       return result();
@@ -76,11 +80,15 @@ public final class BulkCall<E, R, T> {
 
   /** Runs the call on the application's executor. */
   public CompletableFuture<T> start() {
+    return calls.observe(operation, this::start);
+  }
+
+  private CompletableFuture<T> start(Calls steps) {
     OperationFuture<T> future =
-        new OperationFuture<>(operation, WriteOutcome.UNKNOWN, null, calls.completion());
+        new OperationFuture<>(operation, WriteOutcome.UNKNOWN, null, steps.completion());
     isAbandoned = future::isDone;
     Runnable onEnd = begin();
-    calls.executor().execute(() -> resume(future, onEnd));
+    calls.executor().execute(() -> resume(steps, future, onEnd));
     return future;
   }
 
@@ -93,15 +101,16 @@ public final class BulkCall<E, R, T> {
     }
   }
 
-  private void resume(OperationFuture<T> future, Runnable onEnd) {
+  private void resume(Calls steps, OperationFuture<T> future, Runnable onEnd) {
     try {
-      while (!future.isDone() && fill()) {
+      while (!future.isDone() && fill(steps)) {
         BatchedCall<R> oldest = sent.element().call();
         if (!oldest.isDone()) {
           var unused =
               future
                   .step(oldest)
-                  .whenCompleteAsync((result, failure) -> resume(future, onEnd), calls.executor());
+                  .whenCompleteAsync(
+                      (result, failure) -> resume(steps, future, onEnd), calls.executor());
           return;
         }
         takeOldest();
@@ -117,7 +126,8 @@ public final class BulkCall<E, R, T> {
   }
 
   /** Sends batches while there is room, and returns whether any request is in flight. */
-  private boolean fill() {
+  private boolean fill(Calls steps) {
+    WriteSender sender = new WriteSender(steps.followUp(), guards); // completes on I/O threads
     while (batchesInFlight < MAX_IN_FLIGHT && !progress.isStopped()) {
       Element<R> first = peek();
       if (first == null || mustWait(first)) {
@@ -125,11 +135,11 @@ public final class BulkCall<E, R, T> {
       }
       BatchKind kind = BatchKind.of(sender, first.request());
       isWrite = !kind.isRead();
-      List<Element<R>> batch = takeBatch(first, kind);
+      List<Element<R>> batch = takeBatch(sender, first, kind);
       if (isAbandoned.getAsBoolean()) {
         batch.forEach(element -> progress.neverSent(element.key()));
       } else {
-        send(kind, batch);
+        send(sender, kind, batch);
       }
     }
     return !sent.isEmpty();
@@ -140,7 +150,7 @@ public final class BulkCall<E, R, T> {
     return keysInFlight.contains(element.key());
   }
 
-  private List<Element<R>> takeBatch(Element<R> first, BatchKind kind) {
+  private List<Element<R>> takeBatch(WriteSender sender, Element<R> first, BatchKind kind) {
     List<Element<R>> batch = new ArrayList<>();
     BatchSpace space = new BatchSpace(limits, kind);
     for (Element<R> element = first; element != null; element = peek()) {
@@ -158,7 +168,7 @@ public final class BulkCall<E, R, T> {
   }
 
   /** The timeout of a batch begins here, however long the source has taken. */
-  private void send(BatchKind kind, List<Element<R>> batch) {
+  private void send(WriteSender sender, BatchKind kind, List<Element<R>> batch) {
     List<BatchedCall<?>> members = new ArrayList<>(batch.size());
     for (Element<R> element : batch) {
       BatchedCall<R> call = new BatchedCall<>(sender, element.request(), () -> {});

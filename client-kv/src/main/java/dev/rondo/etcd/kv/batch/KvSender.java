@@ -77,8 +77,12 @@ public final class KvSender {
     } catch (EtcdException closed) {
       return request.alone().apply(writes); // which fails as any call does
     }
-    BatchedCall<T> call = new BatchedCall<>(writes, request, onEnd);
-    queues.add(BatchKind.of(writes, request), call);
-    return call;
+    return calls.observe(
+        request.operation(),
+        steps -> {
+          var call = new BatchedCall<>(new WriteSender(steps, writes.guards()), request, onEnd);
+          queues.add(BatchKind.of(writes, request), call);
+          return call;
+        });
   }
 }

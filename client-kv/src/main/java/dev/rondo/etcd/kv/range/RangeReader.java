@@ -67,6 +67,16 @@ public final class RangeReader {
     this.rpc = Rpcs.Kv.GET.named(operation);
   }
 
+  /** Returns the calls that this reader makes. */
+  public Calls calls() {
+    return calls;
+  }
+
+  /** Returns the same reader with other calls. */
+  public RangeReader with(Calls others) {
+    return new RangeReader(others, namespace, rpc.operation());
+  }
+
   /**
    * Reads the first page of {@code range}, which may be the {@linkplain Page#rest rest} of another
    * page.

@@ -56,12 +56,17 @@ public record WriteSender(Calls calls, Guards guards) {
    */
   public <T> CompletableFuture<T> send(
       String operation, TxnRequest txn, Function<TxnResponse, T> result) {
-    WriteSender sender = new WriteSender(calls, guardsFor(txn));
+    return calls.observe(
+        operation, steps -> new WriteSender(steps, guardsFor(txn)).start(operation, txn, result));
+  }
+
+  private <T> CompletableFuture<T> start(
+      String operation, TxnRequest txn, Function<TxnResponse, T> result) {
     if (!calls.settings().isExactlyOnce()) {
-      return sender.sendWithoutSlot(operation, txn, result);
+      return sendWithoutSlot(operation, txn, result);
     }
     WriteOperation<T> future = new WriteOperation<>(calls, operation, result);
-    new ExactlyOnceWrite(sender, txn, future).start();
+    new ExactlyOnceWrite(this, txn, future).start();
     return future;
   }
 

@@ -65,14 +65,17 @@ class AbandonedFuturesTest {
 
   @BeforeAll
   static void start() {
-    cluster =
-        EtcdBackend.all().stream()
-            .filter(EtcdBackend::isReal)
-            .findFirst()
-            .orElseGet(EtcdBackend::any)
-            .cluster()
-            .start();
+    cluster = startCluster();
     observer = Etcd.builder().endpoints(cluster.endpoints()).build();
+  }
+
+  static EtcdCluster startCluster() {
+    return EtcdBackend.all().stream()
+        .filter(EtcdBackend::isReal)
+        .findFirst()
+        .orElseGet(EtcdBackend::any)
+        .cluster()
+        .start();
   }
 
   @AfterAll

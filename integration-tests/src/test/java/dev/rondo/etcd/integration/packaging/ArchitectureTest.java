@@ -201,7 +201,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void coordinationUsesOnlyWhatUsersCanUseAndTheScheduler() {
+  void coordinationUsesOnlyWhatUsersCanUseAndTheSchedulerAndObservers() {
     noClasses()
         .that(areOf("coordination"))
         .should()
@@ -325,6 +325,7 @@ class ArchitectureTest {
             ROOT + ".api",
             ROOT + ".balancer",
             ROOT + ".balancer.endpoint",
+            ROOT + ".balancer.observer",
             ROOT + ".kv",
             ROOT + ".kv.bulk",
             ROOT + ".kv.cache",

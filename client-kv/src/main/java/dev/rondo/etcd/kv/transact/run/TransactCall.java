@@ -41,7 +41,7 @@ public final class TransactCall<T extends @Nullable Object> {
   private @Nullable List<Bytes> likelyKeys; // of the previous run; used by one thread at a time
 
   /** Creates a call, whose timeout begins now. */
-  public TransactCall(TransactScope scope, Function<Transaction, T> code) {
+  private TransactCall(TransactScope scope, Function<Transaction, T> code) {
     this.scope = scope;
     this.calls = scope.calls();
     this.code = Objects.requireNonNull(code, "code");
@@ -53,7 +53,15 @@ public final class TransactCall<T extends @Nullable Object> {
   }
 
   /** Makes the call on this thread. */
-  public TransactResult<T> run() {
+  public static <T extends @Nullable Object> TransactResult<T> run(
+      TransactScope scope, Function<Transaction, T> code) {
+    return scope
+        .calls()
+        .observeBlocking(
+            TransactSteps.OPERATION, calls -> new TransactCall<>(scope.with(calls), code).run());
+  }
+
+  private TransactResult<T> run() {
     Runnable onEnd = calls.begin(TransactSteps.OPERATION);
     try {
       Optional<TransactResult<T>> result = runUntilCommitted();
@@ -80,7 +88,16 @@ public final class TransactCall<T extends @Nullable Object> {
   }
 
   /** Makes the call on the application's executor. Ending the future cancels the call. */
-  public <R extends @Nullable Object> CompletableFuture<R> start(
+  public static <T extends @Nullable Object, R extends @Nullable Object> CompletableFuture<R> start(
+      TransactScope scope, Function<Transaction, T> code, Function<TransactResult<T>, R> result) {
+    return scope
+        .calls()
+        .observe(
+            TransactSteps.OPERATION,
+            calls -> new TransactCall<>(scope.with(calls), code).start(result));
+  }
+
+  private <R extends @Nullable Object> CompletableFuture<R> start(
       Function<TransactResult<T>, R> result) {
     Runnable onEnd;
     try {
@@ -88,7 +105,8 @@ public final class TransactCall<T extends @Nullable Object> {
     } catch (EtcdException closed) {
       return CompletableFuture.failedFuture(closed);
     }
-    OperationFuture<R> future = steps.startFuture(calls.executor(), this::failAtDeadline);
+    OperationFuture<R> future =
+        steps.startFuture(calls.parent().inContext(calls.executor()), this::failAtDeadline);
     RunQueue.RunExecutors executors =
         isNested
             ? new RunQueue.RunExecutors(calls.executor(), calls.executor())
@@ -118,6 +136,10 @@ public final class TransactCall<T extends @Nullable Object> {
 
     @Override
     public void run() {
+      calls.parent().runInContext(this::runOrWait);
+    }
+
+    private void runOrWait() {
       try {
         steps.requireTimeToRun();
         steps.queued(false);
@@ -146,9 +168,9 @@ public final class TransactCall<T extends @Nullable Object> {
    * Ends the wait for code that blocks. A commit in flight reports its own outcome, and a later one
    * finds the deadline expired.
    */
-  private void failAtDeadline(CompletableFuture<?> future) {
-    if (!mayBeApplied) { // as a caller would, which cancels the read in flight
-      calls.executor().execute(() -> future.completeExceptionally(steps.timedOut()));
+  private void failAtDeadline(OperationFuture<?> future) {
+    if (!mayBeApplied) {
+      future.abort(steps::timedOut);
     }
   }
 

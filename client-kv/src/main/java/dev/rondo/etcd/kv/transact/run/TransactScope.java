@@ -24,6 +24,11 @@ public record TransactScope(
   /** The mark of an exactly-once write, and the nesting of its comparison. */
   private static final int SLOT_OPERATIONS = 2;
 
+  /** Returns the same scope with other calls. */
+  TransactScope with(Calls others) {
+    return new TransactScope(others, namespace, guards, deleteRequest);
+  }
+
   /** Returns how many comparisons a commit may have, and how many writes. */
   int commitLimit() {
     int slot = calls.settings().isExactlyOnce() ? SLOT_OPERATIONS : 0;

@@ -1,0 +1,43 @@
+package dev.rondo.etcd.balancer.call;
+
+import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.observer.AttemptEnd;
+import dev.rondo.etcd.balancer.transport.CallAttempt;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Reports the end of one attempt, which is the end of its request or of that request's copy. */
+final class ObservedAttempt {
+  private final ObservedCall call;
+  private final Scheduler scheduler;
+  private final boolean isRetry;
+  private final AtomicBoolean isReported = new AtomicBoolean();
+
+  ObservedAttempt(ObservedCall call, Scheduler scheduler, boolean isRetry) {
+    this.call = call;
+    this.scheduler = scheduler;
+    this.isRetry = isRetry;
+  }
+
+  /**
+   * Starts the clock of a request, and returns a callback that reports before it calls {@code
+   * next}.
+   *
+   * @param isCopy whether the request is the copy of a {@link HedgedRead}, whose failure is ignored
+   */
+  <R> AttemptCallback<R> reporting(CallAttempt request, boolean isCopy, AttemptCallback<R> next) {
+    long start = scheduler.nanoTime();
+    return (response, failure) -> {
+      if ((failure == null || !isCopy) && isReported.compareAndSet(false, true)) {
+        call.attemptEnded(
+            new AttemptEnd(
+                Optional.ofNullable(request.endpoint()),
+                isRetry,
+                scheduler.since(start),
+                Optional.ofNullable(failure).map(AttemptFailure::code)));
+      }
+      next.ended(response, failure);
+    };
+  }
+}
