@@ -16,7 +16,9 @@ import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.kv.bulk.BulkException;
 import dev.rondo.etcd.kv.bulk.BulkResult;
 import dev.rondo.etcd.kv.cache.CacheOptions;
+import dev.rondo.etcd.kv.cache.CacheStatus;
 import dev.rondo.etcd.kv.cache.KeyCache;
+import dev.rondo.etcd.kv.cache.sync.CacheRegistry;
 import dev.rondo.etcd.kv.transact.TransactResult;
 import dev.rondo.etcd.kv.transact.Transaction;
 import dev.rondo.etcd.kv.transact.run.TransactCall;
@@ -24,9 +26,12 @@ import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchIterator;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchOptions;
+import dev.rondo.etcd.kv.watch.WatchStatus;
 import dev.rondo.etcd.kv.watch.stream.WatchHandle;
+import dev.rondo.etcd.kv.watch.stream.WatchRegistry;
 import dev.rondo.etcd.kv.write.Guards;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -549,5 +554,26 @@ public class KvClient {
    */
   public KeyCache cache(KeyRange range, Consumer<CacheOptions> options) {
     return Blocking.await(direct.cache(range, options));
+  }
+
+  /**
+   * Returns the status of all open watches of the connection, for monitoring. That includes the
+   * watches of other namespaces, and those behind caches, locks, elections and groups. Makes no
+   * call and does not block.
+   *
+   * @return an immutable snapshot, the oldest watch first
+   */
+  public List<WatchStatus> watches() {
+    return WatchRegistry.of(calls).list();
+  }
+
+  /**
+   * Returns the status of all open caches of the connection, in any namespace, for monitoring.
+   * Makes no call and does not block.
+   *
+   * @return an immutable snapshot, the oldest cache first
+   */
+  public List<CacheStatus> caches() {
+    return CacheRegistry.of(calls).list();
   }
 }

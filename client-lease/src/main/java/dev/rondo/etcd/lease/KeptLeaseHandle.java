@@ -77,6 +77,7 @@ final class KeptLeaseHandle implements KeptLease {
   }
 
   void start() {
+    renewer.registry().add(lease); // at once, so that the caller finds it listed
     renewer.tasks().execute(lease::join);
   }
 

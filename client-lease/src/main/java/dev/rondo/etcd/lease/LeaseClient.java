@@ -163,6 +163,18 @@ public class LeaseClient {
     return Blocking.await(direct.selfHealing(ttl));
   }
 
+  /**
+   * Returns the status of all leases that the connection keeps alive, for monitoring. That includes
+   * those of sessions, locks, elections and groups. A lease is listed once, however many handles it
+   * has, until the last one is closed or the lease is lost for good. Makes no call and does not
+   * block.
+   *
+   * @return an immutable snapshot
+   */
+  public List<KeptLeaseStatus> keptLeases() {
+    return LeaseRegistry.of(calls).list();
+  }
+
   /** Returns a client for the keys under {@code prefix}; see {@link #namespace(Bytes)}. */
   public LeaseClient namespace(String prefix) {
     return namespace(Bytes.utf8(prefix));

@@ -58,6 +58,10 @@ final class LeaseRenewer implements AutoCloseable {
     return calls.background().executor();
   }
 
+  LeaseRegistry registry() {
+    return LeaseRegistry.of(calls);
+  }
+
   OutageWait revocationWait() {
     return revocationWait;
   }

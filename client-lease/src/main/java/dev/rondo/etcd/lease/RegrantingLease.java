@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * A sequence of kept leases with the same id, and the keys that are bound to them. It moves from
  * one {@link RegrantPhase} to another in its own tasks only, which run one at a time.
  */
-final class RegrantingLease implements SelfHealingLease {
+final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
   private static final Logger log = LoggerFactory.getLogger(RegrantingLease.class);
 
   private final Calls calls;
@@ -75,6 +75,7 @@ final class RegrantingLease implements SelfHealingLease {
   }
 
   void start() {
+    LeaseRegistry.of(calls).add(this);
     follow(phase.lease());
     phase.lease().start();
   }
@@ -179,6 +180,14 @@ final class RegrantingLease implements SelfHealingLease {
     return last.state() == LeaseState.LOST
         ? new LeaseStatus(LeaseState.LOST, Duration.ZERO, Optional.ofNullable(now.failure()))
         : last;
+  }
+
+  @Override
+  public Optional<KeptLeaseStatus> kept() {
+    LeaseStatus now = status();
+    return now.state() == LeaseState.CLOSED
+        ? Optional.empty()
+        : Optional.of(new KeptLeaseStatus(id(), now.state(), ttl(), now.remaining()));
   }
 
   @Override
@@ -300,6 +309,7 @@ final class RegrantingLease implements SelfHealingLease {
       return;
     }
     phase = new Over(phase.lease());
+    LeaseRegistry.of(calls).remove(this);
     bindings.close();
     stateListeners.deliver(status());
   }

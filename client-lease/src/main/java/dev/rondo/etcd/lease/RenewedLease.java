@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  *   <li>to {@code CLOSED} with the handle or the connection.
  * </ul>
  */
-final class RenewedLease {
+final class RenewedLease implements LeaseRegistry.Keeper {
   private static final Logger log = LoggerFactory.getLogger(RenewedLease.class);
 
   private final LeaseRenewer renewer;
@@ -80,6 +80,17 @@ final class RenewedLease {
         Optional.ofNullable(known.reason()));
   }
 
+  @Override
+  public Optional<KeptLeaseStatus> kept() {
+    if (!isConfirmed()) {
+      return Optional.empty();
+    }
+    LeaseStatus now = statusAt(renewer.now());
+    return now.state() == LeaseState.CLOSED || now.state() == LeaseState.LOST
+        ? Optional.empty()
+        : Optional.of(new KeptLeaseStatus(id, now.state(), ttl(), now.remaining()));
+  }
+
   /** Makes the lease count as closed at once. The task {@link #leave} must follow. */
   void release() {
     isReleased = true;
@@ -87,7 +98,9 @@ final class RenewedLease {
 
   /** Starts the renewals. To be called by a task, like the methods below. */
   void join() {
-    if (!isReleased) {
+    if (isReleased) {
+      renewer.registry().remove(this);
+    } else {
       renewer.add(this);
     }
   }
@@ -188,6 +201,7 @@ final class RenewedLease {
     log.debug("{} reports that lease {} no longer exists: {}", endpoint, id, reason);
     confirmation.completeExceptionally(AsyncLeaseClient.notFound());
     setState(LeaseState.LOST, renewer.now());
+    renewer.registry().remove(this);
     renewal.stop();
     checkTime();
     notifier.lost(new LeaseLoss(id, reason));
@@ -213,6 +227,7 @@ final class RenewedLease {
 
   /** The handle or the connection was closed. */
   void closed() {
+    renewer.registry().remove(this);
     if (!renewalState.isOver()) {
       confirmation.completeExceptionally(BindingRpcs.closed());
       setState(LeaseState.CLOSED, renewer.now());

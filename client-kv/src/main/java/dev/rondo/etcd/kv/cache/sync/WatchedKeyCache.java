@@ -18,6 +18,7 @@ import dev.rondo.etcd.kv.cache.CacheListener;
 import dev.rondo.etcd.kv.cache.CacheOptions;
 import dev.rondo.etcd.kv.cache.CacheSnapshot;
 import dev.rondo.etcd.kv.cache.CacheState;
+import dev.rondo.etcd.kv.cache.CacheStatus;
 import dev.rondo.etcd.kv.cache.CacheSubscription;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.kv.range.RangeReader;
@@ -75,12 +76,17 @@ public final class WatchedKeyCache implements KeyCache {
         new OperationFuture<KeyCache>(
             "cache", WriteOutcome.NOT_APPLIED, calls.scheduler(), calls.completion());
     started.onAbandoned(this::close);
+    CacheRegistry.of(calls).add(this);
     var unused =
         watch
             .start()
             .whenComplete(
-                (created, failure) ->
-                    started.end(this, failure == null ? null : notCreated(failure)));
+                (created, failure) -> {
+                  if (failure != null) {
+                    CacheRegistry.of(calls).remove(this);
+                  }
+                  started.end(this, failure == null ? null : notCreated(failure));
+                });
     return started;
   }
 
@@ -118,6 +124,20 @@ public final class WatchedKeyCache implements KeyCache {
    */
   public Optional<CacheSnapshot> currentSnapshot() {
     return Optional.ofNullable(waiters.current());
+  }
+
+  /** Returns the status; empty if the cache was closed or has ended. */
+  Optional<CacheStatus> status() {
+    HeldSnapshot held = contents.latest();
+    CacheState state = state();
+    if (state == CacheState.ENDED || state == CacheState.CLOSED) {
+      return Optional.empty();
+    }
+    KeyRange keys = namespace.addPrefix(range);
+    return Optional.of(
+        held == null
+            ? new CacheStatus(keys, CacheState.RELOADING, Revision.NONE, 0, 0)
+            : new CacheStatus(keys, state, held.revision(), held.keys().size(), held.bytes()));
   }
 
   @Override
@@ -201,6 +221,7 @@ public final class WatchedKeyCache implements KeyCache {
   @Override
   public void close() {
     watch.close();
+    CacheRegistry.of(calls).remove(this);
     contents.end(null);
     waiters.end(this::reason);
   }
@@ -281,6 +302,7 @@ public final class WatchedKeyCache implements KeyCache {
     private void end(CacheEnd reason) {
       end = reason;
       watch.close();
+      CacheRegistry.of(calls).remove(WatchedKeyCache.this);
       contents.end(reason);
       waiters.end(WatchedKeyCache.this::reason);
     }

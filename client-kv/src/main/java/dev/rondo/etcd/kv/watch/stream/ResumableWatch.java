@@ -17,6 +17,7 @@ import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.kv.watch.WatchState;
+import dev.rondo.etcd.kv.watch.WatchStatus;
 import dev.rondo.etcd.kv.watch.stream.WatchPhase.CheckingDenial;
 import dev.rondo.etcd.kv.watch.stream.WatchPhase.Creating;
 import dev.rondo.etcd.kv.watch.stream.WatchPhase.Live;
@@ -26,7 +27,9 @@ import dev.rondo.etcd.kv.watch.stream.WatchPhase.Resyncing;
 import dev.rondo.etcd.kv.watch.stream.WatchPhase.Unassigned;
 import dev.rondo.etcd.wire.Event;
 import dev.rondo.etcd.wire.WatchRequest;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,8 +46,18 @@ final class ResumableWatch {
   /**
    * The state that the application sees, and when it began. It outlasts a phase: until the watch is
    * live again, it says why the watch left its stream.
+   *
+   * @param inactiveSince when the watch started or was last active, unless it is active
    */
-  record StateSince(WatchState state, long since) {}
+  record StateSince(WatchState state, long since, long inactiveSince) {
+    StateSince then(WatchState next, long now) {
+      return new StateSince(next, now, state == WatchState.ACTIVE ? now : inactiveSince);
+    }
+
+    Duration inactiveFor(long now) {
+      return state == WatchState.ACTIVE ? Duration.ZERO : Duration.ofNanos(now - inactiveSince);
+    }
+  }
 
   private final WatchManager manager;
   private final RangeReader reader;
@@ -81,10 +94,10 @@ final class ResumableWatch {
     this.range = range;
     this.options = options;
     Runnable roomAvailable = () -> manager.tasks().execute(this::roomAvailable);
-    this.delivery = new WatchDelivery(options, listener, calls.executor(), roomAvailable);
+    this.delivery = new WatchDelivery(options, listener, calls, roomAvailable);
     this.attempts = attempts;
     this.isDropIn = calls.settings().isDropIn();
-    this.stateSince = new StateSince(WatchState.STARTING, manager.now());
+    this.stateSince = new StateSince(WatchState.STARTING, manager.now(), manager.now());
     this.next = options.startRevision().value();
     this.epoch = calls.history().latest().epoch();
     if (next > 0) {
@@ -110,6 +123,24 @@ final class ResumableWatch {
 
   StateSince stateSince() {
     return stateSince;
+  }
+
+  /** Returns the status, to any thread; empty if the watch was closed or has ended. */
+  Optional<WatchStatus> status() {
+    StateSince known = stateSince;
+    if (delivery.isClosed() || known.state() == WatchState.ENDED) {
+      return Optional.empty();
+    }
+    WatchBuffer.Backlog backlog = delivery.buffer().backlog();
+    return Optional.of(
+        new WatchStatus(
+            messages.keys(range),
+            known.state(),
+            delivery.buffer().consumed(),
+            backlog.events(),
+            backlog.bytes(),
+            backlog.age(),
+            known.inactiveFor(manager.now())));
   }
 
   ResponseHeader firstHeader() {
@@ -158,7 +189,7 @@ final class ResumableWatch {
 
   private void setState(WatchState state) {
     if (stateSince.state() != state) {
-      stateSince = new StateSince(state, manager.now());
+      stateSince = stateSince.then(state, manager.now());
     }
   }
 

@@ -7,6 +7,7 @@ import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchOptions;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,17 +24,21 @@ import org.jspecify.annotations.Nullable;
  * multiple threads.
  */
 final class WatchBuffer {
+  /** What is not consumed yet, and how long ago the oldest of it was added. */
+  record Backlog(int events, long bytes, Duration age) {}
 
   private static final class BufferedBatch {
     private final WatchBatch batch;
     private final int events; // 0 for a notification, which does not count towards the limits
     private final long bytes;
+    private final long addedAt;
     private Revision upTo; // all changes up to here are consumed with this batch
 
-    BufferedBatch(WatchBatch batch, int events, long bytes, Revision upTo) {
+    BufferedBatch(WatchBatch batch, int events, long bytes, long addedAt, Revision upTo) {
       this.batch = batch;
       this.events = events;
       this.bytes = bytes;
+      this.addedAt = addedAt;
       this.upTo = upTo;
     }
 
@@ -43,6 +49,7 @@ final class WatchBuffer {
 
   private final int maxEvents;
   private final long maxBytes;
+  private final LongSupplier nanoTime;
   private final Runnable batchAvailable;
   private final Runnable roomAvailable;
   private final ReentrantLock lock = new ReentrantLock();
@@ -67,9 +74,14 @@ final class WatchBuffer {
    * @param roomAvailable called when half of the buffer is free after something did not fit, or
    *     when all of it is free after a page was offered
    */
-  WatchBuffer(WatchOptions options, Runnable batchAvailable, Runnable roomAvailable) {
+  WatchBuffer(
+      WatchOptions options,
+      LongSupplier nanoTime,
+      Runnable batchAvailable,
+      Runnable roomAvailable) {
     this.maxEvents = options.bufferEvents();
     this.maxBytes = options.bufferBytes();
+    this.nanoTime = nanoTime;
     this.batchAvailable = batchAvailable;
     this.roomAvailable = roomAvailable;
   }
@@ -77,6 +89,17 @@ final class WatchBuffer {
   /** Returns the revision up to which all changes were consumed. */
   Revision consumed() {
     return consumed;
+  }
+
+  Backlog backlog() {
+    lock.lock();
+    try {
+      BufferedBatch oldest = entries.peekFirst();
+      long age = oldest == null ? 0 : nanoTime.getAsLong() - oldest.addedAt;
+      return new Backlog(events, bytes, Duration.ofNanos(age));
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** Returns why no more batches follow; empty if they may. */
@@ -201,7 +224,7 @@ final class WatchBuffer {
   }
 
   private void put(WatchBatch batch, int count, long size, Revision upTo) {
-    entries.add(new BufferedBatch(batch, count, size, upTo));
+    entries.add(new BufferedBatch(batch, count, size, nanoTime.getAsLong(), upTo));
     events += count;
     bytes += size;
     changed.signalAll();

@@ -2,13 +2,13 @@ package dev.rondo.etcd.kv.watch.stream;
 
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
 import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchOptions;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,13 +27,11 @@ final class WatchDelivery {
   private final AtomicBoolean isClosed = new AtomicBoolean(); // by the application
 
   WatchDelivery(
-      WatchOptions options,
-      @Nullable WatchListener listener,
-      Executor executor,
-      Runnable roomAvailable) {
+      WatchOptions options, @Nullable WatchListener listener, Calls calls, Runnable roomAvailable) {
     this.listener = listener;
-    this.buffer = new WatchBuffer(options, this::batchAvailable, roomAvailable);
-    this.callbacks = new SerialExecutor(executor, "the listener of a watch");
+    this.buffer =
+        new WatchBuffer(options, calls.scheduler()::nanoTime, this::batchAvailable, roomAvailable);
+    this.callbacks = new SerialExecutor(calls.executor(), "the listener of a watch");
   }
 
   WatchBuffer buffer() {

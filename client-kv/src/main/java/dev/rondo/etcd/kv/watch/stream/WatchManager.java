@@ -99,6 +99,7 @@ final class WatchManager implements AutoCloseable {
       return;
     }
     watches.add(watch);
+    WatchRegistry.of(calls).add(watch);
     if (watch.options().isCurrentFirst()) {
       watch.resync(false);
     } else {
@@ -139,6 +140,7 @@ final class WatchManager implements AutoCloseable {
   /** Removes a watch that is over. */
   void forget(ResumableWatch watch) {
     watches.remove(watch);
+    WatchRegistry.of(calls).remove(watch);
     oversizedMessages.forget(watch);
   }
 

@@ -1,0 +1,24 @@
+package dev.rondo.etcd.kv.cache;
+
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.Revision;
+
+/**
+ * One of the open caches of a connection, at one moment. Until its range is loaded for the first
+ * time, a cache is {@code RELOADING}, empty, and at {@link Revision#NONE}.
+ *
+ * @param range the cached keys, with the prefix of the cache's namespace
+ * @param state never {@code ENDED} or {@code CLOSED}
+ * @param revision the revision of the contents
+ * @param keys the number of keys
+ * @param bytes the size of the keys and values
+ */
+public record CacheStatus(
+    KeyRange range, CacheState state, Revision revision, long keys, long bytes) {
+  /** Returns all components except the range, so that the text can be logged. */
+  @Override
+  public String toString() {
+    return "CacheStatus[state=%s, revision=%s, keys=%s, bytes=%s]"
+        .formatted(state, revision, keys, bytes);
+  }
+}
