@@ -24,6 +24,7 @@
 
     <!-- What fits the client to something else. -->
     <module>jetcd-over-rondo</module>
+    <module>integrations/micrometer</module>
     <module>integrations/testcontainers</module>
 
     <!-- An etcd-compatible cluster in a JVM: as a library, and as a program. -->
@@ -140,7 +141,7 @@
               <legacyMode>true</legacyMode>
               <sourceFileIncludes>
                 <include>%regex[dev/rondo/etcd/[^/]+]</include>
-                <include>%regex[dev/rondo/etcd/(api|coordination|lease|jetcd|testcontainers)/[^/]+]</include>
+                <include>%regex[dev/rondo/etcd/(api|coordination|lease|jetcd|micrometer|testcontainers)/[^/]+]</include>
                 <include>%regex[dev/rondo/etcd/balancer(/endpoint|/grpc|/observer)?/[^/]+]</include>
                 <include>%regex[dev/rondo/etcd/kv(/bulk|/cache|/transact|/watch)?/[^/]+]</include>
                 <include>%regex[dev/rondo/etcd/cluster(/auth|/maintenance)?/[^/]+]</include>

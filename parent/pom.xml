@@ -39,8 +39,11 @@
     <protoc-gen-grpc-java.version>1.68.1</protoc-gen-grpc-java.version>
     <protobuf-maven-plugin.version>3.10.3</protobuf-maven-plugin.version>
 
-    <!-- Of an example only. -->
-    <micrometer.version>1.17.2</micrometer.version>
+    <!-- Of rondo-micrometer: the oldest line that we support, which is that of Spring Boot 4.0. -->
+    <micrometer.version>1.16.9</micrometer.version>
+
+    <!-- Of an example and of tests only. -->
+    <micrometer-tracing.version>1.6.9</micrometer-tracing.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
 
     <!-- Libraries for tests. -->
@@ -240,6 +243,21 @@
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-core</artifactId>
         <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-observation</artifactId>
+        <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-observation-test</artifactId>
+        <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.micrometer</groupId>
+        <artifactId>micrometer-tracing-bridge-otel</artifactId>
+        <version>${micrometer-tracing.version}</version>
       </dependency>
       <dependency>
         <groupId>org.junit</groupId>
@@ -786,6 +804,8 @@
       <!-- mvn verify -Pnewest: everything with the newest libraries that we support. -->
       <id>newest</id>
       <properties>
+        <micrometer.version>1.18.0</micrometer.version>
+        <micrometer-tracing.version>1.8.0</micrometer-tracing.version>
         <netty.version>4.2.21.Final</netty.version>
         <tcnative.version>2.0.85.Final</tcnative.version>
         <protobuf.version>4.36.2</protobuf.version>

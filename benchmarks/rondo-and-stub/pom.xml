@@ -17,6 +17,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>
+      <artifactId>rondo-micrometer</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.rondo</groupId>
       <artifactId>rondo-benchmarks-harness</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -12,7 +12,7 @@
 
   <artifactId>rondo-example-observability</artifactId>
   <name>Rondo example: observability</name>
-  <description>What a client does, as metrics of Micrometer and OpenTelemetry.</description>
+  <description>What a client does, as meters of Micrometer and spans of OpenTelemetry.</description>
 
   <dependencies>
     <dependency>
@@ -24,12 +24,12 @@
       <artifactId>rondo-companion-server</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-core</artifactId>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-micrometer</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-opentelemetry</artifactId>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-tracing-bridge-otel</artifactId>
     </dependency>
     <dependency>
       <groupId>io.opentelemetry</groupId>

@@ -9,8 +9,10 @@ import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
+import io.grpc.opentelemetry.GrpcOpenTelemetry;
 import java.io.File;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -91,6 +93,10 @@ class ReleasedProgramsTest {
       throw new IllegalStateException(today + " is missing: run mvn package before");
     }
     classPath.add(today + "/*");
+    // A released example needs this library, but none of today's does.
+    String plugin =
+        GrpcOpenTelemetry.class.getProtectionDomain().getCodeSource().getLocation().toString();
+    classPath.add(Path.of(URI.create(plugin)).toString());
 
     List<String> command = new ArrayList<>();
     command.add("-cp");

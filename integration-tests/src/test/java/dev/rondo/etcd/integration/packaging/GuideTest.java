@@ -15,6 +15,7 @@ import dev.rondo.etcd.balancer.Tls;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
+import dev.rondo.etcd.balancer.observer.CallObserver;
 import dev.rondo.etcd.cluster.ClusterClient;
 import dev.rondo.etcd.cluster.Member;
 import dev.rondo.etcd.cluster.MemberAdded;
@@ -367,6 +368,16 @@ class GuideTest {
 
     assertThat(shown).hasSize(endpoints.size());
     await().until(() -> events.stream().anyMatch(ConnectionEvent.Connected.class::isInstance));
+  }
+
+  @Test
+  void anObserverOfYourOwn() {
+    CallObserver observer = call -> end -> show(call.operation() + " took " + end.duration());
+    try (Etcd etcd = Etcd.builder().endpoints(endpoints).observer(observer).build()) {
+      etcd.kv().get("greeting");
+    }
+
+    assertThat(shown).singleElement().asString().startsWith("get took PT");
   }
 
   @Test

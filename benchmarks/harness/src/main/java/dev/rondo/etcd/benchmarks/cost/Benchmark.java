@@ -46,6 +46,8 @@ public final class Benchmark {
         Contestant.built(folder, Contestant.STUB, "rondo-and-stub", "rondo.StubTarget"),
         Contestant.built(folder, "stub with threads", "rondo-and-stub", "rondo.StubWithThreads"),
         Contestant.built(folder, Contestant.RONDO, "rondo-and-stub", "rondo.RondoTarget"),
+        Contestant.built(
+            folder, "Rondo, Micrometer", "rondo-and-stub", "rondo.RondoWithMicrometer"),
         Contestant.jetcdOverRondo(folder, "jetcd.JetcdTarget"),
         Contestant.built(folder, Contestant.JETCD, "peers/jetcd", "jetcd.JetcdTarget"),
         Contestant.built(folder, Contestant.IBM, "peers/ibm", "ibm.IbmTarget"));

@@ -8,6 +8,7 @@ import dev.rondo.etcd.benchmarks.cost.Target;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /** Rondo with its default settings. */
 public final class RondoTarget implements Target {
@@ -23,14 +24,15 @@ public final class RondoTarget implements Target {
     this.async = kv.async();
   }
 
-  private static RondoTarget open(int port) {
+  static RondoTarget open(int port, Consumer<Connection> setUp) {
     Connection connection = Connection.builder().endpoints("http://127.0.0.1:" + port).build();
+    setUp.accept(connection);
     connection.awaitReady(Duration.ofSeconds(10));
     return new RondoTarget(KvClient.over(connection), Sample.key(), Sample.value());
   }
 
   public static void main(String[] arguments) {
-    CostWorker.serve(arguments, RondoTarget::open);
+    CostWorker.serve(arguments, port -> open(port, connection -> {}));
   }
 
   @Override

@@ -1,85 +1,60 @@
 package dev.rondo.etcd.examples.observability;
 
-import dev.rondo.etcd.balancer.Connection;
-import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
-import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
-import dev.rondo.etcd.balancer.grpc.GrpcTuning;
-import io.grpc.opentelemetry.GrpcOpenTelemetry;
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.micrometer.EtcdMetrics;
+import dev.rondo.etcd.micrometer.EtcdObservations;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.binder.grpc.MetricCollectingClientInterceptor;
+import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.opentelemetry.sdk.OpenTelemetrySdk;
-import io.opentelemetry.sdk.metrics.SdkMeterProvider;
-import io.opentelemetry.sdk.testing.exporter.InMemoryMetricReader;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.tracing.handler.DefaultTracingObservationHandler;
+import io.micrometer.tracing.otel.bridge.OtelCurrentTraceContext;
+import io.micrometer.tracing.otel.bridge.OtelTracer;
+import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
+import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.data.SpanData;
+import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
+import java.util.List;
 
-/**
- * Measures a client with Micrometer and OpenTelemetry. The figures stay in memory here; an
- * application would export them.
- */
+/** Measures and traces a client. Meters and spans stay in memory; an application exports them. */
 final class Instruments implements AutoCloseable {
-  private final MeterRegistry micrometer = new SimpleMeterRegistry();
-  private final InMemoryMetricReader reader = InMemoryMetricReader.create();
-  private final OpenTelemetrySdk openTelemetry =
-      OpenTelemetrySdk.builder()
-          .setMeterProvider(SdkMeterProvider.builder().registerMetricReader(reader).build())
-          .build();
+  private final MeterRegistry meters = new SimpleMeterRegistry();
+  private final ObservationRegistry observations = ObservationRegistry.create();
+  private final InMemorySpanExporter spans = InMemorySpanExporter.create();
+  private final SdkTracerProvider tracing =
+      SdkTracerProvider.builder().addSpanProcessor(SimpleSpanProcessor.create(spans)).build();
+
+  /** Sets up Micrometer, as a framework would. */
+  Instruments() {
+    var tracer = new OtelTracer(tracing.get("example"), new OtelCurrentTraceContext(), event -> {});
+    observations
+        .observationConfig()
+        .observationHandler(new DefaultTracingObservationHandler(tracer))
+        .observationHandler(new DefaultMeterObservationHandler(meters));
+  }
+
+  void instrument(Etcd etcd) {
+    etcd.connection().addObserver(new EtcdObservations(observations));
+    new EtcdMetrics(etcd.connection()).bindTo(meters);
+  }
 
   /**
-   * Measures each attempt of a call in two ways: with an interceptor of Micrometer, and with
-   * OpenTelemetry's changes to the channel builder.
+   * Runs {@code code} as a server runs a request, and returns the spans that have ended meanwhile.
    */
-  GrpcTuning grpc() {
-    return GrpcTuning.builder()
-        .interceptor(new MetricCollectingClientInterceptor(micrometer))
-        .channel(
-            channel ->
-                GrpcOpenTelemetry.newBuilder()
-                    .sdk(openTelemetry)
-                    .build()
-                    .configureChannelBuilder(channel))
-        .build();
+  List<SpanData> trace(String request, Runnable code) {
+    spans.reset();
+    Observation.createNotStarted(request, observations).observe(code);
+    return spans.getFinishedSpanItems();
   }
 
-  /** Counts an event by its kind. Use it as the listener of a connection. */
-  void count(ConnectionEvent event) {
-    events(event.getClass().getSimpleName()).increment();
-  }
-
-  /** Returns the number of events of a kind. */
-  double counted(String kind) {
-    return events(kind).count();
-  }
-
-  private Counter events(String kind) {
-    return micrometer.counter("etcd.events", "kind", kind);
-  }
-
-  /** Adds gauges for the number of endpoints in each state. */
-  void watch(Connection connection) {
-    for (EndpointStatus.State state : EndpointStatus.State.values()) {
-      Gauge.builder("etcd.endpoints", connection, any -> count(any, state))
-          .tag("state", state.name())
-          .register(micrometer);
-    }
-  }
-
-  private static long count(Connection connection, EndpointStatus.State state) {
-    return connection.endpoints().stream().filter(status -> status.state() == state).count();
-  }
-
-  MeterRegistry micrometer() {
-    return micrometer;
-  }
-
-  InMemoryMetricReader openTelemetry() {
-    return reader;
+  MeterRegistry meters() {
+    return meters;
   }
 
   @Override
   public void close() {
-    openTelemetry.close();
-    micrometer.close();
+    tracing.close();
+    meters.close();
   }
 }

@@ -4,74 +4,62 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.opentelemetry.api.common.AttributeKey;
-import io.opentelemetry.sdk.metrics.data.HistogramPointData;
-import io.opentelemetry.sdk.metrics.data.MetricData;
-import io.opentelemetry.sdk.testing.exporter.InMemoryMetricReader;
+import io.opentelemetry.api.trace.SpanId;
+import io.opentelemetry.sdk.trace.data.SpanData;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
-/** Formats some of the figures as sorted lines. */
+/** Prints spans and meters. */
 final class Report {
-  private static final AttributeKey<String> METHOD = AttributeKey.stringKey("grpc.method");
-  private static final AttributeKey<String> STATUS = AttributeKey.stringKey("grpc.status");
+  private static final AttributeKey<String> FAILED_ATTEMPTS =
+      AttributeKey.stringKey("etcd.failed_attempts");
 
   private Report() {}
 
-  /** Returns Micrometer's figures for the attempts, by method and status. */
-  static List<String> attempts(MeterRegistry registry) {
-    return registry.find("grpc.client.processing.duration").timers().stream()
-        .filter(timer -> timer.count() > 0)
-        .map(Report::attempts)
+  /** Prints each span below its parent. */
+  static void printTrace(List<SpanData> spans) {
+    printChildren(SpanId.getInvalid(), spans, "");
+  }
+
+  private static void printChildren(String parent, List<SpanData> spans, String indent) {
+    for (SpanData span : spans) {
+      if (span.getParentSpanId().equals(parent)) {
+        long millis =
+            TimeUnit.NANOSECONDS.toMillis(span.getEndEpochNanos() - span.getStartEpochNanos());
+        String failed = span.getAttributes().get(FAILED_ATTEMPTS);
+        System.out.printf(
+            "%s%s: %s ms%s%n",
+            indent, span.getName(), millis, failed == null ? "" : ", after " + failed);
+        printChildren(span.getSpanId(), spans, indent + "  ");
+      }
+    }
+  }
+
+  /** Prints the client's meters that are above zero. */
+  static void printMeters(MeterRegistry registry) {
+    registry.getMeters().stream()
+        .filter(meter -> meter.getId().getName().startsWith("etcd.") && value(meter) > 0)
+        .map(Report::describe)
         .sorted()
-        .toList();
+        .forEach(System.out::println);
   }
 
-  private static String attempts(Timer timer) {
-    Meter.Id id = timer.getId();
-    return String.format(
-        Locale.ROOT,
-        "%s/%s %s: %d attempts, mean %.1f ms, longest %.1f ms",
-        id.getTag("service"),
-        id.getTag("method"),
-        id.getTag("statusCode"),
-        timer.count(),
-        timer.mean(TimeUnit.MILLISECONDS),
-        timer.max(TimeUnit.MILLISECONDS));
+  private static String describe(Meter meter) {
+    String tags =
+        meter.getId().getTags().stream()
+            .filter(tag -> !tag.getKey().equals("error"))
+            .map(tag -> " " + tag.getValue())
+            .collect(Collectors.joining());
+    String mean =
+        meter instanceof Timer timer
+            ? ", mean " + Math.round(timer.mean(TimeUnit.MILLISECONDS)) + " ms"
+            : "";
+    return meter.getId().getName() + tags + ": " + Math.round(value(meter)) + mean;
   }
 
-  /** Returns OpenTelemetry's figures for the attempts, by method and status. */
-  static List<String> attempts(InMemoryMetricReader reader) {
-    return reader.collectAllMetrics().stream()
-        .filter(metric -> metric.getName().equals("grpc.client.attempt.duration"))
-        .map(MetricData::getHistogramData)
-        .flatMap(histogram -> histogram.getPoints().stream())
-        .map(Report::attempts)
-        .sorted()
-        .toList();
-  }
-
-  private static String attempts(HistogramPointData point) {
-    return String.format(
-        Locale.ROOT,
-        "%s %s: %d attempts, mean %.1f ms, longest %.1f ms",
-        point.getAttributes().get(METHOD),
-        point.getAttributes().get(STATUS),
-        point.getCount(),
-        point.getSum() / point.getCount() * 1000,
-        point.getMax() * 1000);
-  }
-
-  /** Returns the counters or gauges with a name, by their only tag. */
-  static List<String> values(MeterRegistry registry, String name) {
-    return registry.find(name).meters().stream().map(Report::value).sorted().toList();
-  }
-
-  private static String value(Meter meter) {
-    return String.format(
-        Locale.ROOT,
-        "%s: %.0f",
-        meter.getId().getTags().get(0).getValue(),
-        meter.measure().iterator().next().getValue());
+  /** Returns the value of a gauge or counter, or the count of a timer. */
+  private static double value(Meter meter) {
+    return meter.measure().iterator().next().getValue();
   }
 }

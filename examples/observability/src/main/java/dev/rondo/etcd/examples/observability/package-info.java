@@ -1,7 +1,4 @@
-/**
- * Shows how to observe a client. Micrometer and OpenTelemetry measure its calls through gRPC, and
- * its connection events and endpoint states become metrics as well.
- */
+/** Shows the meters and spans that {@code rondo-micrometer} makes of what a client does. */
 @NullMarked
 package dev.rondo.etcd.examples.observability;
 

@@ -1,0 +1,95 @@
+package dev.rondo.etcd.micrometer;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.balancer.observer.AttemptEnd;
+import dev.rondo.etcd.balancer.observer.CallEnd;
+import dev.rondo.etcd.balancer.observer.CallObservation;
+import dev.rondo.etcd.balancer.observer.CallObserver;
+import dev.rondo.etcd.balancer.observer.CallStart;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Counts and times the attempts of all calls, and the calls in the background. */
+final class CallMeters implements CallObserver {
+  private record AttemptKind(Optional<Endpoint> endpoint, Optional<Code> failure) {}
+
+  private final Connection connection;
+  private final RegisteredMeters meters;
+  private final Map<AttemptKind, Timer> attempts = new ConcurrentHashMap<>();
+
+  // Without tags, so that they exist from the start and an alert sees their first increase.
+  private final Counter retries;
+  private final Counter unknownOutcomes;
+
+  CallMeters(Connection connection, RegisteredMeters meters) {
+    this.connection = connection;
+    this.meters = meters;
+    this.retries = meters.counter("retries", "Attempts that followed a failed one");
+    this.unknownOutcomes =
+        meters.counter(
+            "unknown.outcomes", "Calls of the application that failed, but may have been applied");
+  }
+
+  @Override
+  public CallObservation onStart(CallStart call) {
+    return new CallObservation() {
+      @Override
+      public void onAttempt(AttemptEnd attempt) {
+        timerOf(attempt).record(attempt.duration());
+        if (attempt.isRetry()) {
+          retries.increment();
+        }
+      }
+
+      @Override
+      public void onEnd(CallEnd end) {
+        if (call.isBackground()) {
+          Tags tags =
+              Tags.of(CallTags.OPERATION, call.operation(), CallTags.STATUS, CallTags.status(end));
+          meters
+              .timer("background.calls", "Calls that the client made by itself", tags)
+              .record(end.duration());
+        } else if (end.isOutcomeUnknown()) {
+          unknownOutcomes.increment();
+        }
+      }
+    };
+  }
+
+  private Timer timerOf(AttemptEnd attempt) {
+    AttemptKind kind = new AttemptKind(attempt.endpoint(), attempt.failure());
+    Timer timer = attempts.get(kind);
+    return timer != null ? timer : addTimer(kind, attempt);
+  }
+
+  private synchronized Timer addTimer(AttemptKind kind, AttemptEnd attempt) {
+    removeTimersOfFormerEndpoints();
+    Tags tags =
+        Tags.of("endpoint", CallTags.endpoint(attempt), CallTags.STATUS, CallTags.status(attempt));
+    Timer timer = meters.timer("attempts", "Attempts of calls at each endpoint", tags);
+    attempts.put(kind, timer);
+    return timer;
+  }
+
+  /** Keeps the number of timers bounded where members come and go under new addresses. */
+  private void removeTimersOfFormerEndpoints() {
+    List<Endpoint> current = connection.endpoints().stream().map(EndpointStatus::endpoint).toList();
+    attempts.forEach(
+        (kind, timer) -> {
+          if (kind.endpoint().isPresent() && !current.contains(kind.endpoint().get())) {
+            attempts.remove(kind);
+            if (!attempts.containsValue(timer)) { // a filter may have merged the endpoints
+              meters.remove(timer);
+            }
+          }
+        });
+  }
+}

@@ -1,0 +1,72 @@
+package dev.rondo.etcd.micrometer;
+
+import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Registers the meters of one connection, whose names begin with {@code etcd.client}: endpoints and
+ * their latency, retries, unknown outcomes, background calls, leases, watches and caches. The timer
+ * of the application's calls comes from {@link EtcdObservations}.
+ *
+ * <p>Reading a meter makes no call, and no tag contains a key or a value. Safe for use by many
+ * threads.
+ */
+public final class EtcdMetrics implements MeterBinder, AutoCloseable {
+  private final Connection connection;
+  private final Tags tags;
+
+  // guarded by this
+  private final Map<MeterRegistry, RegisteredMeters> registries = new HashMap<>();
+  private final List<Subscription> subscriptions = new ArrayList<>();
+
+  /** Creates the meters of {@code connection}, which stays the caller's to close. */
+  public EtcdMetrics(Connection connection) {
+    this(connection, Tags.empty());
+  }
+
+  /** Creates meters with {@code tags}. Connections that share a registry need different values. */
+  public EtcdMetrics(Connection connection, Iterable<Tag> tags) {
+    this.connection = Objects.requireNonNull(connection, "connection");
+    this.tags = Tags.of(tags);
+  }
+
+  /** Registers the meters, and counts from now on. Binding to a registry again has no effect. */
+  @Override
+  public synchronized void bindTo(MeterRegistry registry) {
+    RegisteredMeters meters = new RegisteredMeters(registry, tags);
+    if (registries.putIfAbsent(registry, meters) != null) {
+      return;
+    }
+    new StateGauges(meters).register(connection);
+    subscriptions.add(connection.addObserver(new CallMeters(connection, meters)));
+    Counter disconnects =
+        meters.counter("disconnects", "Endpoints that were lost or could not be reached");
+    subscriptions.add(
+        connection.addListener(
+            event -> {
+              if (event instanceof ConnectionEvent.Disconnected) {
+                disconnects.increment();
+              }
+            }));
+  }
+
+  /** Removes the meters from all registries. Until then, they keep the connection in memory. */
+  @Override
+  public synchronized void close() {
+    subscriptions.forEach(Subscription::close);
+    subscriptions.clear();
+    registries.values().forEach(RegisteredMeters::close);
+    registries.clear();
+  }
+}

@@ -1,0 +1,80 @@
+package dev.rondo.etcd.micrometer;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.TimeGauge;
+import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Registers meters with the common prefix and tags, and remembers them for their removal. */
+final class RegisteredMeters {
+  private static final String PREFIX = "etcd.client.";
+
+  private final MeterRegistry registry;
+  private final Tags tags;
+  private final Set<Meter> meters = ConcurrentHashMap.newKeySet();
+  private volatile boolean isClosed;
+
+  RegisteredMeters(MeterRegistry registry, Tags tags) {
+    this.registry = registry;
+    this.tags = tags;
+  }
+
+  Counter counter(String name, String description) {
+    return add(
+        Counter.builder(PREFIX + name).description(description).tags(tags).register(registry));
+  }
+
+  Timer timer(String name, String description, Tags more) {
+    return add(
+        Timer.builder(PREFIX + name)
+            .description(description)
+            .tags(tags.and(more))
+            .register(registry));
+  }
+
+  void gauge(String name, String description, Supplier<Number> value, String... more) {
+    add(
+        Gauge.builder(PREFIX + name, value)
+            .description(description)
+            .tags(tags.and(more))
+            .register(registry));
+  }
+
+  /** Registers a gauge for a time; its value is not a number while there is none. */
+  void timeGauge(String name, String description, Supplier<Optional<Duration>> time) {
+    Supplier<Number> millis =
+        () -> time.get().map(known -> (double) known.toMillis()).orElse(Double.NaN);
+    add(
+        TimeGauge.builder(PREFIX + name, millis, TimeUnit.MILLISECONDS)
+            .description(description)
+            .tags(tags)
+            .register(registry));
+  }
+
+  private <M extends Meter> M add(M meter) {
+    meters.add(meter);
+    if (isClosed) { // a call has outlasted the close
+      remove(meter);
+    }
+    return meter;
+  }
+
+  void remove(Meter meter) {
+    meters.remove(meter);
+    registry.remove(meter);
+  }
+
+  void close() {
+    isClosed = true;
+    meters.forEach(this::remove);
+  }
+}
