@@ -116,7 +116,7 @@ final class QueueKey {
             .handle((deleted, failure) -> wait.complete(null));
   }
 
-  /** Deletes the key as {@link #remove(CompletableFuture)} does. */
+  /** Deletes the key as {@link #remove(ObservedCall, CompletableFuture)} does. */
   void remove() {
     var unused = delete(ObservedCall.NONE);
   }
