@@ -72,5 +72,22 @@
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.reactivestreams</groupId>
+      <artifactId>reactive-streams-tck-flow</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- The Reactive Streams TCK brings TestNG, but JUnit runs its tests. -->
+          <excludeJUnit5Engines>testng</excludeJUnit5Engines>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

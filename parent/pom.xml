@@ -52,6 +52,8 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <jqwik.version>1.9.3</jqwik.version>
+    <reactive-streams.version>1.0.4</reactive-streams.version>
+    <reactor.version>3.9.0</reactor.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <mima.version>2.4.34</mima.version>
     <archunit.version>1.5.0</archunit.version>
@@ -334,6 +336,16 @@
         <groupId>net.jqwik</groupId>
         <artifactId>jqwik</artifactId>
         <version>${jqwik.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.reactivestreams</groupId>
+        <artifactId>reactive-streams-tck-flow</artifactId>
+        <version>${reactive-streams.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.projectreactor</groupId>
+        <artifactId>reactor-core</artifactId>
+        <version>${reactor.version}</version>
       </dependency>
       <dependency>
         <groupId>eu.maveniverse.maven.mima</groupId>

@@ -22,9 +22,11 @@ import dev.rondo.etcd.kv.transact.Transaction;
 import dev.rondo.etcd.kv.transact.run.TransactCall;
 import dev.rondo.etcd.kv.transact.run.TransactScope;
 import dev.rondo.etcd.kv.watch.Watch;
+import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.kv.watch.stream.WatchHandle;
+import dev.rondo.etcd.kv.watch.stream.WatchPublisher;
 import dev.rondo.etcd.kv.write.Guards;
 import dev.rondo.etcd.kv.write.OpenEndedDeleteCheck;
 import dev.rondo.etcd.wire.CompactionRequest;
@@ -39,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -498,6 +501,16 @@ public class AsyncKvClient {
     WatchOptions chosen = WatchOptions.of(options);
     return calls.observe(
         "watch", steps -> new WatchHandle(steps, namespace, range, chosen, listener).start());
+  }
+
+  /** Publishes the changes of a range; see {@link #watchPublisher(KeyRange, Consumer)}. */
+  public Flow.Publisher<WatchBatch> watchPublisher(KeyRange range) {
+    return watchPublisher(range, options -> {});
+  }
+
+  /** See {@link KvClient#watchPublisher(KeyRange, Consumer)}. */
+  public Flow.Publisher<WatchBatch> watchPublisher(KeyRange range, Consumer<WatchOptions> options) {
+    return new WatchPublisher(calls, namespace, range, WatchOptions.of(options));
   }
 
   /** Returns a client for the keys under a prefix; see {@link KvClient#namespace(String)}. */

@@ -23,6 +23,7 @@ import dev.rondo.etcd.kv.transact.TransactResult;
 import dev.rondo.etcd.kv.transact.Transaction;
 import dev.rondo.etcd.kv.transact.run.TransactCall;
 import dev.rondo.etcd.kv.watch.Watch;
+import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchIterator;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchOptions;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -475,6 +477,32 @@ public class KvClient {
     WatchOptions chosen = WatchOptions.of(options);
     return calls.observeBlocking(
         "watch", steps -> WatchHandle.iterate(steps, namespace, range, chosen));
+  }
+
+  /** Publishes the changes of a range; see {@link #watchPublisher(KeyRange, Consumer)}. */
+  public Flow.Publisher<WatchBatch> watchPublisher(KeyRange range) {
+    return watchPublisher(range, options -> {});
+  }
+
+  /**
+   * Returns a publisher of the changes in a range. Each subscriber gets a watch of its own, which
+   * works like {@link #watch(KeyRange, Consumer, WatchListener)} until the subscription is
+   * cancelled. Neither this method nor {@code subscribe} blocks.
+   *
+   * <p>By default a watch begins when a server has created it, which may be after {@code
+   * onSubscribe}. To miss no write, set {@link WatchOptions#currentFirst()} or a start revision.
+   *
+   * <p>Demand is counted in batches. A subscriber without demand holds no thread: batches wait in
+   * the watch's buffer and, when that is full, on the server. Subscribers are called on the
+   * executor of this client. If one throws, that is logged, and its subscription is cancelled.
+   *
+   * <p>The publisher never completes. {@code onError} receives an {@link EtcdException} if the
+   * watch is refused or not created within the timeout of this client. If the watch ends later, as
+   * when the connection is closed, it receives a {@link
+   * dev.rondo.etcd.kv.watch.WatchEndedException} after the buffered batches.
+   */
+  public Flow.Publisher<WatchBatch> watchPublisher(KeyRange range, Consumer<WatchOptions> options) {
+    return direct.watchPublisher(range, options);
   }
 
   /**

@@ -33,6 +33,7 @@ final class SeededRun {
           LockHolders::new,
           LeaseHolders::new,
           WatchFollowers::new,
+          WatchSubscribers::new,
           CacheFollowers::new);
 
   final EventLoop loop;

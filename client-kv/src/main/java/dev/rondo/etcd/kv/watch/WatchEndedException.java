@@ -7,9 +7,9 @@ import dev.rondo.etcd.api.internal.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown by a {@link WatchIterator} when its watch ended without being closed by the application;
- * {@link #end} has the reason. The code is {@code COMPACTED}, {@code RESPONSE_TOO_LARGE}, {@code
- * CLOSED} if the connection was closed, or the code of the refusal.
+ * Thrown by a {@link WatchIterator}, or given to a subscriber, when its watch ended without being
+ * closed by the application; {@link #end} has the reason. The code is {@code COMPACTED}, {@code
+ * RESPONSE_TOO_LARGE}, {@code CLOSED} if the connection was closed, or the code of the refusal.
  */
 public final class WatchEndedException extends EtcdException {
   private static final long serialVersionUID = 1L;

@@ -112,6 +112,16 @@ final class WatchBuffer {
     }
   }
 
+  /** Returns why no more batches follow, once all were consumed; empty after the close. */
+  Optional<WatchEnd> endIfEmpty() {
+    lock.lock();
+    try {
+      return entries.isEmpty() && !isClosed ? Optional.ofNullable(end) : Optional.empty();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /**
    * Adds those of {@code changes} that fit, in whole revisions only, and returns how many. An empty
    * buffer accepts a revision of any size.

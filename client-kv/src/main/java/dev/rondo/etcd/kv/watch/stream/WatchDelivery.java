@@ -21,10 +21,11 @@ import org.slf4j.LoggerFactory;
 final class WatchDelivery {
   private static final Logger log = LoggerFactory.getLogger(WatchDelivery.class);
 
-  private final @Nullable WatchListener listener; // null if an iterator takes the batches
+  private final @Nullable WatchListener listener; // null for an iterator or a subscription
   private final WatchBuffer buffer;
   private final SerialExecutor callbacks;
   private final AtomicBoolean isClosed = new AtomicBoolean(); // by the application
+  private volatile Runnable available = () -> {};
 
   WatchDelivery(
       WatchOptions options, @Nullable WatchListener listener, Calls calls, Runnable roomAvailable) {
@@ -36,6 +37,11 @@ final class WatchDelivery {
 
   WatchBuffer buffer() {
     return buffer;
+  }
+
+  /** See {@link WatchHandle#onAvailable}. */
+  void onAvailable(Runnable action) {
+    available = action;
   }
 
   boolean hasListener() {
@@ -67,12 +73,16 @@ final class WatchDelivery {
     buffer.end(reason);
     if (listener != null) {
       callbacks.execute(() -> deliverEnd(listener, reason));
+    } else {
+      available.run();
     }
   }
 
   private void batchAvailable() {
     if (listener != null) {
       callbacks.execute(() -> deliverNext(listener));
+    } else {
+      available.run();
     }
   }
 

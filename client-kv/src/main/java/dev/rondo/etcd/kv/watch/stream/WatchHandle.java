@@ -32,7 +32,7 @@ public final class WatchHandle implements Watch {
   /**
    * Creates a watch that has not started yet; see {@link #start}.
    *
-   * @param listener null if an iterator takes the events
+   * @param listener null if an iterator or a subscription takes the events
    */
   public WatchHandle(
       Calls calls,
@@ -75,6 +75,11 @@ public final class WatchHandle implements Watch {
   /** Reads the range again, because the listener could not process a batch. */
   public void restart() {
     manager.tasks().execute(watch::restart);
+  }
+
+  /** Sets what runs when a watch without a listener has a new batch or ends. It must not block. */
+  void onAvailable(Runnable action) {
+    watch.delivery().onAvailable(action);
   }
 
   WatchBuffer buffer() {

@@ -11,6 +11,8 @@
  *   <li>Why was it not created? {@code WatchAttempts}, and {@code CreationTimers} if the member did
  *       not respond.
  *   <li>Why did it end? {@code ResumableWatch.end} and its callers.
+ *   <li>Who empties its {@code WatchBuffer}? {@code WatchDelivery} for a listener, a {@code
+ *       BufferedWatchIterator}, or a {@code WatchSubscription}.
  *   <li>How do fragments become revisions? {@code RevisionAssembler}.
  *   <li>Which versions of etcd have which bugs? {@code WatchFixes}; see {@code
  *       docs/guide/etcd-bugs.md}.

@@ -1,0 +1,118 @@
+package dev.rondo.etcd.kv.watch.stream;
+
+import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.kv.watch.Watch;
+import dev.rondo.etcd.kv.watch.WatchBatch;
+import dev.rondo.etcd.kv.watch.WatchEndedException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives the buffered batches of a watch to a subscriber, as far as that has requested them. Without
+ * demand nothing runs: the buffer fills, and the watch pauses. Safe for use by multiple threads.
+ *
+ * <p>Rules with numbers are those of the Reactive Streams specification.
+ */
+final class WatchSubscription implements Flow.Subscription {
+  private final WatchHandle watch;
+  private final SerialExecutor signals;
+  private final AtomicLong demand = new AtomicLong();
+  private final AtomicBoolean isWoken = new AtomicBoolean(); // a delivery waits for its turn
+  private volatile Flow.@Nullable Subscriber<? super WatchBatch> subscriber; // null once it is over
+
+  /**
+   * Creates a subscription that does nothing until {@link #start}.
+   *
+   * @param watch has no listener, and has not started
+   */
+  WatchSubscription(
+      WatchHandle watch, Flow.Subscriber<? super WatchBatch> subscriber, Executor executor) {
+    this.watch = watch;
+    this.subscriber = subscriber;
+    this.signals = new SerialExecutor(executor, "the subscriber of a watch");
+  }
+
+  /** Starts the watch, and returns its creation. The subscriber is told if that fails. */
+  CompletableFuture<Watch> start() {
+    signal(to -> to.onSubscribe(this));
+    watch.onAvailable(this::wake);
+    CompletableFuture<Watch> creation = watch.start();
+    var unused =
+        creation.whenComplete(
+            (created, failure) -> {
+              if (failure != null) {
+                fail(failure);
+              }
+            });
+    return creation;
+  }
+
+  @Override
+  public void request(long batches) {
+    if (batches < 1) {
+      fail(new IllegalArgumentException("request must be at least 1 (rule 3.9), was " + batches));
+      watch.close(); // ends a delivery that is running
+      return;
+    }
+    demand.updateAndGet(open -> open + Math.min(batches, Long.MAX_VALUE - open));
+    wake();
+  }
+
+  @Override
+  public void cancel() {
+    subscriber = null;
+    watch.close();
+  }
+
+  private void wake() {
+    if (isWoken.compareAndSet(false, true)) {
+      signal(this::deliver);
+    }
+  }
+
+  private void deliver(Flow.Subscriber<? super WatchBatch> to) {
+    WatchBuffer buffer = watch.buffer();
+    isWoken.set(false);
+    while (demand.get() > 0) {
+      WatchBatch batch = buffer.take(); // null after a cancel, which empties the buffer
+      if (batch == null) {
+        break;
+      }
+      demand.decrementAndGet();
+      to.onNext(batch);
+      buffer.release();
+    }
+    buffer.endIfEmpty().ifPresent(end -> fail(WatchEndedException.of(end)));
+  }
+
+  private void fail(Throwable failure) {
+    signal(
+        to -> {
+          cancel();
+          to.onError(failure);
+        });
+  }
+
+  /** Runs {@code step} after the earlier ones, unless the subscription is over by then. */
+  private void signal(Consumer<Flow.Subscriber<? super WatchBatch>> step) {
+    signals.execute(() -> run(step));
+  }
+
+  private void run(Consumer<Flow.Subscriber<? super WatchBatch>> step) {
+    Flow.Subscriber<? super WatchBatch> to = subscriber;
+    if (to == null) {
+      return;
+    }
+    try {
+      step.accept(to);
+    } catch (Throwable e) {
+      cancel(); // rule 2.13
+      throw e; // the executor logs it
+    }
+  }
+}
