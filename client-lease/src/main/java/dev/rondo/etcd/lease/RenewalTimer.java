@@ -1,6 +1,7 @@
 package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.lease.pace.RenewalPace;
 import org.jspecify.annotations.Nullable;
 
 /**

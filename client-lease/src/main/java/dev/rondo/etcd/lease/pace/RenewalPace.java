@@ -1,4 +1,4 @@
-package dev.rondo.etcd.lease;
+package dev.rondo.etcd.lease.pace;
 
 import java.time.Duration;
 
@@ -10,7 +10,7 @@ import java.time.Duration;
  * moment later waits for the time after that. So a server that answers late gets the next renewal
  * early.
  */
-final class RenewalPace {
+public final class RenewalPace {
   /** How long a response may take at least before the lease is at risk. */
   private static final long TIME_TO_ANSWER = Duration.ofMillis(750).toNanos();
 
@@ -29,7 +29,7 @@ final class RenewalPace {
   private String server = "";
 
   /** A renewal was answered after {@code latency}. */
-  void answered(String by, long latency, long ttl) {
+  public void answered(String by, long latency, long ttl) {
     if (!by.equals(server)) {
       server = by;
       answers = Answers.NONE;
@@ -41,12 +41,12 @@ final class RenewalPace {
   }
 
   /** Returns whether the server may answer late, so that the next renewal is sent early. */
-  boolean isHurried() {
+  public boolean isHurried() {
     return answers == Answers.ONE_PROMPT || answers == Answers.LATE;
   }
 
   /** Returns how long after the last answer the next renewal is due, if {@link #isHurried}. */
-  static long afterAnswer(long ttl) {
+  public static long afterAnswer(long ttl) {
     return ttl / 4;
   }
 
@@ -54,12 +54,12 @@ final class RenewalPace {
    * Returns whether to send a renewal again until it is answered: a proxy's answer is for the last
    * one, too. Not done for longer leases, for a busy server answers late as well.
    */
-  boolean isRepeated(long ttl) {
+  public boolean isRepeated(long ttl) {
     return answers != Answers.PROMPT && ttl <= SHORT_TTL;
   }
 
   /** Returns the time between a renewal and its repetition, if {@link #isRepeated}. */
-  static long untilRepeated(long ttl) {
+  public static long untilRepeated(long ttl) {
     return ttl / 12;
   }
 
@@ -67,18 +67,18 @@ final class RenewalPace {
    * Returns how long after the last renewal the next one is due otherwise. For a short lease that
    * is a tenth before the {@link #latest} time, so that there is room to spread renewals.
    */
-  static long afterRenewal(long ttl) {
+  public static long afterRenewal(long ttl) {
     long latest = latest(ttl);
     return ttl / 2 < latest ? ttl / 2 : Math.max(ttl / 4, latest / 11 * 10);
   }
 
   /** As {@link #afterRenewal}, but within a third of the time to live, including the spread. */
-  static long afterRenewalIfEager(long ttl) {
+  public static long afterRenewalIfEager(long ttl) {
     return Math.min(afterRenewal(ttl), ttl / 10 * 3);
   }
 
   /** Returns how long after the last renewal the next one still has its time for a response. */
-  static long latest(long ttl) {
+  public static long latest(long ttl) {
     return ttl / 3 * 2 - TIME_TO_ANSWER;
   }
 }
