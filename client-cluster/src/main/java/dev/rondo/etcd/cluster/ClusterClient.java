@@ -94,7 +94,8 @@ public class ClusterClient {
    *
    * <p>The check is a linearizable read that returns no keys. If there is no response within 250
    * ms, all endpoints are asked, so that a frozen or isolated follower does not fail the check. If
-   * the leader is lost, the check succeeds only if the election ends in time.
+   * the leader is lost, the check succeeds only if the election ends in time. A login that the
+   * check has to wait for goes to one member at a time.
    *
    * <p>The user needs no role or permission. But if etcd refuses the login or the token, the check
    * fails with that reason.
