@@ -26,6 +26,8 @@
     <module>jetcd-over-rondo</module>
     <module>integrations/micrometer</module>
     <module>integrations/testcontainers</module>
+    <module>integrations/spring-boot-starter</module>
+    <module>integrations/spring-boot-starter-test</module>
 
     <!-- An etcd-compatible cluster in a JVM: as a library, and as a program. -->
     <module>companion-server</module>
@@ -146,6 +148,7 @@
                 <include>%regex[dev/rondo/etcd/kv(/bulk|/cache|/transact|/watch)?/[^/]+]</include>
                 <include>%regex[dev/rondo/etcd/cluster(/auth|/maintenance)?/[^/]+]</include>
                 <include>%regex[dev/rondo/etcd/companion(/activity)?/[^/]+]</include>
+                <include>%regex[dev/rondo/etcd/spring(/test)?/[^/]+]</include>
                 <include>%regex[io/etcd/jetcd/(?!api/).+]</include>
               </sourceFileIncludes>
               <groups>
@@ -156,6 +159,10 @@
                 <group>
                   <title>For tests</title>
                   <packages>dev.rondo.etcd.companion*:dev.rondo.etcd.testcontainers*</packages>
+                </group>
+                <group>
+                  <title>Spring Boot</title>
+                  <packages>dev.rondo.etcd.spring*</packages>
                 </group>
                 <group>
                   <title>jetcd over Rondo</title>

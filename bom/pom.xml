@@ -56,6 +56,16 @@
       </dependency>
       <dependency>
         <groupId>dev.rondo</groupId>
+        <artifactId>rondo-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-spring-boot-starter-test</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
         <artifactId>rondo-client-kv</artifactId>
         <version>${project.version}</version>
       </dependency>

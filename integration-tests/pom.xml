@@ -199,11 +199,24 @@
       <properties>
         <quiet.forks>3</quiet.forks>
       </properties>
-      <!-- Only for the order of the build: tests here read the shaded jar, and those of the example measure times. -->
+      <!-- Only for the order of the build: tests here read the shaded jar and the starters, and those of the example measure times. -->
       <dependencies>
         <dependency>
           <groupId>dev.rondo</groupId>
           <artifactId>rondo-client-shaded</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>dev.rondo</groupId>
+          <artifactId>rondo-spring-boot-starter-test</artifactId>
           <version>${project.version}</version>
           <type>pom</type>
           <scope>test</scope>

@@ -34,6 +34,12 @@
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml.version>2.6</snakeyaml.version>
 
+    <!-- Of the modules for Spring Boot: the oldest line that we support, and the libraries that must fit it in every profile. -->
+    <spring-boot.version>4.0.10</spring-boot.version>
+    <spring-boot.slf4j.version>2.0.20</spring-boot.slf4j.version>
+    <spring-boot.tcnative.version>2.0.85.Final</spring-boot.tcnative.version>
+    <spring-cloud-context.version>5.0.5</spring-cloud-context.version>
+
     <!-- Code generation: no younger than the oldest libraries that we support; see docs/decisions/library-range.md. -->
     <protoc.version>3.25.5</protoc.version>
     <protoc-gen-grpc-java.version>1.68.1</protoc-gen-grpc-java.version>
@@ -207,6 +213,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.cloud</groupId>
+        <artifactId>spring-cloud-context</artifactId>
+        <version>${spring-cloud-context.version}</version>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>
@@ -821,6 +832,8 @@
         <netty.version>4.2.21.Final</netty.version>
         <tcnative.version>2.0.85.Final</tcnative.version>
         <protobuf.version>4.36.2</protobuf.version>
+        <spring-boot.version>4.2.0</spring-boot.version>
+        <spring-cloud-context.version>5.1.0</spring-cloud-context.version>
         <!-- protobuf 4 has deprecated what older generated code calls. -->
         <lint.arguments>-Xlint:none</lint.arguments>
         <!-- These look at what is released, which is compiled against the versions above. -->

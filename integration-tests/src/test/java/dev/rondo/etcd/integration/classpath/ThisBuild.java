@@ -46,7 +46,7 @@ final class ThisBuild implements WorkspaceReader {
       return null;
     }
     String name = artifact.getArtifactId().replaceFirst("^rondo-", "");
-    Path folder = name.equals("root") ? ROOT : ROOT.resolve(name);
+    Path folder = name.equals("root") ? ROOT : folderOf(name);
     Path file =
         artifact.getExtension().equals("pom")
             ? pom(folder)
@@ -55,6 +55,11 @@ final class ThisBuild implements WorkspaceReader {
       throw new IllegalStateException(file + " is missing: run mvn verify, or mvn package before");
     }
     return file.toFile();
+  }
+
+  private static Path folderOf(String module) {
+    Path integration = ROOT.resolve("integrations").resolve(module);
+    return Files.isDirectory(integration) ? integration : ROOT.resolve(module);
   }
 
   /**

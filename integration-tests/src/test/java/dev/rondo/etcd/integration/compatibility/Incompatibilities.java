@@ -27,6 +27,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javassist.CtClass;
@@ -113,6 +114,11 @@ final class Incompatibilities {
     options.setClassPathMode(ClassPathMode.TWO_SEPARATE_CLASSPATHS);
     options.setOldClassPath(before);
     options.setNewClassPath(after);
+    // Supertypes in the integrations, whose libraries are not on the class path of these tests.
+    options
+        .getIgnoreMissingClasses()
+        .setIgnoreMissingClassRegularExpression(
+            List.of(Pattern.compile("(org\\.springframework|io\\.micrometer)\\..*")));
     return new JarArchiveComparator(options);
   }
 

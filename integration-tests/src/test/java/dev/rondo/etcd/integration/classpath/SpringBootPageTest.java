@@ -1,0 +1,144 @@
+package dev.rondo.etcd.integration.classpath;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.companion.CompanionCluster;
+import dev.rondo.etcd.integration.FullRun;
+import dev.rondo.etcd.testing.CiOnly;
+import dev.rondo.etcd.testing.ManualPage;
+import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.program.ProgramResult;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Makes a project of nothing but the snippets of the page about Spring Boot. So it has the library
+ * versions that Spring Boot manages, and none of the starter's optional libraries.
+ */
+@CiOnly
+class SpringBootPageTest {
+  private static final ManualPage PAGE =
+      new ManualPage(Path.of("../docs/integrations/spring-boot.md"));
+  private static final String OLDEST = "4.0.10";
+  private static final String NEWEST = "4.2.0";
+  private static final String MORE_FOR_TESTS =
+      """
+      <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-console</artifactId></dependency>
+      <!-- As for a database: it must not need rondo-testcontainers. -->
+      <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-testcontainers</artifactId></dependency>
+      """;
+
+  @TempDir private Path folder;
+
+  @ParameterizedTest
+  @ValueSource(strings = {OLDEST, NEWEST})
+  void theApplicationPutsAKeyAndFollowsIt(String boot) throws Exception {
+    Path output = folder.resolve("output");
+    try (CompanionCluster cluster = CompanionCluster.builder().start();
+        Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
+      String classPath = build(boot, "", cluster.endpoints().get(0), "Shop");
+      assertThat(classPath)
+          .doesNotContain(
+              "actuator", "micrometer-core", "validation", "spring-cloud", "testcontainers");
+
+      Process shop =
+          JavaProgram.prepare(List.of("-cp", classPath, "shop.Shop"))
+              .redirectErrorStream(true)
+              .redirectOutput(output.toFile())
+              .start();
+      try {
+        await()
+            .untilAsserted(
+                () ->
+                    assertThat(output).content().contains("v" + boot, "The sign says: open since"));
+        etcd.kv().put("config/application/sign.text", "closed");
+        await().untilAsserted(() -> assertThat(output).content().contains("The sign says: closed"));
+      } finally {
+        shop.destroyForcibly().waitFor();
+      }
+    }
+  }
+
+  @FullRun
+  @ParameterizedTest
+  @ValueSource(strings = {OLDEST, NEWEST})
+  void itsTestPasses(String boot) throws Exception {
+    String classPath =
+        build(
+            boot,
+            PAGE.block("xml", "starter-test") + MORE_FOR_TESTS,
+            "replaced.invalid",
+            "Shop",
+            "ShopTest");
+
+    ProgramResult result =
+        JavaProgram.run(
+            List.of(
+                "-cp",
+                classPath,
+                "org.junit.platform.console.ConsoleLauncher",
+                "execute",
+                "--select-class=shop.ShopTest"));
+
+    assertThat(result.output()).contains(" 1 tests successful").doesNotContain("ratis");
+  }
+
+  @Test
+  void theSnippetsAboutConfigurationAreOfTheExample() throws IOException {
+    Path example = Path.of("../examples/spring-boot/src/main/java/dev/rondo/etcd/examples/shop");
+    String source =
+        Files.readString(example.resolve("Limits.java"))
+            + Files.readString(example.resolve("Orders.java"));
+    var page = new ManualPage(PAGE.file().resolveSibling("spring-boot-configuration.md"));
+
+    assertThat(source).containsIgnoringWhitespaces(page.blocks("java").toArray(String[]::new));
+  }
+
+  /** Compiles classes of the page, and returns the class path to run them. */
+  private String build(String boot, String dependencies, String endpoint, String... names)
+      throws Exception {
+    Path classes = Files.createDirectory(folder.resolve("classes"));
+    Files.writeString(
+        classes.resolve("application.properties"),
+        PAGE.block("properties", "localhost:2379").replace("localhost:2379", endpoint));
+    String classPath = classes + File.pathSeparator + resolve(boot, dependencies);
+    List<String> arguments =
+        new ArrayList<>(
+            List.of("-parameters", "-proc:none", "-cp", classPath, "-d", classes.toString()));
+    for (String name : names) {
+      arguments.add(
+          Files.writeString(
+                  folder.resolve(name + ".java"), PAGE.block("java", "class " + name + " "))
+              .toString());
+    }
+    assertThat(
+            ToolProvider.getSystemJavaCompiler()
+                .run(null, null, null, arguments.toArray(String[]::new)))
+        .isZero();
+    return classPath;
+  }
+
+  private String resolve(String boot, String dependencies) throws Exception {
+    String pom =
+        PAGE.block("xml", "<project>")
+            .replace(NEWEST, boot)
+            .replace("</dependencies>", dependencies + "</dependencies>");
+    try (ClassPaths classPaths = new ClassPaths()) {
+      return classPaths.ofProject(Files.writeString(folder.resolve("pom.xml"), pom)).stream()
+          .map(File::toString)
+          .collect(joining(File.pathSeparator));
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package dev.rondo.etcd.spring.test;
+
+import dev.rondo.etcd.companion.CompanionCluster;
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Inherited;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Starts a {@link CompanionCluster} for a {@code @SpringBootTest}, and sets {@code
+ * rondo.etcd.endpoints} before {@code spring.config.import=etcd:} reads them.
+ *
+ * <p>The cluster is a bean, so a test can inject it and cause faults. It lives as long as its
+ * application context, which Spring shares between test classes with the same configuration. Keys
+ * stay from test to test, but faults do not: after each test, all members are resumed, healed and
+ * restarted. A test method that removes a member needs {@code @DirtiesContext}.
+ */
+@Documented
+@Inherited
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.TYPE)
+public @interface WithEtcd {
+  /** Returns the number of members. */
+  int members() default 1;
+
+  /**
+   * Returns what is put before the application starts, each as {@code key=value}, such as {@code
+   * config/application/shop.max-items=5}.
+   */
+  String[] keys() default {};
+}

@@ -1,0 +1,53 @@
+package dev.rondo.etcd.spring.autoconfigure;
+
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.spring.EtcdBuilderCustomizer;
+import dev.rondo.etcd.spring.EtcdConnectionDetails;
+import dev.rondo.etcd.spring.config.EtcdImport;
+import dev.rondo.etcd.spring.connection.BundleTls;
+import dev.rondo.etcd.spring.connection.EtcdFactory;
+import dev.rondo.etcd.spring.connection.EtcdProperties;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
+
+/** Declares the {@link Etcd} bean: the client of the import if there is one, or else a new one. */
+@AutoConfiguration
+@EnableConfigurationProperties(EtcdProperties.class)
+public final class EtcdAutoConfiguration {
+  @Bean
+  @Lazy(false) // the import's client needs new certificates even if no bean asks for it
+  @ConditionalOnMissingBean
+  Etcd etcd(
+      EtcdProperties properties,
+      ObjectProvider<EtcdImport> imports,
+      ObjectProvider<SslBundles> bundles,
+      ObjectProvider<EtcdConnectionDetails> details,
+      ObjectProvider<EtcdBuilderCustomizer> customizers,
+      ApplicationContext context) {
+    var tls =
+        new BundleTls(properties.ssl(), bundles.getIfAvailable(DefaultSslBundleRegistry::new));
+    EtcdImport imported = imports.getIfAvailable();
+    Etcd etcd;
+    if (imported == null) {
+      etcd =
+          EtcdFactory.open(
+              properties,
+              tls,
+              details.getIfAvailable(),
+              customizers.orderedStream().toList(),
+              context.getClassLoader());
+    } else {
+      etcd = imported.clientFor(context);
+      tls.catchUp(etcd.connection());
+    }
+    tls.keepCurrent(etcd.connection());
+    return etcd;
+  }
+}

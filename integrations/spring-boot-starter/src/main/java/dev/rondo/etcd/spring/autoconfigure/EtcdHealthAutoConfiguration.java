@@ -1,0 +1,26 @@
+package dev.rondo.etcd.spring.autoconfigure;
+
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.spring.connection.EtcdProperties;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.annotation.Bean;
+
+/** Adds {@code etcd} to the health of the application, but to neither of its probes. */
+@AutoConfiguration(after = EtcdAutoConfiguration.class)
+@ConditionalOnClass(HealthIndicator.class)
+@ConditionalOnSingleCandidate(Etcd.class)
+@ConditionalOnEnabledHealthIndicator("etcd")
+@EnableConfigurationProperties(EtcdProperties.class)
+public final class EtcdHealthAutoConfiguration {
+  @Bean
+  @ConditionalOnMissingBean(name = {"etcdHealthIndicator", "etcdHealthContributor"})
+  HealthIndicator etcdHealthIndicator(Etcd etcd, EtcdProperties properties) {
+    return new QuorumHealthIndicator(etcd, properties.health().timeout());
+  }
+}

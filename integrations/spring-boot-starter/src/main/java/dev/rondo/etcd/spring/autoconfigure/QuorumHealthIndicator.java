@@ -1,0 +1,43 @@
+package dev.rondo.etcd.spring.autoconfigure;
+
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.springframework.boot.health.contributor.AbstractHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+
+/** Is up if the cluster proves a quorum in time. A connected endpoint alone proves nothing. */
+final class QuorumHealthIndicator extends AbstractHealthIndicator {
+  private final Etcd etcd;
+  private final Duration timeout;
+
+  QuorumHealthIndicator(Etcd etcd, Duration timeout) {
+    if (timeout.toMillis() < 1 || timeout.compareTo(Duration.ofHours(1)) > 0) {
+      throw new EtcdConfigurationException("rondo.etcd.health.timeout must be from 1ms to 1h");
+    }
+    this.etcd = etcd;
+    this.timeout = timeout;
+  }
+
+  @Override
+  protected void doHealthCheck(Health.Builder health) {
+    etcd.cluster()
+        .checkQuorum(timeout)
+        .failure()
+        .ifPresentOrElse(
+            failure ->
+                health
+                    .down()
+                    .withDetail("code", failure.code())
+                    .withDetail("reason", failure.reason()),
+            health::up);
+    Map<String, EndpointStatus.State> endpoints = new LinkedHashMap<>();
+    for (EndpointStatus status : etcd.connection().endpoints()) {
+      endpoints.put(status.endpoint().toString(), status.state());
+    }
+    health.withDetail("endpoints", endpoints);
+  }
+}

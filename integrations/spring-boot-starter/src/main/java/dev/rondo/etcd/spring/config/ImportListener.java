@@ -1,0 +1,63 @@
+package dev.rondo.etcd.spring.config;
+
+import dev.rondo.etcd.spring.source.EtcdPropertySource;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
+import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.boot.context.event.ApplicationFailedEvent;
+import org.springframework.boot.context.event.SpringApplicationEvent;
+import org.springframework.boot.context.logging.LoggingApplicationListener;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/**
+ * Opens the import when the environment is ready, and closes it with the context or when the start
+ * fails. Spring makes one listener for each application.
+ */
+final class ImportListener implements ApplicationListener<SpringApplicationEvent>, Ordered {
+  private static final String BEAN = "etcdImport";
+
+  private @Nullable SpringApplication application;
+  private @Nullable EtcdImport opened;
+
+  /** After all files are read, and before logging is set up, so that etcd can set log levels. */
+  @Override
+  public int getOrder() {
+    return LoggingApplicationListener.DEFAULT_ORDER - 1;
+  }
+
+  @Override
+  public void onApplicationEvent(SpringApplicationEvent event) {
+    if (event instanceof ApplicationEnvironmentPreparedEvent prepared) {
+      application = event.getSpringApplication();
+      open(prepared.getEnvironment(), application.getClassLoader());
+    } else if (opened != null && event.getSpringApplication() == application) { // not of a child
+      if (event instanceof ApplicationContextInitializedEvent initialized) {
+        register(opened, initialized.getApplicationContext());
+      } else if (event instanceof ApplicationFailedEvent) {
+        opened.close();
+      }
+    }
+  }
+
+  private void open(ConfigurableEnvironment environment, ClassLoader loader) {
+    opened = null; // that of an earlier run belongs to its context
+    Optional<ImportMarker> marker = ImportMarker.in(environment);
+    // A child application may share the environment of its parent.
+    if (marker.isPresent() && !environment.getPropertySources().contains(EtcdPropertySource.NAME)) {
+      opened = new EtcdImport(marker.get(), environment, loader);
+    }
+  }
+
+  private static void register(EtcdImport opened, ConfigurableApplicationContext context) {
+    var beans = (DefaultSingletonBeanRegistry) context.getBeanFactory();
+    beans.registerSingleton(BEAN, opened);
+    beans.registerDisposableBean(BEAN, opened::close);
+    opened.replayLog();
+  }
+}

@@ -1,0 +1,13 @@
+package dev.rondo.etcd.spring.connection;
+
+import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
+import org.springframework.boot.diagnostics.FailureAnalysis;
+
+/** Reports an {@link EtcdConfigurationException} at the start without a stack trace. */
+final class ConfigurationFailureAnalyzer
+    extends AbstractFailureAnalyzer<EtcdConfigurationException> {
+  @Override
+  protected FailureAnalysis analyze(Throwable root, EtcdConfigurationException cause) {
+    return new FailureAnalysis(cause.getMessage(), null, cause);
+  }
+}

@@ -1,0 +1,138 @@
+package dev.rondo.etcd.spring.connection;
+
+import dev.rondo.etcd.balancer.endpoint.PickPolicy;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * The properties of the starter. Spring's processor copies these descriptions for IDEs.
+ *
+ * @param endpoints URLs of the cluster's members.
+ * @param dnsServers DNS servers, each as address or address:port. By default, those of the system.
+ * @param httpProxy URL of an HTTP proxy for all endpoints.
+ * @param allowNewCluster Whether a single endpoint may come back with another cluster id.
+ * @param username Name to log in with.
+ * @param usernameFile File with the name, read for each login. Needs a password file.
+ * @param password Password to log in with.
+ * @param passwordFile File with the password, read for each login.
+ * @param token Token to send instead of logging in.
+ * @param tokenFile File with the token, read again when etcd refuses the token.
+ * @param slotPrefix Prefix of the helper keys of exactly-once writes. By default, "_rondo/slots/".
+ * @param userAgent Name of the application in the user agent of calls.
+ * @param maxTxnOps The servers' limit of operations in a transaction. By default, 128.
+ * @param maxResponseSize Size of the largest response to accept. By default, just under 2GB.
+ * @param policy How calls are distributed over the endpoints. By default, "quickest".
+ */
+@ConfigurationProperties(EtcdProperties.PREFIX)
+public record EtcdProperties(
+    @DefaultValue List<String> endpoints,
+    @DefaultValue SrvRecords discovery,
+    @DefaultValue FollowMembers followMembers,
+    @DefaultValue List<String> dnsServers,
+    @Nullable String httpProxy,
+    boolean allowNewCluster,
+    @DefaultValue Ssl ssl,
+    @Nullable String username,
+    @Nullable String usernameFile,
+    @Nullable String password,
+    @Nullable String passwordFile,
+    @Nullable String token,
+    @Nullable String tokenFile,
+    @DefaultValue CallDefaults calls,
+    @Nullable String slotPrefix,
+    @Nullable String userAgent,
+    @Nullable Integer maxTxnOps,
+    @Nullable DataSize maxResponseSize,
+    @Nullable PickPolicy policy,
+    @DefaultValue Liveness liveness,
+    @DefaultValue HealthCheck health,
+    @DefaultValue Config config) {
+  public static final String PREFIX = "rondo.etcd";
+
+  /** Shows no value, because even a URL may contain a password. */
+  @Override
+  public String toString() {
+    return "EtcdProperties";
+  }
+
+  /**
+   * Finds the endpoints in DNS.
+   *
+   * @param domain Domain that has etcd's SRV records.
+   * @param serviceName Name of one of several clusters in the domain.
+   * @param recordName Whole name of the SRV records, instead of a domain.
+   * @param plaintext Whether to use the endpoints without TLS.
+   */
+  public record SrvRecords(
+      @Nullable String domain,
+      @Nullable String serviceName,
+      @Nullable String recordName,
+      boolean plaintext) {
+    boolean isSet() {
+      return domain != null || recordName != null;
+    }
+  }
+
+  /**
+   * Takes the endpoints from the member list.
+   *
+   * @param enabled Whether to follow the cluster's member list.
+   * @param interval Time between two reads of the member list.
+   */
+  public record FollowMembers(boolean enabled, @DefaultValue("1m") Duration interval) {}
+
+  /**
+   * The TLS settings.
+   *
+   * @param bundle Name of the SSL bundle with the trusted certificates and the client's own.
+   * @param serverName Name to expect in all servers' certificates, instead of their hosts.
+   */
+  public record Ssl(@Nullable String bundle, @Nullable String serverName) {
+    boolean isSet() {
+      return bundle != null || serverName != null;
+    }
+  }
+
+  /**
+   * The default settings of calls.
+   *
+   * @param timeout Timeout of a call, with all its attempts.
+   * @param idempotent Whether a write is retried although it may have been applied.
+   * @param exactlyOnce Whether writes are retried like reads, and still applied at most once.
+   * @param batching Whether concurrent calls of single keys may share a transaction.
+   * @param waitForReady Whether a call waits while no endpoint is reachable.
+   */
+  public record CallDefaults(
+      @DefaultValue("10s") Duration timeout,
+      boolean idempotent,
+      boolean exactlyOnce,
+      boolean batching,
+      @DefaultValue("true") boolean waitForReady) {}
+
+  /**
+   * Finds endpoints that do not respond.
+   *
+   * @param threshold Time without data, while a call waits, after which an endpoint is probed.
+   * @param probe Time for the probe, after which the endpoint is disconnected.
+   */
+  public record Liveness(
+      @DefaultValue("100ms") Duration threshold, @DefaultValue("500ms") Duration probe) {}
+
+  /**
+   * The health indicator.
+   *
+   * @param timeout Time within which the cluster must prove its quorum.
+   */
+  public record HealthCheck(@DefaultValue("1500ms") Duration timeout) {}
+
+  /**
+   * The import of configuration.
+   *
+   * @param maxSize Limit for all imported keys and values together.
+   */
+  public record Config(@DefaultValue("2MB") DataSize maxSize) {}
+}

@@ -1,0 +1,53 @@
+package dev.rondo.etcd.spring.live;
+
+import dev.rondo.etcd.spring.Live;
+import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/** The live records of an application, one of each type. Safe for use by multiple threads. */
+public final class LiveRecords {
+  private final ConfigurableEnvironment environment;
+  private final RecordBinder binder;
+  private final Map<Class<?>, LiveRecord<?>> records = new LinkedHashMap<>(); // guarded by this
+
+  public LiveRecords(ConfigurableApplicationContext context) {
+    this.environment = context.getEnvironment();
+    this.binder = new RecordBinder(context);
+  }
+
+  /** Returns the handle for a type, which is bound when it is first asked for. */
+  @SuppressWarnings("unchecked") // each record is stored under its own type
+  public synchronized <T extends Record> Live<T> of(Class<T> type) {
+    return (Live<T>)
+        records.computeIfAbsent(
+            type, absent -> new LiveRecord<>(type, binder.bind(type, environment)));
+  }
+
+  /**
+   * Binds all records from {@code next}. Only if all are valid, runs {@code commit}, replaces the
+   * records and notifies their listeners.
+   *
+   * @param commit makes the application's environment like {@code next}
+   * @throws EtcdConfigurationException if a record is not valid; nothing has changed then
+   */
+  public void update(ConfigurableEnvironment next, Runnable commit) {
+    replace(next, commit).forEach(LiveRecord::notifyListeners);
+  }
+
+  private synchronized Set<LiveRecord<?>> replace(ConfigurableEnvironment next, Runnable commit) {
+    Map<LiveRecord<?>, Record> changed = new LinkedHashMap<>();
+    for (LiveRecord<?> live : records.values()) {
+      Record bound = binder.bind(live.type(), next);
+      if (!bound.equals(live.get())) {
+        changed.put(live, bound);
+      }
+    }
+    commit.run();
+    changed.forEach(LiveRecord::set);
+    return changed.keySet();
+  }
+}

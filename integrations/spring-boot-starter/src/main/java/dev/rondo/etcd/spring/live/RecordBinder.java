@@ -1,0 +1,100 @@
+package dev.rondo.etcd.spring.live;
+
+import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
+import org.springframework.boot.context.properties.bind.handler.IgnoreTopLevelConverterNotFoundBindHandler;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.bind.validation.ValidationBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.boot.validation.MessageInterpolatorFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
+import org.springframework.validation.Validator;
+import org.springframework.validation.annotation.Validated;
+import org.springframework.validation.beanvalidation.LocalValidatorFactoryBean;
+
+/**
+ * Binds and validates a record. Spring Boot's own binder of beans is not public, and reads only the
+ * application's current environment.
+ */
+final class RecordBinder {
+  private final ApplicationConversionService conversions = new ApplicationConversionService();
+  private final ConfigurableApplicationContext context;
+  private final Supplier<Validator> constraints;
+
+  RecordBinder(ConfigurableApplicationContext context) {
+    this.context = context;
+    this.constraints = SingletonSupplier.of(() -> BeanValidation.validator(context));
+    ApplicationConversionService.addBeans(
+        conversions, context.getBeanFactory(), ConfigurationPropertiesBinding.VALUE);
+  }
+
+  <T extends Record> T bind(Class<T> type, ConfigurableEnvironment environment) {
+    var annotation =
+        AnnotatedElementUtils.findMergedAnnotation(type, ConfigurationProperties.class);
+    if (annotation == null) {
+      throw new EtcdConfigurationException(
+          "Live needs a record with @ConfigurationProperties, was given " + type.getName());
+    }
+    var binder =
+        new Binder(
+            ConfigurationPropertySources.get(environment),
+            new PropertySourcesPlaceholdersResolver(environment),
+            conversions,
+            context.getBeanFactory()::copyRegisteredEditorsTo);
+    try {
+      return binder.bindOrCreate(annotation.prefix(), Bindable.of(type), handler(type, annotation));
+    } catch (BindException e) {
+      throw new EtcdConfigurationException(
+          "cannot bind " + type.getSimpleName() + ": " + BindFailures.describe(e));
+    }
+  }
+
+  private BindHandler handler(Class<?> type, ConfigurationProperties annotation) {
+    BindHandler handler = new IgnoreTopLevelConverterNotFoundBindHandler();
+    if (annotation.ignoreInvalidFields()) {
+      handler = new IgnoreErrorsBindHandler(handler);
+    }
+    if (!annotation.ignoreUnknownFields()) {
+      handler = new NoUnboundElementsBindHandler(handler, new UnboundElementsSourceFilter());
+    }
+    List<Validator> validators = new ArrayList<>();
+    validators.add(
+        Validator.forInstanceOf(Validator.class, (own, errors) -> own.validate(own, errors)));
+    if (AnnotatedElementUtils.hasAnnotation(type, Validated.class) && hasBeanValidation()) {
+      validators.add(Validator.forType(type, constraints.get()::validate));
+    }
+    return new ValidationBindHandler(handler, validators.toArray(Validator[]::new));
+  }
+
+  private boolean hasBeanValidation() {
+    return ClassUtils.isPresent("jakarta.validation.Validator", context.getClassLoader());
+  }
+
+  /** A class of its own, which is loaded only if the application has Bean Validation. */
+  private static final class BeanValidation {
+    static Validator validator(ApplicationContext context) {
+      var validator = new LocalValidatorFactoryBean();
+      validator.setApplicationContext(context);
+      validator.setMessageInterpolator(new MessageInterpolatorFactory().getObject());
+      validator.afterPropertiesSet();
+      return validator;
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package dev.rondo.etcd.spring.source;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
+import java.util.regex.Pattern;
+import org.springframework.boot.origin.Origin;
+import org.springframework.util.StringUtils;
+
+/** A key in a folder. It is the origin that Spring shows for its properties. */
+record ConfigKey(String folder, KeyValue stored) implements Origin {
+  private static final Pattern PROPERTY_NAME =
+      Pattern.compile("[\\w-]++(?:\\.[\\w$-]++|\\[[^\\[\\]\\p{C}\\uFFFD]++])*+");
+  private static final Pattern SLASH_OUTSIDE_BRACKETS = Pattern.compile("/(?![^\\[\\]]*+])");
+  private static final Pattern LAST_LINE_END = Pattern.compile("\\r?\\n\\z");
+  private static final String BYTE_ORDER_MARK = "\uFEFF";
+  private static final int MAX_NAME_LENGTH = 1000;
+
+  /** Returns the key without its folder. */
+  String name() {
+    return wholeKey().substring(folder.length());
+  }
+
+  private String wholeKey() {
+    return new String(stored.key().toByteArray(), UTF_8);
+  }
+
+  /** Tools that show keys as a tree write such keys for its branches. */
+  boolean isFolderMarker() {
+    return wholeKey().endsWith("/") && stored.value().isEmpty();
+  }
+
+  EtcdProperty asProperty() {
+    if (name().length() > MAX_NAME_LENGTH) {
+      throw refused("is too long for a property name");
+    }
+    String property = SLASH_OUTSIDE_BRACKETS.matcher(name()).replaceAll(".");
+    if (!PROPERTY_NAME.matcher(property).matches()) {
+      throw refused("is not a property name, such as shop.max-items or shop/hosts[0]");
+    }
+    return new EtcdProperty(property, LAST_LINE_END.matcher(text()).replaceFirst(""), this);
+  }
+
+  /** Returns the value without a byte order mark. */
+  String text() {
+    String text = new String(stored.value().toByteArray(), UTF_8);
+    // UTF-16 without a byte order mark is well-formed UTF-8, but for its zeros.
+    if (!Bytes.utf8(text).equals(stored.value()) || text.contains("\0")) {
+      throw refused("has a value that is not text in UTF-8");
+    }
+    return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+  }
+
+  EtcdConfigurationException refused(String reason) {
+    return new EtcdConfigurationException(this + " " + reason);
+  }
+
+  @Override
+  public String toString() {
+    String printable = StringUtils.truncate(wholeKey(), 200).replaceAll("\\p{C}", "?");
+    return "etcd key \"" + printable + "\" (revision " + stored.modRevision().value() + ")";
+  }
+}

@@ -1,0 +1,146 @@
+package dev.rondo.etcd.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.TcpProxy;
+import dev.rondo.etcd.testing.Timed;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.EventListener;
+import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.annotation.Scheduled;
+
+@Slow
+@ExtendWith(OutputCaptureExtension.class)
+class CloudRefreshTest {
+  @RegisterExtension static final SharedStore store = new SharedStore();
+
+  @Test
+  void oneRefreshForEachRevisionThatChangesAProperty() {
+    try (Shop shop = Shop.start(store.shop().sources(Cloud.class))) {
+      Cloud cloud = shop.context().getBean(Cloud.class);
+      IntSupplier scoped = shop.context().getBean("scopedMax", IntSupplier.class);
+      assertThat(scoped.getAsInt()).isEqualTo(10);
+
+      store.putMinAndMax(5);
+      cloud.awaitRefreshes(1);
+      assertThat(scoped.getAsInt()).isEqualTo(5);
+      assertThat(shop.context().getBean(LimitsBean.class).getMax()).isEqualTo(5);
+      store.putMinAndMax(5);
+      store.put("shop-admin/limits.max", 7);
+      store.kv().delete("config/shop/limits.max");
+      cloud.awaitRefreshes(2);
+
+      assertThat(cloud.changes)
+          .containsExactly(Set.of("limits.min", "limits.max"), Set.of("limits.max"));
+      assertThat(scoped.getAsInt()).isEqualTo(10);
+      assertThat(shop.context().getBean(LimitsBean.class).getMax()).isEqualTo(10);
+    }
+  }
+
+  @Test
+  void aScheduledTaskGoesOnAndSeesTheNewRecord() {
+    try (Shop shop = Shop.start(store.shop().sources(Cloud.class, Job.class))) {
+      for (int max : List.of(5, 6)) {
+        store.put("shop/limits.max", max);
+
+        await().until(() -> shop.context().getBean(Job.class).seen == max);
+      }
+    }
+  }
+
+  @Test
+  void refreshesOpenNoConnectionAndMissNoChange() {
+    try (TcpProxy proxy = store.newProxy()) {
+      try (Shop shop =
+          Shop.start(Shop.importing(List.of(proxy.authority())).sources(Cloud.class))) {
+        for (int max = 2; max < 7; max++) {
+          shop.etcd().kv().put("config/shop/limits.max", "" + max);
+          shop.context().getBean(ContextRefresher.class).refresh();
+          shop.awaitMax(max);
+        }
+        Timed.check(() -> assertThat(proxy.accepted()).isOne());
+
+        proxy.blackhole();
+        assertThat(shop.context().getBean(ContextRefresher.class).refresh()).isEmpty();
+        assertThat(shop.property("limits.max")).isEqualTo("6");
+        proxy.heal();
+      }
+      await().until(() -> proxy.connections() == 0);
+    }
+  }
+
+  @Test
+  void aBeanThatCannotBeReboundIsReportedWithoutTheValue(CapturedOutput log) {
+    try (Shop shop = Shop.start(store.shop().sources(Cloud.class))) {
+      store.put("shop/limits.step", "secret");
+      shop.context().getBean(Cloud.class).awaitRefreshes(1);
+      store.put("shop/limits.step", 2);
+
+      await().until(() -> shop.context().getBean(LimitsBean.class).getStep() == 2);
+      assertThat(log).contains("config/shop/limits.step").doesNotContain("secret");
+    }
+  }
+
+  @EnableScheduling
+  static class Job {
+    @Autowired Live<Limits> limits;
+    volatile int seen;
+
+    @Scheduled(fixedDelay = 10)
+    void run() {
+      seen = limits.get().max();
+    }
+  }
+
+  @EnableConfigurationProperties(LimitsBean.class)
+  @ImportAutoConfiguration({
+    RefreshAutoConfiguration.class,
+    ConfigurationPropertiesRebinderAutoConfiguration.class
+  })
+  static class Cloud {
+    final List<Set<String>> changes = new CopyOnWriteArrayList<>();
+    private final AtomicInteger refreshes = new AtomicInteger();
+
+    @Bean
+    @RefreshScope
+    IntSupplier scopedMax(@Value("${limits.max:10}") int max) {
+      return () -> max;
+    }
+
+    @EventListener
+    void changed(EnvironmentChangeEvent event) {
+      changes.add(event.getKeys());
+    }
+
+    @EventListener(RefreshScopeRefreshedEvent.class)
+    void refreshed() {
+      refreshes.incrementAndGet();
+    }
+
+    void awaitRefreshes(int count) {
+      await().until(refreshes::get, now -> now == count);
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package dev.rondo.etcd.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+@Slow
+@ExtendWith(OutputCaptureExtension.class)
+class ImportLayoutTest {
+  @RegisterExtension static final SharedStore store = new SharedStore();
+
+  @Test
+  void theMostSpecificFolderWinsAndADeletedKeyUncoversTheNext() {
+    var folders =
+        List.of(
+            "shop,eu", "shop,prod", "shop", "application,eu", "application,prod", "application");
+    folders.forEach(folder -> store.put(folder + "/limits/max", folders.indexOf(folder) + 1));
+    store.put("shop,dev/limits/max", 99);
+
+    try (Shop shop = Shop.start(store.shop().profiles("prod", "eu"))) {
+      for (String folder : folders) {
+        shop.awaitMax(folders.indexOf(folder) + 1);
+        store.kv().delete("config/" + folder + "/limits/max");
+      }
+      shop.awaitMax(10);
+      assertThat(shop.property("limits.max")).isNull();
+    }
+  }
+
+  @Test
+  void overridesTheImportingFileButNotTheCommandLine(@TempDir Path folder) throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("shop.properties"), Shop.IMPORT + "/team\na=file\nb=file\nc=file");
+    store.kv().putAll(Map.of("/team/shop/b", "etcd", "/team/shop/c", "etcd"));
+
+    try (var context =
+        Shop.on(store.endpoints(), "spring.config.additional-location=" + file.toUri())
+            .run("--c=argument")) {
+      assertThat(context.getEnvironment().resolvePlaceholders("${a} ${b} ${c}"))
+          .isEqualTo("file etcd argument");
+    }
+  }
+
+  @Test
+  void theEndpointsMayStandInTheFileOfAProfile() {
+    store.put("shop/limits.max", 5);
+    var application = Shop.importing(List.of(), "endpoints-of-profile=" + store.endpoints().get(0));
+
+    try (Shop shop = Shop.start(application.profiles("own-endpoints"))) {
+      assertThat(shop.limits().max()).isEqualTo(5);
+    }
+  }
+
+  @Test
+  void setsLogLevelsAtTheStart() {
+    store.put("shop/logging.level.example.shop", "trace");
+
+    try (Shop shop = Shop.start(store.shop())) {
+      assertThat(LoggerFactory.getLogger("example.shop").isTraceEnabled()).isTrue();
+    }
+  }
+
+  @Test
+  void anEmptyRangeIsAWarningAndIsFollowed(CapturedOutput log) {
+    try (Shop shop = Shop.start(store.shop())) {
+      store.put("shop,default/limits.max", 5);
+
+      shop.awaitMax(5);
+      assertThat(log).contains("no configuration yet in [config/application/, ");
+    }
+  }
+
+  @Test
+  void aHundredMegabytesStopOnlyTheApplicationThatOwnsThem() {
+    try (EtcdCluster real = EtcdBackend.onPath().cluster().members(1).start();
+        Etcd operator = Etcd.builder().endpoints(real.endpoints()).build()) {
+      for (int i = 0; i < 100; i++) {
+        operator.kv().put("config/shop-admin/no name " + i, Bytes.copyOf(new byte[1_000_000]));
+      }
+      operator.kv().put("config/shop/limits.max", "5");
+
+      try (Shop shop = Shop.start(Shop.importing(real.endpoints()))) {
+        assertThat(shop.limits().max()).isEqualTo(5);
+      }
+      assertThatThrownBy(
+              () -> Shop.importing(real.endpoints()).run("--spring.application.name=shop-admin"))
+          .hasMessageContainingAll("config/shop-admin/", "rondo.etcd.config.max-size");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "etcd:127.0.0.1:1, belong in rondo.etcd.endpoints",
+    "'etcd:a,etcd:b', only one prefix"
+  })
+  void refusesALocationThatItWouldMisread(String location, String message) {
+    assertThat(Shop.failureOf(store.shop("spring.config.import=" + location))).contains(message);
+  }
+}

@@ -1,0 +1,125 @@
+package dev.rondo.etcd.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.TcpProxy;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+@Slow
+@ExtendWith(OutputCaptureExtension.class)
+class ImportOutageTest {
+  private static final String IMPATIENT = "rondo.etcd.calls.timeout=500ms";
+
+  @RegisterExtension static final SharedStore store = new SharedStore();
+
+  private final TcpProxy proxy = store.newProxy();
+
+  @AfterEach
+  void closeProxy() {
+    proxy.close();
+  }
+
+  private SpringApplicationBuilder shop(String... properties) {
+    return Shop.importing(List.of(proxy.authority()), properties);
+  }
+
+  @Test
+  void aRequiredImportStopsTheStart(CapturedOutput log) {
+    proxy.refuse();
+
+    assertThat(Shop.failureOf(shop(IMPATIENT)))
+        .contains("spring.config.import cannot read", "config/shop/", proxy.authority());
+    assertThat(log).contains("APPLICATION FAILED TO START");
+  }
+
+  @Test
+  void anOptionalImportCatchesUp(CapturedOutput log) {
+    store.put("shop/limits.max", 5);
+    proxy.refuse();
+    try (Shop shop = Shop.start(shop(IMPATIENT, "spring.config.import=optional:etcd:"))) {
+      assertThat(shop.limits().max()).isEqualTo(10);
+      assertThat(log).contains("starts without these keys");
+
+      proxy.accept();
+
+      shop.awaitMax(5);
+    }
+  }
+
+  @Test
+  void aFailedStartLeavesNoConnection() {
+    Shop.failureOf(shop("limits.max=0")); // while beans are made
+    Shop.failureOf(shop("spring.main.lazy-initialization=maybe")); // before there is a context
+    store.put("shop/no name", 1);
+    Shop.failureOf(shop()); // in the import
+
+    assertThat(proxy.accepted()).isGreaterThanOrEqualTo(3);
+    await().until(() -> proxy.connections() == 0);
+  }
+
+  @Test
+  void changesThatWereCompactedDuringAnOutageArrive() {
+    try (Shop shop = Shop.start(shop())) {
+      proxy.refuse();
+      proxy.cut();
+      store.put("shop/limits.max", 4);
+      store.put("shop/limits.max", 5);
+      store.kv().compact(Revision.of(store.put("other/key", 1)));
+
+      proxy.accept();
+
+      shop.awaitMax(5);
+      store.put("shop/limits.max", 6);
+      shop.awaitMax(6);
+    }
+  }
+
+  @Test
+  void shutdownDoesNotWaitForAnEtcdThatIsGone() {
+    Shop shop = Shop.start(shop());
+    proxy.blackhole();
+    var inFlight = shop.etcd().kv().async().put("orders/17", "paid");
+
+    TimeGoal.check("shutdown without etcd", Duration.ofSeconds(1), shop::close);
+
+    await().until(inFlight::isCompletedExceptionally);
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(Thread.getAllStackTraces().keySet())
+                    .map(Thread::getName)
+                    .doesNotContain("rondo-config"));
+  }
+
+  @Test
+  void followsAClusterThatWasRestoredFromABackup(@TempDir Path folder) {
+    try (EtcdCluster real = EtcdBackend.onPath().cluster().members(1).start();
+        Shop shop = Shop.start(Shop.importing(real.endpoints()))) {
+      real.etcdctl("put", "config/shop/limits.max", "5");
+      Path backup = real.backUp(folder.resolve("backup"));
+      real.etcdctl("put", "config/shop/limits.max", "6");
+      shop.awaitMax(6);
+
+      real.restore(backup);
+
+      shop.awaitMax(5);
+      real.etcdctl("put", "config/shop/limits.max", "7");
+      shop.awaitMax(7);
+    }
+  }
+}

@@ -1,0 +1,198 @@
+package dev.rondo.etcd.spring.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.CallSettings;
+import dev.rondo.etcd.balancer.ConnectionBuilder;
+import dev.rondo.etcd.balancer.DnsSrv;
+import dev.rondo.etcd.balancer.MemberSync;
+import dev.rondo.etcd.spring.EtcdBuilderCustomizer;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+
+class EtcdPropertiesTest {
+  private static final Map<String, String> OTHER_NAMES =
+      Map.of(
+          "discover",
+          "discovery",
+          "tls",
+          "ssl",
+          "user",
+          "username",
+          "user-from",
+          "password-file",
+          "token-from",
+          "token-file",
+          "max-response-bytes",
+          "max-response-size",
+          "exactly-once",
+          "calls.exactly-once",
+          "batching",
+          "calls.batching");
+
+  /** These take objects, which no property can describe. */
+  private static final Set<String> LEFT_TO_THE_CUSTOMIZER =
+      Set.of(
+          "listener", "observer", "executor", "grpc", "calls.executor", "follow-members.mapping");
+
+  private static final Set<String> NOT_FOR_APPLICATIONS =
+      Set.of("keep-alive", "drop-in", "calls.drop-in", "calls.parent", "environment");
+
+  @Test
+  void eachSettingOfTheBuilderIsAPropertyOrLeftToTheCustomizer() throws IOException {
+    List<String> names = names();
+    var settings =
+        Stream.of(
+                settings("", ConnectionBuilder.class),
+                settings("calls.", CallSettings.Builder.class),
+                settings("discovery.", DnsSrv.Builder.class),
+                settings("follow-members.", MemberSync.Builder.class))
+            .flatMap(each -> each);
+
+    assertThat(settings)
+        .hasSizeGreaterThan(25)
+        .filteredOn(
+            setting ->
+                !LEFT_TO_THE_CUSTOMIZER.contains(setting)
+                    && !NOT_FOR_APPLICATIONS.contains(setting))
+        .map(setting -> OTHER_NAMES.getOrDefault(setting, setting))
+        .allMatch(
+            setting -> names.stream().anyMatch(name -> (name + ".").startsWith(setting + ".")));
+  }
+
+  @Test
+  void eachPropertyIsDescribedForIdesAndOnThePage() throws IOException {
+    String page = Files.readString(Path.of("../../docs/integrations/spring-boot.md"));
+
+    assertThat(metadata()).allMatch(property -> property.has("description"));
+    assertThat(names())
+        .allMatch(name -> page.contains("`" + name + "`") || page.contains("`" + name + "="));
+  }
+
+  @Test
+  void theDefaultsAreThoseOfTheClient() {
+    EtcdProperties defaults = bind("");
+    CallSettings calls = CallSettings.DEFAULT;
+
+    assertThat(defaults.calls())
+        .isEqualTo(
+            new EtcdProperties.CallDefaults(
+                calls.timeout(),
+                calls.isIdempotent(),
+                calls.isExactlyOnce(),
+                calls.isBatching(),
+                calls.isWaitForReady()));
+    assertThat(
+            Etcd.builder().liveness(defaults.liveness().threshold(), defaults.liveness().probe()))
+        .usingRecursiveComparison()
+        .comparingOnlyFields("liveness")
+        .isEqualTo(Etcd.builder());
+    assertThat(MemberSync.DEFAULT)
+        .hasFieldOrPropertyWithValue("interval", defaults.followMembers().interval());
+  }
+
+  @Test
+  void showsNoSecret() {
+    assertThat(bind("password=secret token=secret http-proxy=me:secret@proxy.invalid:1").toString())
+        .doesNotContain("secret");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "endpoints=a.invalid discovery.domain=b.invalid, endpoints contradicts rondo.etcd.discovery.domain",
+    "endpoints=http://a.invalid ssl.bundle=b, ssl.bundle contradicts rondo.etcd.endpoints",
+    "endpoints=ftp://me:secret@a.invalid, endpoints:",
+    "discovery.service-name=a, discovery.service-name needs",
+    "discovery.record-name=a..b, discovery:",
+    "username=a password=secret token=secret, username contradicts rondo.etcd.token",
+    "username=a password=secret password-file=b, password contradicts rondo.etcd.password-file",
+    "username=a, username needs rondo.etcd.password or",
+    "password=secret, password needs rondo.etcd.username",
+    "username-file=missing password-file=missing, username-file or password-file:",
+    "token=secreté, token:",
+    "token-file=missing, token-file:",
+    "ssl.bundle=missing, ssl.bundle names no bundle",
+    "ssl.server-name=a:1, ssl:",
+    "http-proxy=ftp://me:secret@a.invalid, http-proxy:",
+    "dns-servers=1:2:3, dns-servers:",
+    "follow-members.enabled=true follow-members.interval=1ms, follow-members.interval:",
+    "calls.timeout=0, calls.timeout:",
+    "liveness.probe=1ms, liveness:",
+    "max-txn-ops=1, max-txn-ops:"
+  })
+  void refusesAPropertyByItsName(String given, String message) {
+    EtcdBuilderCustomizer neverConnect =
+        builder -> {
+          throw new AssertionError("accepted");
+        };
+
+    assertThatThrownBy(() -> open(bind(given), neverConnect))
+        .hasMessageStartingWith("rondo.etcd." + message)
+        .hasMessageNotContaining("secret")
+        .hasNoCause();
+  }
+
+  @Test
+  void thereIsNoDefaultEndpoint() {
+    assertThatThrownBy(() -> open(bind("")))
+        .hasMessageContainingAll("rondo.etcd.endpoints", "was given none");
+  }
+
+  private static void open(EtcdProperties properties, EtcdBuilderCustomizer... customizers) {
+    var tls = new BundleTls(properties.ssl(), new DefaultSslBundleRegistry());
+    EtcdFactory.open(properties, tls, null, List.of(customizers), null).close();
+  }
+
+  private static EtcdProperties bind(String assignments) {
+    var source = new MapConfigurationPropertySource();
+    Pattern.compile("(\\S+)=(\\S+)")
+        .matcher(assignments)
+        .results()
+        .forEach(each -> source.put("rondo.etcd." + each.group(1), each.group(2)));
+    return new Binder(source).bindOrCreate("rondo.etcd", EtcdProperties.class);
+  }
+
+  private static Stream<String> settings(String prefix, Class<?> builder) {
+    return Stream.of(builder.getMethods())
+        .filter(method -> method.getReturnType() == builder)
+        .map(Method::getName)
+        .map(name -> prefix + DataObjectPropertyName.toDashedForm(name));
+  }
+
+  private static List<String> names() throws IOException {
+    return metadata().stream()
+        .map(property -> property.get("name").getAsString().replace("rondo.etcd.", ""))
+        .toList();
+  }
+
+  private static List<JsonObject> metadata() throws IOException {
+    String json =
+        Files.readString(Path.of("target/classes/META-INF/spring-configuration-metadata.json"));
+    return JsonParser.parseString(json)
+        .getAsJsonObject()
+        .getAsJsonArray("properties")
+        .asList()
+        .stream()
+        .map(JsonElement::getAsJsonObject)
+        .toList();
+  }
+}
