@@ -33,7 +33,6 @@ final class SeededRun {
           LockHolders::new,
           LeaseHolders::new,
           WatchFollowers::new,
-          WatchSubscribers::new,
           CacheFollowers::new);
 
   final EventLoop loop;

@@ -8,22 +8,28 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/** Watches of all data, which are opened, given up and closed at any moment. */
+/**
+ * Watches of all data, which are opened, given up and closed at any moment. Each application has
+ * one with a listener and one with a subscriber, which share a stream.
+ */
 final class WatchFollowers implements SeededWorkload {
   private record OpenWatch(Application application, Watch watch, WatchedHistory seen) {}
 
   private final SeededRun run;
+  private final WatchSubscribers subscribers;
   private final List<OpenWatch> open = new ArrayList<>();
 
   WatchFollowers(SeededRun run) {
     this.run = run;
+    this.subscribers = new WatchSubscribers(run);
   }
 
   @Override
   public void start(Application application) {
     application.repeat(next -> watch(application, next));
-    application.repeat(next -> watch(application, next));
+    subscribers.start(application);
   }
 
   private void watch(Application application, Runnable next) {
@@ -72,14 +78,18 @@ final class WatchFollowers implements SeededWorkload {
 
   @Override
   public List<?> outdated() {
-    return open.stream()
-        .filter(each -> !each.application().isClosed() && !each.seen().isUpToDate())
-        .map(each -> "a watch of " + each.application().process + " at " + each.watch().revision())
-        .toList();
+    Stream<String> watches =
+        open.stream()
+            .filter(each -> !each.application().isClosed() && !each.seen().isUpToDate())
+            .map(
+                each ->
+                    "a watch of " + each.application().process + " at " + each.watch().revision());
+    return Stream.concat(watches, subscribers.outdated().stream()).toList();
   }
 
   @Override
   public void close() {
     open.forEach(each -> each.watch().close());
+    subscribers.close();
   }
 }
