@@ -70,7 +70,9 @@ class BadRevisionTest {
               () ->
                   assertThat(log)
                       .contains(
-                          "not a valid Limits", "Revision " + revision, "config/shop/limits.min"));
+                          "not a valid ShopLimits",
+                          "Revision " + revision,
+                          "config/shop/limits.min"));
       assertThat(shop.limits().min()).isOne();
       assertThat(log).doesNotContain(SECRET);
     }

@@ -113,6 +113,8 @@ class ClientBeanTest {
                     .initializers(TestPropertyValues.of("rondo.etcd.token=secret")::applyTo)))
         .contains("rondo.etcd.token comes too late")
         .doesNotContain("secret");
+    assertThat(Shop.failureOf(store.shop().sources(Renaming.class, OwnClient.class)))
+        .contains("Renaming comes too late");
     try (TcpProxy other = store.newProxy()) {
       assertThat(
               Shop.failureOf(

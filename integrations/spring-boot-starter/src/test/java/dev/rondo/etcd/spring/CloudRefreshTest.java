@@ -105,7 +105,7 @@ class CloudRefreshTest {
 
   @EnableScheduling
   static class Job {
-    @Autowired Live<Limits> limits;
+    @Autowired Live<ShopLimits> limits;
     volatile int seen;
 
     @Scheduled(fixedDelay = 10)

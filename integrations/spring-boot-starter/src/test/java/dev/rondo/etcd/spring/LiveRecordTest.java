@@ -44,7 +44,7 @@ class LiveRecordTest {
 
       store.kv().deleteAll(List.of("config/shop/limits.hosts[1]", "config/shop/limits.labels.a"));
 
-      await().until(shop::limits, new Limits(1, 10, List.of("x"), Map.of("b", "x"))::equals);
+      await().until(shop::limits, new ShopLimits(1, 10, List.of("x"), Map.of("b", "x"))::equals);
     }
   }
 
@@ -52,7 +52,7 @@ class LiveRecordTest {
   void aTransactionOverTwoFoldersIsNeverSeenHalf(CapturedOutput log) {
     store.putMinAndMax(1);
     try (Shop shop = Shop.start(store.shop().sources(Prototypes.class))) {
-      List<Limits> records = new CopyOnWriteArrayList<>();
+      List<ShopLimits> records = new CopyOnWriteArrayList<>();
       shop.live().onChange(records::add);
 
       var writer =
@@ -67,7 +67,7 @@ class LiveRecordTest {
       assertThat(records)
           .hasSizeGreaterThan(1)
           .allMatch(each -> each.min() == each.max())
-          .map(Limits::max)
+          .map(ShopLimits::max)
           .isSorted()
           .doesNotHaveDuplicates();
       assertThat(log).doesNotContain("last good");

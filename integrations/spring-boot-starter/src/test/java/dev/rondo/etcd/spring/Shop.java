@@ -20,7 +20,7 @@ import org.springframework.context.annotation.Bean;
  * A running application with the starter's client and live records, and nothing else unless a test
  * adds it.
  */
-record Shop(ConfigurableApplicationContext context, Etcd etcd, Live<Limits> live)
+record Shop(ConfigurableApplicationContext context, Etcd etcd, Live<ShopLimits> live)
     implements AutoCloseable {
   static final String IMPORT = "spring.config.import=etcd:";
 
@@ -46,7 +46,7 @@ record Shop(ConfigurableApplicationContext context, Etcd etcd, Live<Limits> live
     return Throwables.getStackTrace(failure);
   }
 
-  Limits limits() {
+  ShopLimits limits() {
     return live.get();
   }
 
@@ -70,7 +70,7 @@ record Shop(ConfigurableApplicationContext context, Etcd etcd, Live<Limits> live
   })
   static class Beans {
     @Bean(destroyMethod = "")
-    Shop shop(ConfigurableApplicationContext context, Etcd etcd, Live<Limits> live) {
+    Shop shop(ConfigurableApplicationContext context, Etcd etcd, Live<ShopLimits> live) {
       return new Shop(context, etcd, live);
     }
   }

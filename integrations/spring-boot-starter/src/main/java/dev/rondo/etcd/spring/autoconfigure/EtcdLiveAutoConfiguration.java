@@ -66,6 +66,7 @@ public final class EtcdLiveAutoConfiguration {
       EtcdImport imported,
       LiveRecords records,
       BindingLock bindings) {
+    imported.refuseLateSettings(context); // also if the application has its own client
     Consumer<Set<String>> refresh =
         ClassUtils.isPresent(CLOUD, context.getClassLoader())
             ? new CloudRefresh(context)

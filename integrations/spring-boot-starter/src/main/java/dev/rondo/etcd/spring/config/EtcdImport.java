@@ -35,7 +35,7 @@ public final class EtcdImport {
   EtcdImport(ImportMarker marker, ConfigurableEnvironment environment, ClassLoader loader) {
     Binder binder = Binder.get(environment);
     this.marker = marker;
-    this.properties = binder.bindOrCreate(EtcdProperties.PREFIX, EtcdProperties.class);
+    this.properties = bind(binder);
     this.written = asWritten(environment);
     this.prefixes = marker.location().folders(environment);
     this.etcd =
@@ -48,6 +48,10 @@ public final class EtcdImport {
       etcd.close();
       throw e;
     }
+  }
+
+  private static EtcdProperties bind(Binder binder) {
+    return binder.bindOrCreate(EtcdProperties.PREFIX, EtcdProperties.class);
   }
 
   /** Leaves placeholders as they are, because {@code ${random.uuid}} is no change. */
@@ -94,6 +98,12 @@ public final class EtcdImport {
    * @throws EtcdConfigurationException if the context has settings that came too late for it
    */
   public Etcd clientFor(ApplicationContext context) {
+    refuseLateSettings(context);
+    return etcd;
+  }
+
+  /** Throws if the context has settings for the client that the import could not see. */
+  public void refuseLateSettings(ApplicationContext context) {
     String[] customizers = context.getBeanNamesForType(EtcdBuilderCustomizer.class);
     if (customizers.length > 0) {
       throw tooLate(
@@ -116,10 +126,9 @@ public final class EtcdImport {
                 throw tooLate(EtcdProperties.PREFIX + "." + name, advice);
               }
             });
-    if (!context.getBean(EtcdProperties.class).endpoints().equals(properties.endpoints())) {
+    if (!bind(Binder.get(context.getEnvironment())).endpoints().equals(properties.endpoints())) {
       throw tooLate("The placeholder in rondo.etcd.endpoints", advice);
     }
-    return etcd;
   }
 
   private static EtcdConfigurationException tooLate(String what, String advice) {

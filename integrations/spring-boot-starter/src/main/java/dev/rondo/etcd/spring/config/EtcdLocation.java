@@ -21,7 +21,8 @@ final class EtcdLocation extends ConfigDataResource {
     String given = location.getNonPrefixedValue(SCHEME).strip();
     if (given.contains(":") || given.startsWith("//")) {
       throw new EtcdConfigurationException(
-          "spring.config.import takes a prefix of keys after \"etcd:\"; addresses belong in rondo.etcd.endpoints");
+          "spring.config.import takes a prefix of keys after \"etcd:\";"
+              + " addresses belong in rondo.etcd.endpoints");
     }
     this.root = given.isEmpty() ? "config/" : given.replaceFirst("/?$", "/");
     this.isRequired = !location.isOptional();

@@ -67,7 +67,8 @@ public final class BundleTls {
     SslBundle bundle = bundles.getBundle(name);
     if (bundle.getOptions().isSpecified()) { // an SSLContext would drop them silently
       throw new EtcdConfigurationException(
-          "rondo.etcd.ssl.bundle names a bundle with options, but the client cannot apply its ciphers or enabled protocols");
+          "rondo.etcd.ssl.bundle names a bundle with options,"
+              + " but the client cannot apply its ciphers or enabled protocols");
     }
     return bundle;
   }

@@ -55,9 +55,8 @@ final class Documents {
       Mark place = e.getProblemMark();
       throw key.refused(
           "is not valid YAML" + (place == null ? "" : " in line " + (place.getLine() + 1)));
-    } catch (IOException
-        | RuntimeException
-        | StackOverflowError e) { // an anchor may contain itself
+    } catch (IOException | RuntimeException | StackOverflowError e) {
+      // An anchor may contain itself.
       throw key.refused("is not valid YAML");
     }
     if (parts.stream().anyMatch(Documents::isNoMapping)) {

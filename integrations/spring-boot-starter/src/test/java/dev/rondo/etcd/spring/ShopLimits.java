@@ -10,12 +10,12 @@ import org.springframework.validation.annotation.Validated;
 /** The live record of the tests. */
 @Validated
 @ConfigurationProperties("limits")
-record Limits(
+record ShopLimits(
     @DefaultValue("1") @Min(1) int min,
     @DefaultValue("10") int max,
     @DefaultValue List<String> hosts,
     @DefaultValue Map<String, String> labels) {
-  Limits {
+  ShopLimits {
     if (min > max) {
       throw new IllegalArgumentException(min + " exceeds " + max);
     }
