@@ -7,12 +7,14 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.spring.test.WithEtcd;
 import dev.rondo.etcd.testing.Slow;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.web.servlet.client.RestTestClient;
 
 @Slow
+@EnabledIf(value = "isFullRun", disabledReason = "needs a full run (mvn verify -Pci -Plong)")
 @SpringBootTest(
     webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
     properties = {
@@ -24,6 +26,10 @@ import org.springframework.test.web.servlet.client.RestTestClient;
 class ShopApplicationTest {
   @Autowired private Etcd etcd;
   @LocalServerPort private int port;
+
+  static boolean isFullRun() {
+    return Boolean.getBoolean("rondo.long");
+  }
 
   @Test
   void acceptsALargeOrderOnceTheLimitIsRaised() {
