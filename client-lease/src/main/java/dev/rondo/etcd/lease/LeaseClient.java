@@ -172,7 +172,7 @@ public class LeaseClient {
    * @return an immutable snapshot
    */
   public List<KeptLeaseStatus> keptLeases() {
-    return LeaseRegistry.of(calls).list();
+    return LeaseRegistry.of(calls).listDistinct();
   }
 
   /** Returns a client for the keys under {@code prefix}; see {@link #namespace(Bytes)}. */
