@@ -27,6 +27,7 @@ public final class CallSettings {
   private final boolean exactlyOnce;
   private final boolean batching;
   private final boolean waitForReady;
+  private final boolean background;
   private final boolean dropIn;
   private final @Nullable Object parent;
   private final @Nullable Executor executor;
@@ -37,6 +38,7 @@ public final class CallSettings {
     this.exactlyOnce = builder.exactlyOnce;
     this.batching = builder.batching;
     this.waitForReady = builder.waitForReady;
+    this.background = builder.background;
     this.dropIn = builder.dropIn;
     this.parent = builder.parent;
     this.executor = builder.executor;
@@ -55,6 +57,7 @@ public final class CallSettings {
     builder.exactlyOnce = exactlyOnce;
     builder.batching = batching;
     builder.waitForReady = waitForReady;
+    builder.background = background;
     builder.dropIn = dropIn;
     builder.parent = parent;
     builder.executor = executor;
@@ -85,6 +88,11 @@ public final class CallSettings {
   /** Returns whether a call waits, within its timeout, while no endpoint is reachable. */
   public boolean isWaitForReady() {
     return waitForReady;
+  }
+
+  /** Returns whether observers see calls as background work; see {@link Builder#background}. */
+  public boolean isBackground() {
+    return background;
   }
 
   /**
@@ -124,6 +132,7 @@ public final class CallSettings {
         + idempotent
         + (exactlyOnce ? ", exactlyOnce" : "")
         + (batching ? ", batching" : "")
+        + (background ? ", background" : "")
         + ", waitForReady="
         + waitForReady
         + "]";
@@ -136,6 +145,7 @@ public final class CallSettings {
     private boolean exactlyOnce;
     private boolean batching;
     private boolean waitForReady = true;
+    private boolean background;
     private boolean dropIn;
     private @Nullable Object parent;
     private @Nullable Executor executor;
@@ -203,6 +213,15 @@ public final class CallSettings {
      */
     public Builder waitForReady(boolean waitForReady) {
       this.waitForReady = waitForReady;
+      return this;
+    }
+
+    /**
+     * Marks calls as background work for observers, which then keep them out of traces. It is for
+     * work that no request waits for, such as polling, and changes nothing else. Off by default.
+     */
+    public Builder background(boolean background) {
+      this.background = background;
       return this;
     }
 

@@ -47,8 +47,13 @@ public final class CoordinationClient {
             connection,
             kv,
             kv.async()
-                .with(Recipes.inBackground(tasks))
-                .with(settings -> settings.idempotent(false).batching(false)),
+                .with(
+                    settings ->
+                        settings
+                            .executor(tasks)
+                            .background(true)
+                            .idempotent(false)
+                            .batching(false)),
             tasks,
             connection.executor(),
             new SharedSession(connection, leases, TTL, tasks));

@@ -65,8 +65,14 @@ final class LeftoverKeys {
       TaskLoop tasks,
       Function<Bytes, OptionalLong> unusedNumber,
       Runnable onCopy) {
-    this.kv = KvClient.over(connection).async().with(Recipes.inBackground(tasks));
-    this.leases = LeaseClient.over(connection).async().with(Recipes.inBackground(tasks));
+    this.kv =
+        KvClient.over(connection)
+            .async()
+            .with(settings -> settings.executor(tasks).background(true));
+    this.leases =
+        LeaseClient.over(connection)
+            .async()
+            .with(settings -> settings.executor(tasks).background(true));
     this.lease = lease;
     this.tasks = tasks;
     this.unusedNumber = unusedNumber;

@@ -10,12 +10,12 @@ import dev.rondo.etcd.balancer.internal.observed.CallObservers;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.balancer.observer.CallStart;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -41,17 +41,13 @@ record Recipes(
 
   /** Notifies the connection's observers of a call that this thread makes. */
   ObservedCall startObserved(String operation) {
-    return CallObservers.of(connection).start(operation);
+    return CallObservers.of(connection)
+        .start(new CallStart(operation, kv.settings().isBackground()));
   }
 
   /** Returns the background client for the steps of {@code call}. */
   AsyncKvClient stepsOf(ObservedCall call) {
     return call.isOpen() ? background.with(call::addTo) : background;
-  }
-
-  /** Returns the settings of the recipes' own calls, which observers see as background calls. */
-  static Consumer<CallSettings.Builder> inBackground(TaskLoop tasks) {
-    return settings -> ObservedCall.NONE.addTo(settings.executor(tasks));
   }
 
   /** Checks the name of a lock, a group or the like, which becomes a part of its keys. */

@@ -20,7 +20,7 @@ final class SharedSession implements Supplier<CompletableFuture<Session>> {
   /** Creates a source of sessions that is used by {@code tasks} only. */
   SharedSession(Connection connection, LeaseClient leases, Duration ttl, TaskLoop tasks) {
     this.connection = connection;
-    this.leases = leases.async().with(Recipes.inBackground(tasks));
+    this.leases = leases.async().with(settings -> settings.executor(tasks).background(true));
     this.ttl = ttl;
     this.tasks = tasks;
   }

@@ -180,6 +180,15 @@ class CallObserverTest {
   }
 
   @Test
+  void anApplicationCanMarkItsCallsAsBackgroundWork() {
+    etcd.kv().with(call -> call.background(true)).get("key");
+    etcd.coordination().with(call -> call.background(true)).counter("counter").next();
+
+    assertThat(observer.all()).hasSize(2);
+    assertThat(observer.foreground()).isEmpty();
+  }
+
+  @Test
   void anIdleClientMakesNoCalls() {
     cluster.advance(Duration.ofMinutes(1));
 

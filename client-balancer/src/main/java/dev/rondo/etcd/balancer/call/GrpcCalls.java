@@ -161,7 +161,10 @@ public record GrpcCalls(
       return ObservedCall.NONE;
     }
     boolean isBackground =
-        completionMode == CompletionMode.BACKGROUND || isFollowUp || settings.parent() != null;
+        settings.isBackground()
+            || completionMode == CompletionMode.BACKGROUND
+            || isFollowUp
+            || settings.parent() != null;
     return context.observers().start(new CallStart(operation, isBackground));
   }
 

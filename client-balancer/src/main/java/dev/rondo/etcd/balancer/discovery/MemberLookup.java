@@ -5,7 +5,6 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.Rpcs;
-import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.wire.Member;
 import dev.rondo.etcd.wire.MemberListRequest;
 import dev.rondo.etcd.wire.MemberListResponse;
@@ -64,7 +63,7 @@ final class MemberLookup {
   CompletableFuture<MemberListResponse> fetch(Calls calls) {
     return calls
         .async()
-        .with(calls.settings().with(call -> call.timeout(TIMEOUT)).with(ObservedCall.NONE::addTo))
+        .with(calls.settings().with(call -> call.timeout(TIMEOUT).background(true)))
         .call(Rpcs.Cluster.LIST, REQUEST, answer -> answer);
   }
 

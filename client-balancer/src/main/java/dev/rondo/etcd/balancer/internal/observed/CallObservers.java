@@ -42,12 +42,10 @@ public final class CallObservers {
     return observers.isEmpty();
   }
 
-  /** Starts a call of the application. To be called on the thread that makes it. */
-  public ObservedCall start(String operation) {
-    return start(new CallStart(operation, /* isBackground= */ false));
-  }
-
-  /** Starts a call; returns {@link ObservedCall#NONE} if nobody observes. */
+  /**
+   * Starts a call on the thread that makes it; returns {@link ObservedCall#NONE} if nobody
+   * observes.
+   */
   public ObservedCall start(CallStart call) {
     if (isEmpty()) {
       return ObservedCall.NONE;

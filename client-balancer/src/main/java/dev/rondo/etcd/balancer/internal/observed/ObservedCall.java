@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * is loaded as a part of the call that creates it, and reloaded in the background.
  */
 public final class ObservedCall {
-  /** A call that has ended. So its steps are background calls. */
+  /** A call that nobody observes. */
   public static final ObservedCall NONE = new ObservedCall(List.of(), () -> 0);
 
   private final LongSupplier clock;
