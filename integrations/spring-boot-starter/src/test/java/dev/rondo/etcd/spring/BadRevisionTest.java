@@ -8,6 +8,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.testing.Slow;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -17,6 +18,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 @Slow
 @ExtendWith(OutputCaptureExtension.class)
@@ -58,6 +61,41 @@ class BadRevisionTest {
       shop.awaitMax(6);
     }
     assertThat(log).doesNotContain(SECRET);
+  }
+
+  @Test
+  void textInPlaceOfAWholeRecordIsRefusedButAnEmptySectionIsNot(CapturedOutput log) {
+    store.put("shop/data", "limits:\n  max: 5");
+    try (Shop shop = Shop.start(store.shop())) {
+      store.put("shop/data", "limits:\n  max:" + SECRET);
+
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(log)
+                      .contains("last good", "config/shop/data", "not a valid ShopLimits"));
+      assertThat(shop.limits().max()).isEqualTo(5);
+      assertThat(Shop.failureOf(store.shop())).contains("config/shop/data");
+
+      store.put("shop/data", "limits:\n");
+      shop.awaitMax(10);
+    }
+    assertThat(log).doesNotContain(SECRET);
+  }
+
+  @Test
+  void anEnvironmentVariableWithTheNameOfThePrefixIsNoMistake() {
+    var environment = new StandardEnvironment();
+    String name = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+    environment
+        .getPropertySources()
+        .replace(
+            name,
+            new SystemEnvironmentPropertySource(name, Map.of("LIMITS", "of another program")));
+
+    try (Shop shop = Shop.start(store.shop().environment(environment))) {
+      assertThat(shop.limits().max()).isEqualTo(10);
+    }
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
 import org.springframework.boot.context.properties.bind.BindException;
@@ -12,9 +13,11 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
-import org.springframework.boot.context.properties.bind.handler.IgnoreTopLevelConverterNotFoundBindHandler;
 import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
 import org.springframework.boot.context.properties.bind.validation.ValidationBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
 import org.springframework.boot.convert.ApplicationConversionService;
@@ -23,6 +26,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.validation.Validator;
@@ -52,22 +56,60 @@ final class RecordBinder {
       throw new EtcdConfigurationException(
           "Live needs a record with @ConfigurationProperties, was given " + type.getName());
     }
+    var prefix = ConfigurationPropertyName.of(annotation.prefix());
+    List<ConfigurationPropertySource> sources = sources(environment, prefix);
     var binder =
         new Binder(
-            ConfigurationPropertySources.get(environment),
+            sources,
             new PropertySourcesPlaceholdersResolver(environment),
             conversions,
             context.getBeanFactory()::copyRegisteredEditorsTo);
     try {
-      return binder.bindOrCreate(annotation.prefix(), Bindable.of(type), handler(type, annotation));
+      T bound = binder.bindOrCreate(prefix, Bindable.of(type), handler(type, annotation));
+      if (bound == null) { // ignoreInvalidFields has swallowed the failure of the record itself
+        throw new EtcdConfigurationException(prefix + " is not a valid " + type.getSimpleName());
+      }
+      return bound;
     } catch (BindException e) {
       throw new EtcdConfigurationException(
-          "cannot bind " + type.getSimpleName() + ": " + BindFailures.describe(e));
+          "cannot bind "
+              + type.getSimpleName()
+              + ": "
+              + BindFailures.describe(e)
+              + singleValue(sources, prefix));
     }
   }
 
+  /** Says where the prefix itself has a value, which Spring's exception does not. */
+  private static String singleValue(
+      List<ConfigurationPropertySource> sources, ConfigurationPropertyName prefix) {
+    return sources.stream()
+        .flatMap(source -> Stream.ofNullable(source.getConfigurationProperty(prefix)))
+        .findFirst()
+        .map(whole -> "; " + whole.getOrigin() + " gives " + prefix + " a single value")
+        .orElse("");
+  }
+
+  /**
+   * A value for the prefix itself is a mistake, such as a missing space in YAML. This hides the two
+   * that are not: an empty section, and an environment variable that happens to have that name.
+   */
+  private static List<ConfigurationPropertySource> sources(
+      ConfigurableEnvironment environment, ConfigurationPropertyName prefix) {
+    List<ConfigurationPropertySource> sources = new ArrayList<>();
+    for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+      ConfigurationProperty whole = source.getConfigurationProperty(prefix);
+      boolean isHidden =
+          whole != null
+              && (whole.getValue().toString().isBlank()
+                  || source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource);
+      sources.add(isHidden ? source.filter(name -> !name.equals(prefix)) : source);
+    }
+    return sources;
+  }
+
   private BindHandler handler(Class<?> type, ConfigurationProperties annotation) {
-    BindHandler handler = new IgnoreTopLevelConverterNotFoundBindHandler();
+    BindHandler handler = BindHandler.DEFAULT;
     if (annotation.ignoreInvalidFields()) {
       handler = new IgnoreErrorsBindHandler(handler);
     }
