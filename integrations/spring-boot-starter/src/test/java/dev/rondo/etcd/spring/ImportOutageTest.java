@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -16,9 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.SpringApplicationAotProcessor;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.aot.AbstractAotProcessor;
 
 @Slow
 @ExtendWith(OutputCaptureExtension.class)
@@ -45,6 +48,46 @@ class ImportOutageTest {
     assertThat(Shop.failureOf(shop(IMPATIENT)))
         .contains("spring.config.import cannot read", "config/shop/", proxy.authority());
     assertThat(log).contains("APPLICATION FAILED TO START");
+  }
+
+  @Test
+  void anImportThatIsTurnedOffDoesNotNeedEtcd() {
+    proxy.refuse();
+
+    try (Shop shop = Shop.start(shop("rondo.etcd.config.enabled=false"))) {
+      assertThat(shop.etcd().kv().watches()).isEmpty();
+      assertThat(shop.limits().max()).isEqualTo(10);
+    }
+  }
+
+  @Test
+  void processingAheadOfTimeDoesNotConnectButPreparesToFollow(@TempDir Path folder) {
+    var settings =
+        AbstractAotProcessor.Settings.builder()
+            .sourceOutput(folder.resolve("sources"))
+            .resourceOutput(folder.resolve("resources"))
+            .classOutput(folder.resolve("classes"))
+            .groupId("example")
+            .artifactId("shop")
+            .build();
+
+    new SpringApplicationAotProcessor(BuiltShop.class, settings, new String[] {proxy.authority()})
+        .process();
+
+    assertThat(proxy.accepted()).isZero();
+    assertThat(
+            folder.resolve(
+                "sources/dev/rondo/etcd/spring/autoconfigure/EtcdLiveAutoConfiguration__BeanDefinitions.java"))
+        .content()
+        .contains("etcdConfigFollower");
+  }
+
+  public static final class BuiltShop {
+    private BuiltShop() {}
+
+    public static void main(String[] endpoints) {
+      Shop.importing(List.of(endpoints)).run();
+    }
   }
 
   @Test
@@ -86,6 +129,32 @@ class ImportOutageTest {
       shop.awaitMax(5);
       store.put("shop/limits.max", 6);
       shop.awaitMax(6);
+    }
+  }
+
+  @Test
+  void pollingFindsAChangeWhileTheEndpointOfTheWatchesIsSilent() {
+    try (TcpProxy other = store.newProxy()) {
+      other.refuse(); // so that the watches are at the first one
+      var endpoints = List.of(proxy.authority(), other.authority());
+      try (Shop shop =
+          Shop.start(
+              Shop.importing(
+                  endpoints,
+                  "rondo.etcd.config.poll-interval=300ms",
+                  "rondo.etcd.liveness.probe=1m"))) {
+        other.accept();
+        await()
+            .until(
+                () ->
+                    shop.etcd().connection().endpoints().stream()
+                        .allMatch(each -> each.state() == EndpointStatus.State.CONNECTED));
+
+        proxy.blackhole();
+        store.put("shop/limits.max", 5);
+
+        TimeGoal.check("change, watches silent", Duration.ofSeconds(1), () -> shop.awaitMax(5));
+      }
     }
   }
 

@@ -131,6 +131,14 @@ class WebApplicationTest {
   }
 
   @Test
+  void theReadsOfTheImportAreNoTraces() {
+    change("change", 40);
+
+    assertThat(shop.context().getBean(Web.class).span("etcd scan")).isEmpty();
+    assertThat(get("/actuator/metrics/etcd.client.background.calls").body()).contains("scan");
+  }
+
+  @Test
   void aRetriedPutIsOneSpanBelowThatOfItsRequest() {
     Web web = shop.context().getBean(Web.class);
     shop.etcd().kv().put("orders/17", "open"); // takes the slot, so that the next call is the put

@@ -1,16 +1,20 @@
 package dev.rondo.etcd.spring.test;
 
 import dev.rondo.etcd.companion.CompanionCluster;
+import dev.rondo.etcd.spring.autoconfigure.EtcdAutoConfiguration;
+import dev.rondo.etcd.spring.autoconfigure.EtcdLiveAutoConfiguration;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Inherited;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 
 /**
  * Starts a {@link CompanionCluster} for a {@code @SpringBootTest}, and sets {@code
- * rondo.etcd.endpoints} before {@code spring.config.import=etcd:} reads them.
+ * rondo.etcd.endpoints} before {@code spring.config.import=etcd:} reads them. In a slice, such as
+ * {@code @WebMvcTest}, it also adds the client and live records.
  *
  * <p>The cluster is a bean, so a test can inject it and cause faults. It lives as long as its
  * application context, which Spring shares between test classes with the same configuration. Keys
@@ -21,6 +25,7 @@ import java.lang.annotation.Target;
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
+@ImportAutoConfiguration({EtcdAutoConfiguration.class, EtcdLiveAutoConfiguration.class})
 public @interface WithEtcd {
   /** Returns the number of members. */
   int members() default 1;

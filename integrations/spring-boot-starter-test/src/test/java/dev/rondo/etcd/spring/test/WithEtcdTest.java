@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.autoconfigure.OverrideAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.TestContext;
@@ -59,6 +60,17 @@ class WithEtcdTest {
   }
 
   @Test
+  void aSliceHasTheClientAndLiveRecords() {
+    TestContext slice = new TestContextManager(Slice.class).getTestContext();
+
+    assertThat(slice.getApplicationContext().getBeanDefinitionNames())
+        .contains("etcd", "etcdLiveRecord", "etcdConfigFollower")
+        .doesNotContain("applicationTaskExecutor");
+
+    slice.markApplicationContextDirty(null);
+  }
+
+  @Test
   void mistakesAreNamed() {
     assertThatThrownBy(() -> load(NoValue.class)).hasStackTraceContaining("must be like key=value");
     assertThatThrownBy(() -> load(NoSpringBoot.class))
@@ -82,6 +94,10 @@ class WithEtcdTest {
 
   @WithEtcd(keys = "config/application/formula")
   abstract static class NoValue extends WithEtcdTest {}
+
+  @WithEtcd
+  @OverrideAutoConfiguration(enabled = false)
+  abstract static class Slice extends WithEtcdTest {}
 
   @WithEtcd
   @ContextConfiguration(classes = Application.class)

@@ -5,6 +5,7 @@ import dev.rondo.etcd.spring.config.BindingLock;
 import dev.rondo.etcd.spring.config.ConfigFollower;
 import dev.rondo.etcd.spring.config.EnvironmentUpdater;
 import dev.rondo.etcd.spring.config.EtcdImport;
+import dev.rondo.etcd.spring.config.WhenImported;
 import dev.rondo.etcd.spring.live.LiveRecords;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -12,11 +13,10 @@ import org.springframework.beans.factory.InjectionPoint;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
-import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Role;
 import org.springframework.context.annotation.Scope;
 import org.springframework.core.ResolvableType;
@@ -54,13 +54,13 @@ public final class EtcdLiveAutoConfiguration {
 
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  @ConditionalOnBean(value = EtcdImport.class, search = SearchStrategy.CURRENT)
+  @Conditional(WhenImported.class)
   static BindingLock etcdBindingLock() {
     return new BindingLock();
   }
 
   @Bean
-  @ConditionalOnBean(value = EtcdImport.class, search = SearchStrategy.CURRENT)
+  @Conditional(WhenImported.class)
   ConfigFollower etcdConfigFollower(
       ConfigurableApplicationContext context,
       EtcdImport imported,

@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
 import dev.rondo.etcd.spring.live.BindFailures;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,7 @@ public final class ConfigFollower
   private final Thread thread = new Thread(this::follow, "rondo-config");
   private volatile boolean isClosed; // a listener may swallow the interrupt
   private @Nullable Code outage; // why the last read failed; confined to the thread
+  private @Nullable String refusal; // why the last read was refused; likewise
 
   public ConfigFollower(
       ApplicationContext context, EtcdImport imported, EnvironmentUpdater updater) {
@@ -69,8 +71,12 @@ public final class ConfigFollower
         outage = null;
       }
       updater.apply(snapshot);
+      refusal = null;
     } catch (EtcdConfigurationException e) {
-      LOG.warn("Keeping the last good configuration: {}", e.getMessage());
+      if (!Objects.equals(refusal, e.getMessage())) {
+        LOG.warn("Keeping the last good configuration: {}", e.getMessage());
+      }
+      refusal = e.getMessage();
     } catch (EtcdException e) {
       pauseAfter(e);
     } catch (RuntimeException | Error e) { // of the application's converters or beans

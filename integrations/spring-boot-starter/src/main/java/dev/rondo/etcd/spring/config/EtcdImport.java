@@ -41,7 +41,7 @@ public final class EtcdImport {
     this.etcd =
         EtcdFactory.open(
             properties, BundleTls.beforeBeans(properties.ssl(), binder), null, List.of(), loader);
-    this.folders = new WatchedFolders(etcd.kv(), prefixes, properties.config().maxSize());
+    this.folders = new WatchedFolders(etcd.kv(), prefixes, properties.config());
     try {
       this.firstSource = load(environment);
     } catch (RuntimeException e) {

@@ -20,7 +20,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * fails. Spring makes one listener for each application.
  */
 final class ImportListener implements ApplicationListener<SpringApplicationEvent>, Ordered {
-  private static final String BEAN = "etcdImport";
+  static final String BEAN = "etcdImport";
 
   private @Nullable SpringApplication application;
   private @Nullable EtcdImport opened;
@@ -47,6 +47,9 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
 
   private void open(ConfigurableEnvironment environment, ClassLoader loader) {
     opened = null; // that of an earlier run belongs to its context
+    if (WhenImported.isAheadOfTime()) {
+      return;
+    }
     Optional<ImportMarker> marker = ImportMarker.in(environment);
     // A child application may share the environment of its parent.
     if (marker.isPresent() && !environment.getPropertySources().contains(EtcdPropertySource.NAME)) {

@@ -1,12 +1,14 @@
 package dev.rondo.etcd.spring.config;
 
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
+import dev.rondo.etcd.spring.connection.EtcdProperties;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigDataLoader;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
@@ -24,6 +26,11 @@ final class ImportMarker extends MapPropertySource {
 
   /** Returns the marker with the highest precedence; empty if etcd is not imported. */
   static Optional<ImportMarker> in(ConfigurableEnvironment environment) {
+    if (!Binder.get(environment)
+        .bind(EtcdProperties.PREFIX + ".config.enabled", Boolean.class)
+        .orElseGet(() -> true)) {
+      return Optional.empty();
+    }
     List<ImportMarker> markers =
         environment.getPropertySources().stream()
             .filter(ImportMarker.class::isInstance)

@@ -12,13 +12,14 @@ import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchState;
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
+import dev.rondo.etcd.spring.connection.EtcdProperties;
 import dev.rondo.etcd.spring.source.ConfigFolder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
-import org.springframework.util.unit.DataSize;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Reads the folders of an application at one revision, and knows when to read them again. One
@@ -33,22 +34,22 @@ final class WatchedFolders {
 
   private final KvClient kv;
   private final List<String> prefixes;
-  private final DataSize maxSize;
+  private final EtcdProperties.Config config;
   private final Map<String, Watch> watches = new HashMap<>(); // they end with the connection
   private final Semaphore changes = new Semaphore(0);
 
-  WatchedFolders(KvClient kv, List<String> prefixes, DataSize maxSize) {
-    this.kv = kv;
+  WatchedFolders(KvClient kv, List<String> prefixes, EtcdProperties.Config config) {
+    this.kv = kv.with(call -> call.background(true));
     this.prefixes = prefixes;
-    this.maxSize = maxSize;
+    this.config = config;
   }
 
   /**
-   * Waits until a key may have changed since the last read began. Returns at once if etcd failed
-   * that read.
+   * Waits until a key may have changed since the last read began, or until it is time to poll.
+   * Returns at once if etcd failed that read.
    */
   void awaitChange() throws InterruptedException {
-    changes.acquire();
+    var unused = changes.tryAcquire(config.pollInterval().toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /**
@@ -85,10 +86,12 @@ final class WatchedFolders {
       List<KeyValue> keys = new ArrayList<>();
       for (KeyValue each : scan) {
         bytes += each.key().size() + each.value().size();
-        if (bytes > maxSize.toBytes()) {
+        if (bytes > config.maxSize().toBytes()) {
           throw new EtcdConfigurationException(
-              "with the keys in %s, revision %s exceeds rondo.etcd.config.max-size"
-                  .formatted(prefix, revision.value()));
+              "with the keys in "
+                  + prefix
+                  + ", the import exceeds rondo.etcd.config.max-size of "
+                  + config.maxSize());
         }
         keys.add(each);
       }

@@ -39,6 +39,7 @@ public final class EtcdFactory {
       @Nullable EtcdConnectionDetails details,
       List<EtcdBuilderCustomizer> customizers,
       @Nullable ClassLoader loader) {
+    PropertyRules.checkConfig(properties.config());
     var factory = new EtcdFactory(properties);
     if (details == null) {
       factory.setEndpoints();

@@ -132,7 +132,13 @@ public record EtcdProperties(
   /**
    * The import of configuration.
    *
+   * @param enabled Whether spring.config.import reads etcd.
    * @param maxSize Limit for all imported keys and values together.
+   * @param pollInterval Time without a change after which the keys are read again, in case the
+   *     watches are silent.
    */
-  public record Config(@DefaultValue("2MB") DataSize maxSize) {}
+  public record Config(
+      @DefaultValue("true") boolean enabled,
+      @DefaultValue("2MB") DataSize maxSize,
+      @DefaultValue("1m") Duration pollInterval) {}
 }

@@ -52,6 +52,13 @@ final class PropertyRules {
     Setting.of("ssl.server-name", properties.ssl().serverName()).excludes(http, plaintext);
   }
 
+  static void checkConfig(EtcdProperties.Config config) {
+    if (config.pollInterval().toMillis() < 100) {
+      throw new EtcdConfigurationException(
+          "rondo.etcd.config.poll-interval must be at least 100ms");
+    }
+  }
+
   static void checkLogin(EtcdProperties properties) {
     var username = Setting.of("username", properties.username());
     var usernameFile = Setting.of("username-file", properties.usernameFile());

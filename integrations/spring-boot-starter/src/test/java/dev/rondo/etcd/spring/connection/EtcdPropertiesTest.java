@@ -55,7 +55,13 @@ class EtcdPropertiesTest {
           "listener", "observer", "executor", "grpc", "calls.executor", "follow-members.mapping");
 
   private static final Set<String> NOT_FOR_APPLICATIONS =
-      Set.of("keep-alive", "drop-in", "calls.drop-in", "calls.parent", "environment");
+      Set.of(
+          "keep-alive",
+          "drop-in",
+          "calls.drop-in",
+          "calls.parent",
+          "calls.background",
+          "environment");
 
   @Test
   void eachSettingOfTheBuilderIsAPropertyOrLeftToTheCustomizer() throws IOException {
@@ -129,6 +135,7 @@ class EtcdPropertiesTest {
     "password=secret, password needs rondo.etcd.username",
     "username-file=missing password-file=missing, username-file or password-file:",
     "token=secreté, token:",
+    "config.poll-interval=1ms, config.poll-interval must",
     "token-file=missing, token-file:",
     "ssl.bundle=missing, ssl.bundle names no bundle",
     "ssl.server-name=a:1, ssl:",
