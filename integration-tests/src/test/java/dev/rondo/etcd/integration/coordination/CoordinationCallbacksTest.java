@@ -88,10 +88,11 @@ class CoordinationCallbacksTest {
   @Test
   void aSessionThatIsCancelledAfterItsGrantIsRevoked() throws InterruptedException {
     var session = etcd.coordination().async().with(settings).session(Duration.ofHours(1));
-    callbacks.take().run(); // completes the grant
+    Runnable completion = callbacks.take(); // the grant has arrived
     assertThat(etcd.leases().list()).hasSize(1);
 
     assertThat(session.cancel(true)).isTrue();
+    completion.run();
 
     await().atMost(LONG).until(() -> etcd.leases().list().isEmpty());
   }
