@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Ends the faults that a test has left in a cluster. One thread calls it at a time. */
+/** Ends the faults that a test has left in a cluster. Thread-safe. */
 final class ClusterRepair {
   private final CompanionCluster cluster;
   private final Set<CompanionMember> removed = new HashSet<>();
@@ -16,7 +16,7 @@ final class ClusterRepair {
   }
 
   /** Returns when all members are up, healed and ready, except those that a client has removed. */
-  void run() {
+  synchronized void run() {
     for (var member : cluster.members()) {
       member.resume();
       if (cluster.faults().hasFault(member.id()) || !member.snapshot(false).slowness().isZero()) {

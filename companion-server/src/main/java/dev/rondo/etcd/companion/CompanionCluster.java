@@ -64,6 +64,7 @@ public final class CompanionCluster implements AutoCloseable {
   private final ClusterEventLog eventLog = new ClusterEventLog(Clock.systemUTC());
   private final ClusterResources resources = new ClusterResources();
   private final CallRecorder recorder = new CallRecorder();
+  private final ClusterRepair repair = new ClusterRepair(this);
   private final FailureMonitor failures;
   private final MemberFactory memberFactory;
   private final List<CompanionMember> members = new CopyOnWriteArrayList<>();
@@ -246,6 +247,16 @@ public final class CompanionCluster implements AutoCloseable {
         && members.stream()
             .filter(CompanionMember::shouldTakePart)
             .allMatch(member -> member.follows(leader.get().id()));
+  }
+
+  /**
+   * Ends all faults: resumes, heals and restarts the members, and waits until the cluster is ready.
+   * Members that a client has removed stay down.
+   *
+   * @throws IllegalStateException if the cluster does not get ready
+   */
+  public void repair() {
+    repair.run();
   }
 
   /**

@@ -49,7 +49,6 @@ public final class CompanionExtension
   private final CompanionClusterBuilder builder;
   private final Map<String, PageRecording> recordings = new HashMap<>(); // by test; guarded by this
   private volatile @Nullable CompanionCluster cluster;
-  private @Nullable ClusterRepair repair; // of a shared cluster; guarded by this
   private int classes; // test classes that share the cluster, nested ones included; guarded by this
 
   private CompanionExtension(CompanionClusterBuilder builder) {
@@ -92,7 +91,6 @@ public final class CompanionExtension
   public synchronized void beforeAll(ExtensionContext context) {
     if (classes++ == 0) {
       cluster = builder.start();
-      repair = new ClusterRepair(cluster());
     }
   }
 
@@ -101,8 +99,8 @@ public final class CompanionExtension
     RatisLogs.quiet(); // a framework may have configured the log since the cluster started
     if (classes == 0) {
       cluster = builder.start();
-    } else if (repair != null && recordings.isEmpty()) { // a running test needs its faults
-      repair.run();
+    } else if (recordings.isEmpty()) { // a running test needs its faults
+      cluster().repair();
     }
     recordings.put(context.getUniqueId(), new PageRecording(new ClusterControl(cluster())));
   }
@@ -136,7 +134,6 @@ public final class CompanionExtension
   private void close() {
     var running = cluster;
     cluster = null;
-    repair = null;
     if (running != null) {
       running.close();
     }

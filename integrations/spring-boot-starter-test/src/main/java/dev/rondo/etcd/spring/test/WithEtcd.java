@@ -18,8 +18,8 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
  *
  * <p>The cluster is a bean, so a test can inject it and cause faults. It lives as long as its
  * application context, which Spring shares between test classes with the same configuration. Keys
- * stay from test to test, but faults do not: after each test, all members are resumed, healed and
- * restarted. A test method that removes a member needs {@code @DirtiesContext}.
+ * stay from test to test, but faults do not: after each test, the cluster is {@linkplain
+ * CompanionCluster#repair repaired}. A member that a test has removed stays down.
  */
 @Documented
 @Inherited
