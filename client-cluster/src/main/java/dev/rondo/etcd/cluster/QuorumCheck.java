@@ -1,6 +1,5 @@
 package dev.rondo.etcd.cluster;
 
-import com.google.protobuf.ByteString;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
@@ -34,8 +33,7 @@ final class QuorumCheck {
   static final String OPERATION = "check quorum";
 
   private static final Rpc<RangeRequest, RangeResponse> READ = Rpcs.Kv.GET.named(OPERATION);
-  private static final RangeRequest NO_KEYS =
-      RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[1])).setCountOnly(true).build();
+
   private static final Duration LATE = Duration.ofMillis(250);
   private static final QuorumStatus CONFIRMED = new QuorumStatus(Optional.empty());
 
@@ -98,7 +96,7 @@ final class QuorumCheck {
   }
 
   private static CompletableFuture<?> read(Calls calls) {
-    return calls.call(READ, NO_KEYS, response -> response);
+    return calls.call(READ, Rpcs.Kv.EMPTY_READ, response -> response);
   }
 
   private void end(@Nullable Throwable failure) {

@@ -1,16 +1,11 @@
 package dev.rondo.etcd.balancer.internal;
 
-import com.google.protobuf.ByteString;
-import dev.rondo.etcd.wire.RangeRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Sends the calls that add, promote, update or remove a member. */
 public final class MemberChanges {
-  private static final RangeRequest ANY_READ =
-      RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[1])).setCountOnly(true).build();
-
   private MemberChanges() {}
 
   /**
@@ -31,7 +26,10 @@ public final class MemberChanges {
     var read = Rpcs.Kv.GET.named(rpc.operation());
     return Operations.chain(
         rpc.operation(),
-        calls.within(timeout.dividedBy(4)).background().call(read, ANY_READ, Function.identity()),
+        calls
+            .within(timeout.dividedBy(4))
+            .background()
+            .call(read, Rpcs.Kv.EMPTY_READ, Function.identity()),
         (response, failure) -> deadline.calls().call(rpc, request, result));
   }
 }

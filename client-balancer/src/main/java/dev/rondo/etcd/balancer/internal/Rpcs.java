@@ -10,6 +10,7 @@ import static dev.rondo.etcd.balancer.internal.Rpc.Trait.LEARNERS;
 import static dev.rondo.etcd.balancer.internal.Rpc.Trait.OVERLAPPING_ATTEMPTS;
 import static dev.rondo.etcd.balancer.internal.Rpc.Trait.WRITES_KEYS;
 
+import com.google.protobuf.ByteString;
 import dev.rondo.etcd.wire.AlarmRequest;
 import dev.rondo.etcd.wire.AlarmResponse;
 import dev.rondo.etcd.wire.AuthDisableRequest;
@@ -118,6 +119,13 @@ public final class Rpcs {
             READ,
             LEADER,
             CONFIRMED_REVISION);
+
+    /** A request for {@link #GET} that returns no keys, but needs a quorum like any other. */
+    public static final RangeRequest EMPTY_READ =
+        RangeRequest.newBuilder()
+            .setKey(ByteString.copyFrom(new byte[1]))
+            .setCountOnly(true)
+            .build();
 
     /** A serializable get. */
     public static final Rpc<RangeRequest, RangeResponse> LOCAL_GET =

@@ -1,6 +1,5 @@
 package dev.rondo.etcd.balancer.probe;
 
-import com.google.protobuf.ByteString;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
@@ -39,14 +38,10 @@ public final class MemberProbes {
   private static final Rpc<RangeRequest, RangeResponse> QUORUM_READ =
       Rpcs.Kv.GET.named("quorum probe");
 
-  /** A linearizable read that returns no keys. */
-  private static final RangeRequest EMPTY_READ =
-      RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[1])).setCountOnly(true).build();
-
   /** A watch that etcd refuses without a login. */
   private static final WatchRequest REJECTED_WATCH =
       WatchRequest.newBuilder()
-          .setCreateRequest(WatchCreateRequest.newBuilder().setKey(EMPTY_READ.getKey()))
+          .setCreateRequest(WatchCreateRequest.newBuilder().setKey(Rpcs.Kv.EMPTY_READ.getKey()))
           .build();
 
   /** The codes with which etcd refuses requests without a login. */
@@ -161,7 +156,8 @@ public final class MemberProbes {
    * quorum as well. Others do not: a learner, or a member that is starting, sends them by itself.
    */
   public void quorum(EndpointConnection connection, Duration limit, Consumer<ProbeResult> then) {
-    timed(connection, ReadPath.QUORUM, QUORUM_READ, EMPTY_READ, limit, answer -> true, then);
+    timed(
+        connection, ReadPath.QUORUM, QUORUM_READ, Rpcs.Kv.EMPTY_READ, limit, answer -> true, then);
   }
 
   /**
