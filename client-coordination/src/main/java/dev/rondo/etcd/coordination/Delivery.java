@@ -58,7 +58,9 @@ final class Delivery<R, T> {
         future.whenComplete(
             (result, failure) -> {
               if (!isOffered) { // at once, because the executor may be busy
-                observed.end(explain.apply(gaveUp()));
+                if (observed.isOpen()) {
+                  observed.end(explain.apply(gaveUp()));
+                }
                 giveUp();
               }
               observed.delivered();

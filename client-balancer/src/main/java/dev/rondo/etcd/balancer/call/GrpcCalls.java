@@ -141,6 +141,7 @@ public record GrpcCalls(
   @Override
   public <Q, R, T> CompletableFuture<T> call(
       Rpc<Q, R> rpc, Q request, Function<? super R, ? extends T> result) {
+    // Not by observe(), which would cost each call a lambda even without observers.
     ObservedCall call = startObserved(rpc.operation());
     return call.isOpen()
         ? OperationFuture.observed(

@@ -66,9 +66,10 @@ public final class BulkCall<E, R, T> {
   }
 
   private T run(Calls steps) {
+    WriteSender sender = sender(steps);
     Runnable onEnd = begin();
     try {
-      while (fill(steps)) {
+      while (fill(sender)) {
         takeOldest();
       }
       return result();
@@ -88,8 +89,12 @@ public final class BulkCall<E, R, T> {
         new OperationFuture<>(operation, WriteOutcome.UNKNOWN, null, steps.completion());
     isAbandoned = future::isDone;
     Runnable onEnd = begin();
-    calls.executor().execute(() -> resume(steps, future, onEnd));
+    calls.executor().execute(() -> resume(sender(steps), future, onEnd));
     return future;
+  }
+
+  private WriteSender sender(Calls steps) {
+    return new WriteSender(steps.followUp(), guards); // completes on I/O threads
   }
 
   private Runnable begin() {
@@ -101,16 +106,16 @@ public final class BulkCall<E, R, T> {
     }
   }
 
-  private void resume(Calls steps, OperationFuture<T> future, Runnable onEnd) {
+  private void resume(WriteSender sender, OperationFuture<T> future, Runnable onEnd) {
     try {
-      while (!future.isDone() && fill(steps)) {
+      while (!future.isDone() && fill(sender)) {
         BatchedCall<R> oldest = sent.element().call();
         if (!oldest.isDone()) {
           var unused =
               future
                   .step(oldest)
                   .whenCompleteAsync(
-                      (result, failure) -> resume(steps, future, onEnd), calls.executor());
+                      (result, failure) -> resume(sender, future, onEnd), calls.executor());
           return;
         }
         takeOldest();
@@ -126,8 +131,7 @@ public final class BulkCall<E, R, T> {
   }
 
   /** Sends batches while there is room, and returns whether any request is in flight. */
-  private boolean fill(Calls steps) {
-    WriteSender sender = new WriteSender(steps.followUp(), guards); // completes on I/O threads
+  private boolean fill(WriteSender sender) {
     while (batchesInFlight < MAX_IN_FLIGHT && !progress.isStopped()) {
       Element<R> first = peek();
       if (first == null || mustWait(first)) {

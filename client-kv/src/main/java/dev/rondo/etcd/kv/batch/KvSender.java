@@ -80,7 +80,7 @@ public final class KvSender {
     return calls.observe(
         request.operation(),
         steps -> {
-          var call = new BatchedCall<>(new WriteSender(steps, writes.guards()), request, onEnd);
+          var call = new BatchedCall<>(writes.over(steps), request, onEnd);
           queues.add(BatchKind.of(writes, request), call);
           return call;
         });

@@ -22,6 +22,11 @@ public record WriteSender(Calls calls, Guards guards) {
     return guards.isEmpty() && !calls.settings().isExactlyOnce();
   }
 
+  /** Returns a sender with the same guards that uses {@code other}. */
+  public WriteSender over(Calls other) {
+    return other.equals(calls) ? this : new WriteSender(other, guards);
+  }
+
   /** Sends a put; in a transaction, unless writes are plain. */
   public <T> CompletableFuture<T> put(PutRequest put, Function<PutResponse, T> result) {
     if (isPlain()) {
@@ -98,7 +103,7 @@ public record WriteSender(Calls calls, Guards guards) {
   CompletableFuture<TxnResponse> sendWithoutSpace(String operation, TxnRequest txn) {
     Calls once = calls.with(calls.settings().with(call -> call.idempotent(false)));
     if (!guards.isEmpty() || !isSingle(txn) || !txn.getSuccess(0).hasRequestDeleteRange()) {
-      return new WriteSender(once, guards).sendWithoutSlot(operation, txn, Function.identity());
+      return over(once).sendWithoutSlot(operation, txn, Function.identity());
     }
     return once.call(
         Rpcs.Kv.DELETE,
