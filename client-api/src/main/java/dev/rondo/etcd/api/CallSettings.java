@@ -217,8 +217,9 @@ public final class CallSettings {
     }
 
     /**
-     * Marks calls as background work for observers, which then keep them out of traces. It is for
-     * work that no request waits for, such as polling, and changes nothing else. Off by default.
+     * Marks calls as background work for observers, which keep them out of traces and count them
+     * apart from the calls of the application. It is for work that no request waits for, such as
+     * polling. The calls are sent and retried like any others. Off by default.
      */
     public Builder background(boolean background) {
       this.background = background;

@@ -55,7 +55,7 @@ final class CallMeters implements CallObserver {
           Tags tags =
               Tags.of(CallTags.OPERATION, call.operation(), CallTags.STATUS, CallTags.status(end));
           meters
-              .timer("background.calls", "Calls that the client made by itself", tags)
+              .timer("background.calls", "Calls that no request waited for", tags)
               .record(end.duration());
         } else if (end.isOutcomeUnknown()) {
           unknownOutcomes.increment();
