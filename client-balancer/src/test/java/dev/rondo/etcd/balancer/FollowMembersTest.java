@@ -13,7 +13,7 @@ import dev.rondo.etcd.testing.DnsServer;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TcpProxy;
-import dev.rondo.etcd.testing.Timed;
+import dev.rondo.etcd.testing.timing.Timed;
 import dev.rondo.etcd.wire.ClusterGrpc;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.MaintenanceGrpc;

@@ -23,7 +23,7 @@ import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.testing.ScriptedCall;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Slow;
-import dev.rondo.etcd.testing.Timed;
+import dev.rondo.etcd.testing.timing.Timed;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;

@@ -16,7 +16,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.testing.ScriptedServer;
-import dev.rondo.etcd.testing.Timed;
+import dev.rondo.etcd.testing.timing.Timed;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
 import dev.rondo.etcd.wire.LeaseGrantResponse;
 import dev.rondo.etcd.wire.LeaseGrpc;

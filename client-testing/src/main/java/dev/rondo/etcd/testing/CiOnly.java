@@ -12,7 +12,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
  * names them.
  */
 @EnabledIf(
-    value = "dev.rondo.etcd.testing.Timed#isChecked",
+    value = "dev.rondo.etcd.testing.timing.Timed#isChecked",
     disabledReason = "needs mvn verify -Pci")
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.etcd.testing.timing.Timed;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;

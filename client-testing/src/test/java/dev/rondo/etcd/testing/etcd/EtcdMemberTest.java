@@ -1,6 +1,6 @@
 package dev.rondo.etcd.testing.etcd;
 
-import static dev.rondo.etcd.testing.Timed.timeOf;
+import static dev.rondo.etcd.testing.timing.Timed.timeOf;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

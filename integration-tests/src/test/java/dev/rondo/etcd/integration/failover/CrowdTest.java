@@ -1,6 +1,6 @@
 package dev.rondo.etcd.integration.failover;
 
-import static dev.rondo.etcd.testing.Timed.timeOf;
+import static dev.rondo.etcd.testing.timing.Timed.timeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,7 +8,6 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.integration.AllConnected;
-import dev.rondo.etcd.integration.Figure;
 import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.Sleep;
@@ -17,6 +16,7 @@ import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.timing.Figure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

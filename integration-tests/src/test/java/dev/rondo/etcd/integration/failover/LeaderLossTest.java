@@ -5,12 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.Connection;
-import dev.rondo.etcd.integration.Figure;
 import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.timing.Figure;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;

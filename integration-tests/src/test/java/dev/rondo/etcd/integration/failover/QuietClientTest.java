@@ -1,18 +1,18 @@
 package dev.rondo.etcd.integration.failover;
 
-import static dev.rondo.etcd.testing.Timed.timeOf;
+import static dev.rondo.etcd.testing.timing.Timed.timeOf;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.integration.AllConnected;
-import dev.rondo.etcd.integration.Figure;
 import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.timing.Figure;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

@@ -2,13 +2,13 @@ package dev.rondo.etcd.integration.jetcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.integration.Figure;
 import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.classpath.JetcdJars;
 import dev.rondo.etcd.integration.jetcd.program.LongestWaitProgram;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.timing.Figure;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;

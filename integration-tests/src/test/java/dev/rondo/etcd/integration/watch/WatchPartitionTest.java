@@ -7,12 +7,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
-import dev.rondo.etcd.integration.Figure;
 import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchState;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.timing.Figure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

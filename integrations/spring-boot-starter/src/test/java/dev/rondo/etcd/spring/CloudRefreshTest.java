@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TcpProxy;
-import dev.rondo.etcd.testing.Timed;
+import dev.rondo.etcd.testing.timing.Timed;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;

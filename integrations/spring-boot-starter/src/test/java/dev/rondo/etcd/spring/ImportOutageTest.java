@@ -9,6 +9,7 @@ import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.timing.Figure;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -153,7 +154,7 @@ class ImportOutageTest {
         proxy.blackhole();
         store.put("shop/limits.max", 5);
 
-        TimeGoal.check("change, watches silent", Duration.ofSeconds(1), () -> shop.awaitMax(5));
+        new Figure("change, watches silent", Duration.ofSeconds(1)).check(() -> shop.awaitMax(5));
       }
     }
   }
@@ -164,7 +165,7 @@ class ImportOutageTest {
     proxy.blackhole();
     var inFlight = shop.etcd().kv().async().put("orders/17", "paid");
 
-    TimeGoal.check("shutdown without etcd", Duration.ofSeconds(1), shop::close);
+    new Figure("shutdown without etcd", Duration.ofSeconds(1)).check(shop::close);
 
     await().until(inFlight::isCompletedExceptionally);
     await()

@@ -13,6 +13,7 @@ import dev.rondo.etcd.companion.CompanionMember;
 import dev.rondo.etcd.companion.Timings;
 import dev.rondo.etcd.companion.activity.CallRecording;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.timing.Figure;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -101,12 +102,11 @@ class WebApplicationTest {
     var majority = etcd.cluster().members().stream().filter(each -> each != leader).toList();
 
     majority.forEach(begin);
-    TimeGoal.check(
-        "health DOWN, majority " + fault,
-        Duration.ofSeconds(2),
-        () ->
-            assertThat(get("/actuator/health/etcd").body())
-                .contains("DOWN", "reason", leader.endpoint()));
+    new Figure("health DOWN, majority " + fault, Duration.ofSeconds(2))
+        .check(
+            () ->
+                assertThat(get("/actuator/health/etcd").body())
+                    .contains("DOWN", "reason", leader.endpoint()));
     assertThat(get("/actuator/health/liveness").statusCode()).isEqualTo(200);
     assertThat(get("/actuator/health/readiness").statusCode()).isEqualTo(200);
 
@@ -127,7 +127,7 @@ class WebApplicationTest {
 
   private static void change(String name, int max) {
     shop.etcd().kv().put("config/shop/limits.max", "" + max);
-    TimeGoal.check(name, Duration.ofSeconds(1), () -> shop.awaitMax(max));
+    new Figure(name, Duration.ofSeconds(1)).check(() -> shop.awaitMax(max));
   }
 
   @Test

@@ -1,5 +1,6 @@
-package dev.rondo.etcd.testing;
+package dev.rondo.etcd.testing.timing;
 
+import dev.rondo.etcd.testing.CiOnly;
 import java.time.Duration;
 
 /**
