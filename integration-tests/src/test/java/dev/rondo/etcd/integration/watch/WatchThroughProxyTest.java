@@ -12,16 +12,24 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.kv.cache.CacheState;
 import dev.rondo.etcd.kv.cache.KeyCache;
+import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.etcd.GrpcProxy;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.MethodDescriptor;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -148,6 +156,45 @@ class WatchThroughProxyTest {
 
       heard.awaitEnd();
       assertThat(heard.ends).containsExactly(new WatchEnd.Compacted(deleted.next()));
+    }
+  }
+
+  /** The proxy keeps a compacted watch until it is cancelled, and merges others into it. */
+  @Test
+  void aCompactedWatchDoesNotSilenceLaterOnesOfItsRange() {
+    GrpcTuning lateReads = GrpcTuning.builder().interceptor(new UnansweredReads()).build();
+    try (GrpcProxy proxy = GrpcProxy.start(shared.cluster(), List.of(shared.cluster().leader()));
+        Etcd client = Etcd.builder().endpoints(proxy.endpoint()).grpc(lateReads).build()) {
+      KeyRange key = KeyRange.key("merged");
+      Revision first = client.kv().put("merged", "old").header().revision();
+      client.kv().compact(client.kv().put("merged", "new").header().revision());
+      var unusedKeepsStreamOpen = client.kv().watch(range(0), batch -> {});
+      RecordedEvents compacted = new RecordedEvents();
+      client.kv().watch(key, options -> options.startRevision(first), compacted);
+      compacted.awaitEnd();
+
+      Watch later = client.kv().watch(key, batch -> {});
+
+      for (int i = 0; i < 3; i++) {
+        Revision put = client.kv().put("merged", "later").header().revision();
+        await().untilAsserted(() -> assertThat(later.revision()).isEqualTo(put));
+      }
+    }
+  }
+
+  /** Keeps the client's own check from finding a compaction before the server reports it. */
+  private static final class UnansweredReads implements ClientInterceptor {
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(
+        MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+      ClientCall<Q, R> call = next.newCall(method, options);
+      if (!"Range".equals(method.getBareMethodName())) {
+        return call;
+      }
+      return new SimpleForwardingClientCall<>(call) {
+        @Override
+        public void request(int messages) {}
+      };
     }
   }
 

@@ -297,7 +297,8 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
       return; // the events were invalid, or too many for its buffer
     }
     if (response.getCanceled()) {
-      created.remove(id);
+      // etcd's proxy keeps an ended watch until it is cancelled, and merges others into it.
+      cancelOnServer(id);
       ended(placement, response);
     } else if (response.getEventsCount() == 0 && !response.getFragment()) {
       staying.revisions().progress(Wire.header(response.getHeader()));
