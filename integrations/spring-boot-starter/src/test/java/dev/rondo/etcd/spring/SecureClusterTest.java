@@ -16,8 +16,10 @@ import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,7 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
@@ -41,8 +44,7 @@ class SecureClusterTest {
 
   @Test
   void aRoleNeedsOnlyItsFoldersAndMayLoseThemForAWhile(CapturedOutput log) throws IOException {
-    try (EtcdCluster real =
-            EtcdBackend.onPath().cluster().members(1).flag("--bcrypt-cost=4").start();
+    try (EtcdCluster real = startWithQuickLogins();
         Etcd root = Etcd.builder().endpoints(real.endpoints()).user("root", "root").build()) {
       enableLogins(root.auth());
       Path password = Files.writeString(folder.resolve("password"), "secret\n");
@@ -71,6 +73,40 @@ class SecureClusterTest {
           .contains("password")
           .doesNotContain("secret");
     }
+  }
+
+  @Test
+  void aDebugLogHasNoCredentialsUnlessTheirLoggerIsNamed(CapturedOutput log) {
+    String frames = "io.grpc.netty.NettyClientHandler";
+    String password = HexFormat.of().formatHex("secret".getBytes(StandardCharsets.UTF_8));
+    try (EtcdCluster real = startWithQuickLogins();
+        Etcd root = Etcd.builder().endpoints(real.endpoints()).user("root", "root").build()) {
+      enableLogins(root.auth());
+
+      logIn(real, "io.grpc");
+      assertThat(log).doesNotContain(password, "token: ");
+
+      logIn(real, frames);
+      assertThat(log).contains(password, "token: ");
+    }
+  }
+
+  private static void logIn(EtcdCluster real, String debugLogger) {
+    var application =
+        Shop.on(
+            real.endpoints(),
+            "rondo.etcd.username=shop",
+            "rondo.etcd.password=secret",
+            "logging.level." + debugLogger + "=debug");
+    try (Shop shop = Shop.start(application)) {
+      assertThat(shop.etcd().kv().get("config/shop/limits.max")).isEmpty();
+    } finally {
+      LoggingSystem.get(Shop.class.getClassLoader()).setLogLevel(debugLogger, null);
+    }
+  }
+
+  private static EtcdCluster startWithQuickLogins() {
+    return EtcdBackend.onPath().cluster().members(1).flag("--bcrypt-cost=4").start();
   }
 
   private static void enableLogins(AuthClient auth) {
@@ -140,6 +176,7 @@ class SecureClusterTest {
         "rondo.etcd.ssl.bundle=etcd",
         "spring.ssl.bundle.watch.file.quiet-period=100ms",
         BUNDLE + "reload-on-update=true",
+        BUNDLE + "keystore.verify-keys=true",
         BUNDLE + "truststore.certificate=" + ca,
         BUNDLE + "keystore.certificate=" + client.certificate(),
         BUNDLE + "keystore.private-key=" + client.key());
