@@ -14,6 +14,7 @@ import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.Blocking;
+import dev.rondo.etcd.integration.HeldResponses;
 import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;

@@ -13,6 +13,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.integration.HeldResponses;
 import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.integration.SharedCluster;
@@ -24,12 +25,6 @@ import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.etcd.GrpcProxy;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
-import io.grpc.MethodDescriptor;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -162,7 +157,14 @@ class WatchThroughProxyTest {
   /** The proxy keeps a compacted watch until it is cancelled, and merges others into it. */
   @Test
   void aCompactedWatchDoesNotSilenceLaterOnesOfItsRange() {
-    GrpcTuning lateReads = GrpcTuning.builder().interceptor(new UnansweredReads()).build();
+    // Keeps the client's own check from finding the compaction before the server reports it.
+    var held =
+        new HeldResponses(
+            method ->
+                method.equals("Range")
+                    ? new CompletableFuture<>()
+                    : CompletableFuture.completedFuture(null));
+    GrpcTuning lateReads = GrpcTuning.builder().interceptor(held).build();
     try (GrpcProxy proxy = GrpcProxy.start(shared.cluster(), List.of(shared.cluster().leader()));
         Etcd client = Etcd.builder().endpoints(proxy.endpoint()).grpc(lateReads).build()) {
       KeyRange key = KeyRange.key("merged");
@@ -179,22 +181,6 @@ class WatchThroughProxyTest {
         Revision put = client.kv().put("merged", "later").header().revision();
         await().untilAsserted(() -> assertThat(later.revision()).isEqualTo(put));
       }
-    }
-  }
-
-  /** Keeps the client's own check from finding a compaction before the server reports it. */
-  private static final class UnansweredReads implements ClientInterceptor {
-    @Override
-    public <Q, R> ClientCall<Q, R> interceptCall(
-        MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-      ClientCall<Q, R> call = next.newCall(method, options);
-      if (!"Range".equals(method.getBareMethodName())) {
-        return call;
-      }
-      return new SimpleForwardingClientCall<>(call) {
-        @Override
-        public void request(int messages) {}
-      };
     }
   }
 

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.integration.once;
+package dev.rondo.etcd.integration;
 
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -17,7 +17,8 @@ import java.util.function.Function;
  *
  * @param until gets the name of each call's method, such as {@code Put}, when the call begins
  */
-record HeldResponses(Function<String, CompletableFuture<?>> until) implements ClientInterceptor {
+public record HeldResponses(Function<String, CompletableFuture<?>> until)
+    implements ClientInterceptor {
   @Override
   public <Q, R> ClientCall<Q, R> interceptCall(
       MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
