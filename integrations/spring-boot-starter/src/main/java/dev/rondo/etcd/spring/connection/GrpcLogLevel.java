@@ -16,8 +16,8 @@ final class GrpcLogLevel implements EnvironmentPostProcessor {
   @Override
   public void postProcessEnvironment(
       ConfigurableEnvironment environment, SpringApplication application) {
-    if (!environment.containsProperty(
-        PROPERTY)) { // Spring moves its default properties behind ours
+    // Being last is not enough: Spring moves its default properties behind ours.
+    if (!environment.containsProperty(PROPERTY)) {
       environment
           .getPropertySources()
           .addLast(new MapPropertySource("rondoLogging", Map.of(PROPERTY, "info")));
