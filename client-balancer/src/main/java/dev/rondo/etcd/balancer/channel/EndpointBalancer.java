@@ -62,9 +62,10 @@ final class EndpointBalancer extends LoadBalancer {
 
   private final AtomicBoolean isPickDue = new AtomicBoolean();
   private volatile boolean isShutDown;
-  private volatile @Nullable PickTargets published;
+  private volatile @Nullable PickTargets inEffect; // those of the picker that new calls get
 
   // the following fields are only used in the synchronization context
+  private @Nullable PickTargets published;
   private Map<Endpoint, Status> publishedFailures = Map.of();
   private boolean isReplacing;
   private final Queue<EndpointConnector> toReplace = new ArrayDeque<>();
@@ -199,6 +200,7 @@ final class EndpointBalancer extends LoadBalancer {
     helper.updateBalancingState(
         connected.isEmpty() ? ConnectivityState.CONNECTING : ConnectivityState.READY,
         picker(targets, failures));
+    synchronization.execute(() -> inEffect = targets); // gRPC may swap pickers in a task of its own
   }
 
   private SubchannelPicker picker(PickTargets targets, Map<Endpoint, Status> failures) {
@@ -403,7 +405,7 @@ final class EndpointBalancer extends LoadBalancer {
 
   /** Returns the endpoint that gets all writes, although there are others. Called on any thread. */
   Optional<Endpoint> leader() {
-    PickTargets targets = published;
+    PickTargets targets = inEffect;
     return targets != null && targets.leader().size() == 1 && targets.voters().size() > 1
         ? Optional.of(targets.leader().get(0).endpoint())
         : Optional.empty();
@@ -436,6 +438,7 @@ final class EndpointBalancer extends LoadBalancer {
   public void handleNameResolutionError(Status error) {
     published = null;
     helper.updateBalancingState(ConnectivityState.TRANSIENT_FAILURE, dropping(error));
+    synchronization.execute(() -> inEffect = null);
     channel.listener().onChange();
   }
 
