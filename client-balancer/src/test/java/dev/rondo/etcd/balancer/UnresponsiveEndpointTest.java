@@ -135,6 +135,19 @@ class UnresponsiveEndpointTest {
     }
   }
 
+  /** Heals the first endpoint, and makes calls until it receives one. */
+  private void healTheFirstAndAwaitARead(Calls calls) {
+    long old = reads(first) + 1; // the read in the black hole may still arrive
+    first.proxy().heal();
+    await()
+        .atMost(Duration.ofSeconds(15))
+        .untilAsserted(
+            () -> {
+              get(calls);
+              assertThat(reads(first)).isGreaterThan(old);
+            });
+  }
+
   @Test
   void aReadLeavesABlackHole() {
     Calls calls = connect(first, second);
@@ -172,14 +185,7 @@ class UnresponsiveEndpointTest {
     get(calls);
 
     assertThat(reads(second)).isEqualTo(before + 3);
-    long waiting = reads(first);
-    first.proxy().heal();
-    await()
-        .untilAsserted(
-            () -> {
-              get(calls);
-              assertThat(reads(first)).isGreaterThan(waiting + 1);
-            });
+    healTheFirstAndAwaitARead(calls);
     assertThat(events).noneMatch(ConnectionEvent.Disconnected.class::isInstance);
   }
 
@@ -210,10 +216,11 @@ class UnresponsiveEndpointTest {
     untilTheNextGoesToTheFirst(calls);
     first.proxy().blackhole();
     get(calls);
+    await().until(() -> connected(connection) == 1); // until then it is only suspect
 
-    first.proxy().heal();
+    healTheFirstAndAwaitARead(calls);
 
-    await().atMost(Duration.ofSeconds(15)).until(() -> connected(connection) == 2);
+    assertThat(connected(connection)).isEqualTo(2);
     long before = reads(first);
     get(calls);
     get(calls);

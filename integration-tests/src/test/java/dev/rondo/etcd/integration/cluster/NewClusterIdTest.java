@@ -59,6 +59,8 @@ class NewClusterIdTest {
     await()
         .untilAsserted(
             () -> assertThat(events).filteredOn(ClusterChanged.class::isInstance).hasSize(1));
+    // an earlier put would be part of the resync instead of a change
+    await().until(() -> heard.events().stream().anyMatch(WatchEvent.Resynced.class::isInstance));
     var put = client.kv().put("later", "written");
     assertThat(cache.awaitRevision(put.header().revision()).map().values())
         .containsExactlyElementsOf(client.kv().get(KeyRange.all(), get -> {}).kvs())

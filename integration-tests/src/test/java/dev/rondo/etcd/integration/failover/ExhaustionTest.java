@@ -33,6 +33,9 @@ class ExhaustionTest {
   private static final String BEGIN = "begin";
   private static final String END = "end";
 
+  /** Long enough to connect and make a call. */
+  private static final Duration BETWEEN_CUTS = Duration.ofMillis(100);
+
   @ParameterizedTest
   @EnumSource
   void aClientWorksAgainOnceThereIsEnough(Scarcity resource) throws Exception {
@@ -50,6 +53,7 @@ class ExhaustionTest {
 
       await()
           .atMost(Duration.ofSeconds(60))
+          .pollInterval(BETWEEN_CUTS)
           .until(
               () -> {
                 bridge.cut();
