@@ -164,6 +164,11 @@ public final class EtcdMember {
     return cluster.probe().isServing(this);
   }
 
+  /** Waits up to 30 seconds until this voter has applied all that was committed before. */
+  public void awaitApplied() {
+    Polling.await("a linearizable read at " + name, DEFAULT_TIMEOUT, this::isServing);
+  }
+
   /** Returns whether the process is running or frozen. */
   public boolean isRunning() {
     return runner.isRunning();

@@ -129,6 +129,9 @@ class ClusterTest {
             member ->
                 assertThat(member.peerUrls()).containsExactly(URI.create("http://127.0.0.1:2")));
     assertThat(removed).hasSize(3).noneMatch(member -> member.id().equals(id));
+    if (!backend.version().isAtLeast(3, 5)) { // a member lists only what it has applied
+      etcd.members().forEach(EtcdMember::awaitApplied);
+    }
     assertThat(cluster.list()).containsExactlyInAnyOrderElementsOf(removed);
   }
 

@@ -90,7 +90,16 @@ class MemberReplacementTest {
   private static List<Member> voters(EtcdCluster cluster) {
     try (Etcd etcd = connect(cluster)) {
       etcd.kv().with(call -> call.idempotent(true)).put("key", "value");
-      return etcd.cluster().list().stream().filter(member -> !member.isLearner()).toList();
+    }
+    return members(cluster).stream().filter(member -> !member.isLearner()).toList();
+  }
+
+  /** Lists the members after all earlier changes, which etcd 3.4 does not wait for by itself. */
+  private static List<Member> members(EtcdCluster cluster) {
+    EtcdMember leader = cluster.awaitLeader();
+    leader.awaitApplied();
+    try (Etcd etcd = Etcd.builder().endpoints(leader.endpoint()).build()) {
+      return etcd.cluster().list();
     }
   }
 
@@ -220,7 +229,8 @@ class MemberReplacementTest {
           event -> {
             operator.accept(event);
             if (event instanceof Promoted) {
-              cluster.members().forEach(MemberReplacementTest::awaitApplied);
+              // a member counts on the old quorum until it has applied the change
+              cluster.members().forEach(EtcdMember::awaitApplied);
               staying.kill(); // two of three voters are left, and the next step takes one of them
             } else if (event instanceof Delayed delayed
                 && delayed.reason().getMessage().contains("would lose its quorum")) {
@@ -237,13 +247,6 @@ class MemberReplacementTest {
           .extracting(event -> ((Delayed) event).reason().code())
           .contains(Code.UNHEALTHY);
       assertThat(voters(cluster)).hasSize(2);
-    }
-  }
-
-  /** A member counts on the old quorum until it has applied a change, which a read waits for. */
-  private static void awaitApplied(EtcdMember member) {
-    try (Etcd etcd = Etcd.builder().endpoints(member.endpoint()).build()) {
-      assertThat(etcd.kv().get("missing")).isEmpty();
     }
   }
 
@@ -285,14 +288,10 @@ class MemberReplacementTest {
     try (Etcd next = connect(cluster)) {
       Member joined = next.cluster().replace(old, peerUrl, LONG_WAIT, operator(cluster));
 
-      // a member of etcd 3.4 may list the old one for a moment
-      await()
-          .untilAsserted(
-              () ->
-                  assertThat(voters(cluster))
-                      .hasSize(3)
-                      .contains(joined)
-                      .noneMatch(listed -> listed.id().equals(old)));
+      assertThat(voters(cluster))
+          .hasSize(3)
+          .contains(joined)
+          .noneMatch(listed -> listed.id().equals(old));
     }
   }
 
@@ -320,15 +319,13 @@ class MemberReplacementTest {
 
   /** Starts the new member if the first operator died before that. */
   private static void startIfAdded(EtcdCluster cluster, URI peerUrl) {
-    try (Etcd etcd = connect(cluster)) {
-      List<Member> members = etcd.cluster().list();
-      members.stream()
-          .filter(member -> member.peerUrls().contains(peerUrl))
-          .filter(
-              member ->
-                  cluster.members().stream()
-                      .noneMatch(running -> running.peerUrl().equals(peerUrl.toString())))
-          .forEach(member -> startServer(cluster, member, members));
-    }
+    List<Member> members = members(cluster);
+    members.stream()
+        .filter(member -> member.peerUrls().contains(peerUrl))
+        .filter(
+            member ->
+                cluster.members().stream()
+                    .noneMatch(running -> running.peerUrl().equals(peerUrl.toString())))
+        .forEach(member -> startServer(cluster, member, members));
   }
 }
