@@ -33,13 +33,14 @@ final class BindingRpcs {
    *
    * @param state {@code PENDING} if the key does not exist, or has an outdated value
    * @param revision the mod revision of a key that is {@code BOUND}
+   * @param value the value of a key that is {@code BOUND}, if it was read
    */
-  record StoredKey(BoundKey.State state, long revision) {
-    static final StoredKey MISSING = new StoredKey(BoundKey.State.PENDING, 0);
-    static final StoredKey TAKEN = new StoredKey(BoundKey.State.TAKEN, 0);
+  record StoredKey(BoundKey.State state, long revision, @Nullable Bytes value) {
+    static final StoredKey MISSING = new StoredKey(BoundKey.State.PENDING, 0, null);
+    static final StoredKey TAKEN = new StoredKey(BoundKey.State.TAKEN, 0, null);
 
     static StoredKey bound(long revision) {
-      return new StoredKey(BoundKey.State.BOUND, revision);
+      return new StoredKey(BoundKey.State.BOUND, revision, null);
     }
   }
 
@@ -112,7 +113,8 @@ final class BindingRpcs {
     }
     return stored.getModRevision() < known
         ? StoredKey.MISSING
-        : StoredKey.bound(stored.getModRevision());
+        : new StoredKey(
+            BoundKey.State.BOUND, stored.getModRevision(), Wire.bytes(stored.getValue()));
   }
 
   /** Deletes the key if it belongs to this lease. */

@@ -19,6 +19,7 @@ import dev.rondo.etcd.lease.BindingPhase.Unbound;
 import dev.rondo.etcd.lease.BindingPhase.Wanted;
 import dev.rondo.etcd.lease.BindingRpcs.StoredKey;
 import dev.rondo.etcd.lease.watch.BoundKeyWatcher;
+import dev.rondo.etcd.lease.watch.ReplacedValues;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   private final BoundKeyWatcher watcher;
   private final Bytes fullKey; // with the prefix of the namespace
   private final Backoff backoff;
+  private final ReplacedValues replaced = new ReplacedValues();
 
   private BindingPhase phase = new Unbound();
 
@@ -98,6 +100,10 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   private BindingPhase moveTo(BindingPhase other) {
     BindingPhase left = phase;
     phase = other;
+    if (left instanceof Wanted before
+        && !(other instanceof Wanted now && now.value().equals(before.value()))) {
+      replaced.add(before.value());
+    }
     if (other.isWatched() && !left.isWatched()) {
       watcher.add(fullKey, this);
     } else if (left.isWatched() && !other.isWatched()) {
@@ -210,16 +216,23 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   }
 
   @Override
-  public void onPut(LeaseId lease) {
-    tasks.execute(() -> putWith(lease));
+  public void onPut(LeaseId lease, Bytes value) {
+    tasks.execute(() -> putWith(lease, value));
   }
 
-  private void putWith(LeaseId lease) {
+  private void putWith(LeaseId lease, Bytes value) {
     boolean isOwnExpected =
         inFlight == null ? status.state() == BoundKey.State.BOUND : inFlight != Request.CHECK;
-    if (!isOwnExpected || !lease.equals(owner.leasePhase().lease().id())) {
+    if (!isOwnExpected || !lease.equals(owner.leasePhase().lease().id()) || isOutdated(value)) {
       doubt();
     }
+  }
+
+  private boolean isOutdated(@Nullable Bytes stored) {
+    return stored != null
+        && phase instanceof Wanted wanted
+        && !wanted.value().equals(stored)
+        && replaced.contains(stored);
   }
 
   @Override
@@ -287,7 +300,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
       owner.forget(this);
     } else if (sentIn.equals(owner.leasePhase())) { // else restore() follows
       if (stored != null) {
-        succeeded(wanted, stored);
+        succeeded(wanted, isOutdated(stored.value()) ? StoredKey.MISSING : stored);
       } else if (request == Request.CHECK) {
         retry = tasks.after(backoff.next(), this::doubt);
       } else if (failure instanceof EtcdException known) {

@@ -48,7 +48,7 @@ public interface SelfHealingLease extends LeaseHandle {
   /**
    * Puts {@code key} with this lease, and again whenever it is missing: after the lease was lost,
    * somebody deleted the key, or etcd was restored from a backup. That needs the permission to read
-   * the key. Replaces the value that was bound before.
+   * the key. Replaces the value that was bound before, also if a late put brings that back.
    *
    * <p>The first put overwrites an existing key. Later ones do not overwrite what others have
    * written meanwhile; see {@link BoundKey.State#TAKEN}.

@@ -123,7 +123,7 @@ final class BoundKeyStream implements StreamListener<WatchResponse> {
   private void changed(Event event) {
     for (KeyListener listener : watcher.listeners(Wire.bytes(event.getKv().getKey()))) {
       if (event.getType() == Event.EventType.PUT) {
-        listener.onPut(LeaseId.of(event.getKv().getLease()));
+        listener.onPut(LeaseId.of(event.getKv().getLease()), Wire.bytes(event.getKv().getValue()));
       } else {
         listener.onDoubt();
       }

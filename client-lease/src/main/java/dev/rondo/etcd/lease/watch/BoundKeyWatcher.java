@@ -37,7 +37,7 @@ public final class BoundKeyWatcher implements AutoCloseable {
   /** Is notified about one key, on the connection's scheduler. Must not block. */
   public interface KeyListener {
     /** Called when the key was put, with this lease or with {@link LeaseId#NONE}. */
-    void onPut(LeaseId lease);
+    void onPut(LeaseId lease, Bytes value);
 
     /** Called when the key was deleted, and when it is watched after a time in which it was not. */
     void onDoubt();
