@@ -6,4 +6,5 @@ module dev.rondo.etcd.coordination {
   requires org.slf4j;
 
   exports dev.rondo.etcd.coordination;
+  exports dev.rondo.etcd.coordination.registry;
 }

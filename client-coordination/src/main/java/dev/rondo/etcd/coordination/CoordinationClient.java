@@ -2,17 +2,20 @@ package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.CallSettings;
+import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.coordination.registry.sync.RegistryContext;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Locks, elections, groups and counters. Safe for use by many threads.
+ * Locks, elections, groups, service registries and counters. Safe for use by many threads.
  *
  * <pre>{@code
  * CoordinationClient coordination = CoordinationClient.over(connection);
@@ -184,6 +187,20 @@ public final class CoordinationClient {
    */
   public Group group(String name, Duration ttl) {
     return new Group(recipes.kv().cache(Group.keys(name)), leases, ttl);
+  }
+
+  /**
+   * Returns a registry of services.
+   *
+   * @param root the prefix of its keys, such as {@code services/}; a missing slash is added, unless
+   *     the root is empty
+   * @param codec converts the values of the instances
+   */
+  public <T> ServiceRegistry<T> registry(String root, Codec<T> codec) {
+    Objects.requireNonNull(codec, "codec");
+    String prefix = root.isEmpty() || root.endsWith("/") ? root : root + "/";
+    return new ServiceRegistry<>(
+        new RegistryContext<>(recipes.connection(), recipes.kv(), leases, prefix, codec));
   }
 
   /** Returns a counter. Keep it: it remembers the ids that it has reserved. */

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A group of processes that see each other: a registry of services, for example. Safe for use by
- * many threads.
+ * A group of processes that see each other. For services and their callers, use a {@link
+ * ServiceRegistry}. Safe for use by many threads.
  *
  * <pre>{@code
  * try (Group workers = coordination.group("workers");

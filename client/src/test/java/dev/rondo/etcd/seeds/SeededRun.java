@@ -33,7 +33,8 @@ final class SeededRun {
           LockHolders::new,
           LeaseHolders::new,
           WatchFollowers::new,
-          CacheFollowers::new);
+          CacheFollowers::new,
+          RegisteredServices::new);
 
   final EventLoop loop;
   final SimulatedCluster cluster;

@@ -335,7 +335,8 @@ class ArchitectureTest {
             ROOT + ".cluster",
             ROOT + ".cluster.auth",
             ROOT + ".cluster.maintenance",
-            ROOT + ".coordination");
+            ROOT + ".coordination",
+            ROOT + ".coordination.registry");
 
     classes()
         .that()

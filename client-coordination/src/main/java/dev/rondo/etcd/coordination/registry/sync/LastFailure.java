@@ -1,0 +1,50 @@
+package dev.rondo.etcd.coordination.registry.sync;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.WriteOutcome;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Why the last attempt of something that is retried has failed. Logs a refusal once, however often
+ * it is repeated.
+ */
+final class LastFailure {
+  private static final Logger log = LoggerFactory.getLogger(LastFailure.class);
+
+  private final String operation;
+  private volatile @Nullable EtcdException failure; // written by one thread at a time
+
+  LastFailure(String operation) {
+    this.operation = operation;
+  }
+
+  Optional<EtcdException> get() {
+    return Optional.ofNullable(failure);
+  }
+
+  void set(Throwable thrown) {
+    Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+    EtcdException next =
+        cause instanceof EtcdException known
+            ? known
+            : EtcdException.of(
+                Code.UNKNOWN, WriteOutcome.UNKNOWN, operation, "unexpected failure", thrown);
+    boolean isRepeated = get().filter(last -> last.code() == next.code()).isPresent();
+    // The connection logs outages itself.
+    if (isRepeated || next.code().isTransient() || next.code() == Code.CLOSED) {
+      log.debug("an attempt of a {} failed", operation, next);
+    } else {
+      log.warn("a {} was refused, and keeps trying: {}", operation, next.getMessage());
+    }
+    failure = next;
+  }
+
+  void clear() {
+    failure = null;
+  }
+}

@@ -1,0 +1,70 @@
+package dev.rondo.etcd.coordination.registry.sync;
+
+import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A value that changes, with its listeners. A slow listener skips values, and delays no other. Safe
+ * for use by many threads.
+ */
+final class LatestValue<V> {
+  private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
+  private volatile @Nullable V value; // written by one thread at a time
+
+  /** Notifies the listeners, unless the value equals the previous one. */
+  void set(V next) {
+    if (!next.equals(value)) {
+      value = next;
+      subscribers.forEach(Subscriber::wake);
+    }
+  }
+
+  /** Adds a listener, which first receives the current value if there is one. */
+  Subscription subscribe(Consumer<V> listener, Executor executor) {
+    Subscriber subscriber = new Subscriber(listener, executor);
+    subscribers.add(subscriber);
+    subscriber.wake();
+    return subscriber;
+  }
+
+  private final class Subscriber implements Subscription {
+    private final Consumer<V> listener;
+    private final Executor calls;
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+    private volatile boolean isClosed;
+    private @Nullable V delivered; // used by calls only
+
+    Subscriber(Consumer<V> listener, Executor executor) {
+      this.listener = Objects.requireNonNull(listener, "listener");
+      this.calls = new SerialExecutor(executor, "a listener of a service registry");
+    }
+
+    void wake() {
+      if (isScheduled.compareAndSet(false, true)) {
+        calls.execute(this::deliver);
+      }
+    }
+
+    private void deliver() {
+      isScheduled.set(false); // first, so that a later value schedules another delivery
+      V latest = value;
+      if (!isClosed && latest != null && latest != delivered) {
+        delivered = latest;
+        listener.accept(latest);
+      }
+    }
+
+    @Override
+    public void close() {
+      isClosed = true;
+      subscribers.remove(this);
+    }
+  }
+}

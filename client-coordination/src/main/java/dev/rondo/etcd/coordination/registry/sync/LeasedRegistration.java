@@ -1,0 +1,277 @@
+package dev.rondo.etcd.coordination.registry.sync;
+
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.coordination.registry.RegistrationStatus;
+import dev.rondo.etcd.coordination.registry.RegistrationStatus.State;
+import dev.rondo.etcd.coordination.registry.ServiceRegistration;
+import dev.rondo.etcd.lease.AsyncLeaseClient;
+import dev.rondo.etcd.lease.BoundKey;
+import dev.rondo.etcd.lease.LeaseState;
+import dev.rondo.etcd.lease.LeaseStatus;
+import dev.rondo.etcd.lease.SelfHealingLease;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A registration on a self-healing lease of its own. The lease restores a key that was once put.
+ * This class retries what the lease gives up on: the first grant, the put of a new value, and the
+ * revocation.
+ */
+public final class LeasedRegistration<T> implements ServiceRegistration<T> {
+  private static final Logger log = LoggerFactory.getLogger(LeasedRegistration.class);
+  private static final String OPERATION = "service registration";
+
+  /**
+   * What the application wants.
+   *
+   * @param number tells a value that is wanted again from its first time
+   * @param value null to leave
+   */
+  private record Goal(long number, @Nullable Bytes value) {
+    static final Goal LEAVE = new Goal(-1, null);
+
+    Goal next(Bytes other) {
+      if (value == null) {
+        throw new IllegalStateException("the instance is leaving or has left; register it again");
+      }
+      return other.equals(value) ? this : new Goal(number + 1, other);
+    }
+  }
+
+  private final RegistryContext<T> context;
+  private final Bytes key;
+  private final Duration ttl;
+  private final TaskLoop tasks;
+  private final AsyncLeaseClient leases;
+  private final AtomicReference<Goal> goal;
+  private final LatestValue<RegistrationStatus> statuses = new LatestValue<>();
+
+  // Written by tasks, read by all.
+  private final LastFailure failure = new LastFailure(OPERATION);
+  private volatile @Nullable SelfHealingLease lease;
+  private volatile @Nullable Goal reached;
+
+  // Used by tasks only.
+  private final Backoff backoff;
+  private @Nullable CompletableFuture<?> attempt; // in flight, or failed and waiting for its retry
+
+  /** Creates a registration that does nothing until {@link #start}. */
+  public LeasedRegistration(
+      RegistryContext<T> context, InstanceKey instance, T value, Duration ttl) {
+    this.context = context;
+    this.key = instance.below(context.root());
+    this.ttl = ttl;
+    this.tasks = TaskLoop.onPool(context.scheduler());
+    this.leases = context.leases().async().with(context.settingsFor(tasks));
+    this.backoff = context.newBackoff();
+    this.goal = new AtomicReference<>(new Goal(0, encode(value)));
+  }
+
+  private Bytes encode(T value) {
+    return Objects.requireNonNull(context.codec().encode(value), "the codec returned null");
+  }
+
+  /** Starts to register the instance. */
+  public void start() {
+    tasks.execute(this::converge);
+  }
+
+  @Override
+  public void update(T value) {
+    Bytes encoded = encode(value);
+    goal.updateAndGet(last -> last.next(encoded));
+    tasks.execute(this::converge);
+  }
+
+  @Override
+  public void leave() {
+    if (!goal.getAndSet(Goal.LEAVE).equals(Goal.LEAVE)) {
+      tasks.execute(this::startLeaving);
+    }
+  }
+
+  /** Does not wait for an attempt in flight: a put that arrives after the revocation fails. */
+  private void startLeaving() {
+    attempt = null;
+    failure.clear();
+    backoff.reset();
+    converge();
+  }
+
+  /** Takes the next step towards the goal. */
+  private void converge() {
+    Goal wanted = goal.get();
+    if (attempt == null && !wanted.equals(reached) && !context.scheduler().isClosed()) {
+      Bytes value = wanted.value();
+      SelfHealingLease held = lease;
+      if (value == null) {
+        follow(
+            held == null ? CompletableFuture.completedFuture(null) : revoke(held),
+            () -> reached = wanted);
+      } else if (held == null) {
+        grant();
+      } else {
+        follow(held.bindAsync(key, value), () -> reached = wanted);
+      }
+    }
+    publish();
+  }
+
+  private void grant() {
+    CompletableFuture<SelfHealingLease> granted = leases.selfHealing(ttl);
+    follow(granted.thenAcceptAsync(this::adopt, tasks), () -> {});
+  }
+
+  private void adopt(SelfHealingLease granted) {
+    if (goal.get().equals(Goal.LEAVE)) {
+      var unused = granted.closeAsync(); // it has no key, so it may as well expire
+      return;
+    }
+    lease = granted;
+    granted.onStateChange(changed -> tasks.execute(this::publish));
+    granted.onKeyStateChange(changed -> tasks.execute(() -> keyChanged(changed)));
+  }
+
+  private void keyChanged(BoundKey changed) {
+    if (changed.state() == BoundKey.State.TAKEN) {
+      log.warn(
+          "another instance has registered with the same id, and replaces this one until it leaves: {}",
+          KeyRange.key(key));
+    }
+    publish();
+  }
+
+  private CompletableFuture<Void> revoke(SelfHealingLease held) {
+    held.release();
+    return leases
+        .revoke(held.id())
+        .exceptionallyCompose(
+            thrown ->
+                thrown instanceof EtcdException known && known.code() == Code.LEASE_NOT_FOUND
+                    ? CompletableFuture.completedFuture(null)
+                    : CompletableFuture.failedFuture(thrown));
+  }
+
+  private void follow(CompletableFuture<?> call, Runnable onSuccess) {
+    attempt = call;
+    var unused =
+        call.whenComplete((result, thrown) -> tasks.execute(() -> ended(call, thrown, onSuccess)));
+  }
+
+  private void ended(CompletableFuture<?> call, @Nullable Throwable thrown, Runnable onSuccess) {
+    if (attempt != call) {
+      return;
+    }
+    if (thrown == null) {
+      failure.clear();
+      backoff.reset();
+      onSuccess.run();
+      continueAfter(call);
+    } else {
+      failure.set(thrown);
+      publish();
+      context
+          .scheduler()
+          .afterOrAtClose(backoff.next(), () -> tasks.execute(() -> continueAfter(call)));
+    }
+  }
+
+  private void continueAfter(CompletableFuture<?> call) {
+    if (attempt == call) {
+      attempt = null;
+      converge();
+    }
+  }
+
+  private void publish() {
+    statuses.set(status());
+  }
+
+  @Override
+  public RegistrationStatus status() {
+    Goal wanted = goal.get();
+    SelfHealingLease held = lease;
+    if (Goal.LEAVE.equals(reached)) {
+      return new RegistrationStatus(State.LEFT, Optional.empty());
+    }
+    if (context.scheduler().isClosed()) {
+      return new RegistrationStatus(State.CLOSED, Optional.empty());
+    }
+    if (held == null || !wanted.equals(reached)) {
+      return new RegistrationStatus(
+          wanted.equals(Goal.LEAVE) ? State.LEAVING : State.PENDING, failure.get());
+    }
+    return statusOf(held);
+  }
+
+  private RegistrationStatus statusOf(SelfHealingLease held) {
+    LeaseStatus now = held.status();
+    if (now.state()
+        == LeaseState.CLOSED) { // by a leave that has just begun, or with the connection
+      return new RegistrationStatus(
+          goal.get().equals(Goal.LEAVE) ? State.LEAVING : State.CLOSED, Optional.empty());
+    }
+    if (now.remaining().isZero()) {
+      return new RegistrationStatus(State.PENDING, now.reason());
+    }
+    BoundKey bound = held.keys().get(0);
+    State state =
+        switch (bound.state()) {
+          case PENDING -> State.PENDING;
+          case BOUND -> State.REGISTERED;
+          case TAKEN -> State.TAKEN;
+        };
+    return new RegistrationStatus(state, bound.failure());
+  }
+
+  @Override
+  public Subscription onStatusChange(Consumer<RegistrationStatus> listener) {
+    return statuses.subscribe(listener, context.kv().executor());
+  }
+
+  @Override
+  public void awaitRegistered(Duration timeout) {
+    if (!context.await(statuses, () -> !isIn(State.PENDING, State.TAKEN), timeout)) {
+      String reason = isIn(State.TAKEN) ? ": another instance has the same id" : "";
+      throw context.waitFailed(
+          OPERATION,
+          WriteOutcome.UNKNOWN,
+          "not registered within " + timeout + reason,
+          status().failure());
+    }
+    if (isIn(State.LEAVING, State.LEFT, State.CLOSED)) {
+      throw EtcdException.of(
+          Code.CLOSED, WriteOutcome.UNKNOWN, OPERATION, "it or its connection was closed", null);
+    }
+  }
+
+  @Override
+  public void close() {
+    leave();
+    context.await(statuses, () -> !isIn(State.LEAVING), context.kv().settings().timeout());
+  }
+
+  private boolean isIn(State... states) {
+    return List.of(states).contains(status().state());
+  }
+
+  @Override
+  public String toString() {
+    return "ServiceRegistration[" + status().state() + "]";
+  }
+}

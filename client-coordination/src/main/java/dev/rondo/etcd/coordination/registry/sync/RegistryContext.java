@@ -1,0 +1,82 @@
+package dev.rondo.etcd.coordination.registry.sync;
+
+import dev.rondo.etcd.api.CallSettings;
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.Codec;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.lease.LeaseClient;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/**
+ * What the registrations and directories of one registry share.
+ *
+ * @param root the prefix of all keys; empty, or ends with a slash
+ */
+public record RegistryContext<T>(
+    Connection connection, KvClient kv, LeaseClient leases, String root, Codec<T> codec) {
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
+
+  Scheduler scheduler() {
+    return Scheduler.of(connection);
+  }
+
+  Backoff newBackoff() {
+    return new Backoff(scheduler(), MAX_BACKOFF);
+  }
+
+  /**
+   * Returns settings for calls that complete in {@code tasks}, so that a busy executor of the
+   * application does not delay them.
+   */
+  CallSettings settingsFor(TaskLoop tasks) {
+    return kv.settings().with(settings -> settings.executor(tasks).background(true));
+  }
+
+  /**
+   * Blocks until {@code isDone}, which is tested whenever {@code signal} changes. Returns false
+   * after a timeout or an interrupt, and preserves the interrupt.
+   */
+  boolean await(LatestValue<?> signal, BooleanSupplier isDone, Duration timeout) {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    Runnable test =
+        () -> {
+          if (isDone.getAsBoolean()) {
+            done.complete(true);
+          }
+        };
+    Subscription subscription = signal.subscribe(changed -> test.run(), scheduler().callbacks());
+    try (subscription) {
+      test.run();
+      scheduler().await(done, timeout);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return done.isDone();
+  }
+
+  /** Returns the exception for an {@link #await} that has returned false. */
+  EtcdException waitFailed(
+      String operation, WriteOutcome outcome, String detail, Optional<EtcdException> lastFailure) {
+    if (Thread.currentThread().isInterrupted()) {
+      return EtcdException.of(Code.CANCELLED, outcome, operation, "interrupted", null);
+    }
+    Optional<String> reason =
+        connection.outageReason().or(() -> lastFailure.map(EtcdException::reason));
+    return EtcdException.of(
+        Code.DEADLINE_EXCEEDED,
+        outcome,
+        operation,
+        detail + reason.map(": "::concat).orElse(""),
+        lastFailure.orElse(null));
+  }
+}

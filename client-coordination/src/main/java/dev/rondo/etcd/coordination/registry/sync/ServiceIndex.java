@@ -1,0 +1,121 @@
+package dev.rondo.etcd.coordination.registry.sync;
+
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.DecodingException;
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.kv.cache.CacheBatch;
+import dev.rondo.etcd.kv.cache.CacheChange;
+import dev.rondo.etcd.kv.cache.CacheSnapshot;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Splits the keys of a cache by service. Each value is decoded once, and a change touches only its
+ * own service. Used by the tasks of a directory only.
+ */
+final class ServiceIndex<T> {
+  private static final Logger log = LoggerFactory.getLogger(ServiceIndex.class);
+
+  private final RegistryContext<T> context;
+  private final TaskLoop tasks;
+  private final Duration grace;
+  private final ServiceLists<T> lists;
+  private final Map<Bytes, KeyValue> known = new HashMap<>(); // outlives a cache that is replaced
+  private final Map<String, ServiceInstances<T>> services = new HashMap<>();
+  private final Map<String, ServiceInstances<T>> changed = new TreeMap<>(); // by the current batch
+
+  ServiceIndex(RegistryContext<T> context, TaskLoop tasks, Duration grace, ServiceLists<T> lists) {
+    this.context = context;
+    this.tasks = tasks;
+    this.grace = grace;
+    this.lists = lists;
+  }
+
+  /** Takes over the contents of a new cache. */
+  void load(CacheSnapshot contents) {
+    known.keySet().stream()
+        .filter(key -> contents.get(key).isEmpty())
+        .toList()
+        .forEach(this::delete);
+    contents.map().values().forEach(this::put);
+    endBatch(true);
+  }
+
+  void apply(CacheBatch batch) {
+    for (CacheChange change : batch.changes()) {
+      if (change instanceof CacheChange.Put put) {
+        put(put.kv());
+      } else {
+        delete(change.key());
+      }
+    }
+    endBatch(batch.isDifference());
+  }
+
+  private void put(KeyValue kv) {
+    KeyValue before = known.put(kv.key(), kv);
+    if (before != null && before.value().equals(kv.value()) && before.lease().equals(kv.lease())) {
+      return;
+    }
+    Optional<InstanceKey> key = InstanceKey.parse(context.root(), kv.key());
+    if (key.isPresent()) {
+      decode(key.get(), kv);
+    } else if (before == null) {
+      log.warn(
+          "skipping an entry of the registry whose key is not service/id: {}",
+          KeyRange.key(kv.key()));
+    }
+  }
+
+  private void decode(InstanceKey key, KeyValue kv) {
+    ServiceInstances<T> instances = change(key.service());
+    try {
+      instances.put(key.id(), kv.value(context.codec()), kv.lease());
+    } catch (DecodingException e) {
+      instances.skip(key.id());
+      log.warn("skipping an entry of the registry: {}", e.reason());
+    } catch (Error e) { // such as a parser whose stack overflows; the other entries must go on
+      instances.skip(key.id());
+      log.warn(
+          "skipping an entry of the registry: the codec threw {} for {}",
+          e.getClass().getName(),
+          KeyRange.key(kv.key()));
+    }
+  }
+
+  private void delete(Bytes key) {
+    known.remove(key);
+    InstanceKey.parse(context.root(), key)
+        .ifPresent(parts -> change(parts.service()).delete(parts.id()));
+  }
+
+  private ServiceInstances<T> change(String service) {
+    ServiceInstances<T> instances =
+        services.computeIfAbsent(
+            service, name -> new ServiceInstances<>(tasks, grace, () -> publish(name)));
+    changed.put(service, instances);
+    return instances;
+  }
+
+  private void endBatch(boolean isAfterGap) {
+    changed.values().forEach(instances -> instances.endBatch(isAfterGap));
+    changed.keySet().forEach(this::publish);
+    changed.clear();
+  }
+
+  private void publish(String service) {
+    ServiceInstances<T> instances = services.get(service);
+    Map<String, T> listed = instances == null ? Map.of() : instances.listed();
+    if (listed.isEmpty()) {
+      services.remove(service);
+    }
+    lists.set(service, listed);
+  }
+}

@@ -1,0 +1,79 @@
+package dev.rondo.etcd.coordination.registry.sync;
+
+import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/**
+ * The lists that the users of a directory see, and their listeners. The directory's tasks write,
+ * and any thread may read and subscribe.
+ */
+final class ServiceLists<T> {
+  private final TaskLoop tasks;
+  private final Map<String, Map<String, T>> lists = new ConcurrentHashMap<>(); // none is empty
+  private final Map<String, Set<LatestValue<Map<String, T>>>> listeners =
+      new HashMap<>(); // used by tasks only
+  private volatile boolean isLoaded;
+
+  ServiceLists(TaskLoop tasks) {
+    this.tasks = tasks;
+  }
+
+  boolean isLoaded() {
+    return isLoaded;
+  }
+
+  List<String> services() {
+    return lists.keySet().stream().sorted().toList();
+  }
+
+  Map<String, T> instances(String service) {
+    return lists.getOrDefault(service, Map.of());
+  }
+
+  void set(String service, Map<String, T> instances) {
+    lists.compute(service, (name, before) -> instances.isEmpty() ? null : instances);
+    notifyListeners(service);
+  }
+
+  /** All services were set. From now on, one without a list has no instances. */
+  void loaded() {
+    isLoaded = true;
+    listeners.keySet().forEach(this::notifyListeners);
+  }
+
+  /** Keeps the end of a grace from reaching the listeners of a directory that has ended. */
+  void close() {
+    listeners.clear();
+  }
+
+  private void notifyListeners(String service) {
+    if (isLoaded) {
+      listeners.getOrDefault(service, Set.of()).forEach(latest -> latest.set(instances(service)));
+    }
+  }
+
+  Subscription subscribe(String service, Consumer<Map<String, T>> listener, Executor executor) {
+    LatestValue<Map<String, T>> latest = new LatestValue<>();
+    Subscription subscription = latest.subscribe(listener, executor);
+    tasks.execute(
+        () -> {
+          listeners.computeIfAbsent(service, name -> new LinkedHashSet<>()).add(latest);
+          notifyListeners(service);
+        });
+    return () -> {
+      subscription.close();
+      tasks.execute(
+          () ->
+              listeners.computeIfPresent(
+                  service, (name, all) -> all.remove(latest) && all.isEmpty() ? null : all));
+    };
+  }
+}
