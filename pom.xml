@@ -24,6 +24,7 @@
 
     <!-- What fits the client to something else. -->
     <module>jetcd-over-rondo</module>
+    <module>integrations/grpc-naming</module>
     <module>integrations/micrometer</module>
     <module>integrations/testcontainers</module>
     <module>integrations/spring-boot-starter</module>
@@ -143,7 +144,7 @@
               <legacyMode>true</legacyMode>
               <sourceFileIncludes>
                 <include>%regex[dev/rondo/etcd/[^/]+]</include>
-                <include>%regex[dev/rondo/etcd/(api|coordination|lease|jetcd|micrometer|testcontainers)/[^/]+]</include>
+                <include>%regex[dev/rondo/etcd/(api|coordination|coordination/registry|lease|jetcd|micrometer|naming|testcontainers)/[^/]+]</include>
                 <include>%regex[dev/rondo/etcd/balancer(/endpoint|/grpc|/observer)?/[^/]+]</include>
                 <include>%regex[dev/rondo/etcd/kv(/bulk|/cache|/transact|/watch)?/[^/]+]</include>
                 <include>%regex[dev/rondo/etcd/cluster(/auth|/maintenance)?/[^/]+]</include>

@@ -46,6 +46,11 @@
       </dependency>
       <dependency>
         <groupId>dev.rondo</groupId>
+        <artifactId>rondo-grpc-naming</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
         <artifactId>rondo-micrometer</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -28,9 +28,11 @@
     <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>
 
+    <!-- Of the companion server and rondo-grpc-naming. -->
+    <gson.version>2.14.0</gson.version>
+
     <!-- Of the companion server only. -->
     <ratis.version>3.3.0</ratis.version>
-    <gson.version>2.14.0</gson.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml.version>2.6</snakeyaml.version>
 
@@ -38,7 +40,8 @@
     <spring-boot.version>4.0.10</spring-boot.version>
     <spring-boot.slf4j.version>2.0.20</spring-boot.slf4j.version>
     <spring-boot.tcnative.version>2.0.85.Final</spring-boot.tcnative.version>
-    <spring-cloud-context.version>5.0.5</spring-cloud-context.version>
+    <spring-cloud.version>5.0.5</spring-cloud.version>
+    <spring-grpc.version>1.1.2</spring-grpc.version>
 
     <!-- Code generation: no younger than the oldest libraries that we support; see docs/decisions/library-range.md. -->
     <protoc.version>3.25.5</protoc.version>
@@ -215,9 +218,29 @@
         <version>${picocli.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.springframework.grpc</groupId>
+        <artifactId>spring-grpc-core</artifactId>
+        <version>${spring-grpc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.cloud</groupId>
+        <artifactId>spring-cloud-commons</artifactId>
+        <version>${spring-cloud.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.cloud</groupId>
+        <artifactId>spring-cloud-loadbalancer</artifactId>
+        <version>${spring-cloud.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.cloud</groupId>
+        <artifactId>spring-cloud-starter-loadbalancer</artifactId>
+        <version>${spring-cloud.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.springframework.cloud</groupId>
         <artifactId>spring-cloud-context</artifactId>
-        <version>${spring-cloud-context.version}</version>
+        <version>${spring-cloud.version}</version>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>

@@ -1,0 +1,61 @@
+package dev.rondo.etcd.naming;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonSyntaxException;
+import com.google.gson.TypeAdapter;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Codec;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Reads and writes <code>{"Op":0,"Addr":"10.0.0.7:8080","Metadata":null}</code>. */
+final class AddressCodec implements Codec<ServiceAddress> {
+  /** Unlike {@code JsonParser}, the adapter refuses what is not JSON. */
+  private static final TypeAdapter<JsonElement> JSON = new Gson().getAdapter(JsonElement.class);
+
+  @Override
+  public Bytes encode(ServiceAddress address) {
+    JsonObject metadata = new JsonObject();
+    new TreeMap<>(address.metadata()).forEach(metadata::addProperty);
+    JsonObject entry = new JsonObject();
+    entry.addProperty("Op", 0); // "add"; readers ignore it
+    entry.addProperty("Addr", address.hostAndPort());
+    entry.add("Metadata", address.metadata().isEmpty() ? JsonNull.INSTANCE : metadata);
+    return Bytes.utf8(entry.toString());
+  }
+
+  @Override
+  public ServiceAddress decode(Bytes bytes) {
+    Map<String, JsonElement> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER); // as in Go
+    parse(bytes).entrySet().forEach(field -> fields.put(field.getKey(), field.getValue()));
+    Map<String, String> metadata = new HashMap<>();
+    if (fields.get("Metadata") instanceof JsonObject object) {
+      object.entrySet().forEach(field -> metadata.put(field.getKey(), text(field.getValue())));
+    }
+    return ServiceAddress.parse(text(fields.getOrDefault("Addr", JsonNull.INSTANCE)), metadata);
+  }
+
+  private static JsonObject parse(Bytes bytes) {
+    try (JsonReader reader = new JsonReader(new StringReader(bytes.utf8()))) {
+      if (JSON.read(reader) instanceof JsonObject entry
+          && reader.peek() == JsonToken.END_DOCUMENT) {
+        return entry;
+      }
+      throw new JsonSyntaxException("an entry must be a JSON object");
+    } catch (IOException e) {
+      throw new JsonSyntaxException(e);
+    }
+  }
+
+  private static String text(JsonElement value) {
+    return value.isJsonPrimitive() ? value.getAsString() : value.toString();
+  }
+}

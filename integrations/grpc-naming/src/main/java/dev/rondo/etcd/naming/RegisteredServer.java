@@ -1,0 +1,70 @@
+package dev.rondo.etcd.naming;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import dev.rondo.etcd.coordination.registry.RegistrationStatus;
+import dev.rondo.etcd.coordination.registry.ServiceRegistration;
+import io.grpc.Server;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A gRPC server that callers find in etcd. Close it to stop the server without a failed request.
+ * Safe for use by many threads.
+ */
+public final class RegisteredServer implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(RegisteredServer.class);
+  private static final Duration CALLS_TIMEOUT = Duration.ofSeconds(10);
+
+  private final Server server;
+  private final ServiceRegistration<ServiceAddress> registration;
+  private final Duration drainTime;
+
+  RegisteredServer(
+      Server server, ServiceRegistration<ServiceAddress> registration, Duration drainTime) {
+    this.server = server;
+    this.registration = registration;
+    this.drainTime = drainTime;
+  }
+
+  /** Returns the registration, to see where it stands or to change its metadata. */
+  public ServiceRegistration<ServiceAddress> registration() {
+    return registration;
+  }
+
+  /** Does the same as {@link #close(Duration)}, with 10 seconds for calls in flight. */
+  @Override
+  public void close() {
+    close(CALLS_TIMEOUT);
+  }
+
+  /**
+   * Leaves the registry, goes on serving for the drain time, and then shuts the server down. If
+   * etcd does not confirm the leave within the timeout of a call, the server stops all the same. An
+   * interrupt stops it at once.
+   *
+   * @param timeout how long calls may take that are still in flight after the drain time; then they
+   *     are cancelled
+   */
+  public void close(Duration timeout) {
+    try {
+      leave();
+      server.awaitTermination(
+          NANOSECONDS.convert(drainTime), NANOSECONDS); // ends early if the server is gone
+      server.shutdown().awaitTermination(NANOSECONDS.convert(timeout), NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      server.shutdownNow();
+    }
+  }
+
+  private void leave() {
+    registration.close();
+    RegistrationStatus status = registration.status();
+    if (status.state() != RegistrationStatus.State.LEFT) {
+      log.warn("a server stops although it may still be listed in etcd: {}", status);
+    }
+  }
+}

@@ -1,0 +1,113 @@
+package dev.rondo.etcd.naming;
+
+import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.coordination.ServiceRegistry;
+import dev.rondo.etcd.coordination.registry.ServiceDirectory;
+import io.grpc.NameResolver;
+import io.grpc.NameResolverProvider;
+import io.grpc.NameResolverRegistry;
+import java.net.URI;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the resolvers for one scheme. It keeps the directory of each target open, because an idle
+ * channel drops its resolver, and etcd may be down when the channel needs the next one.
+ */
+final class ServiceResolverProvider extends NameResolverProvider {
+  /** Below that of {@code dns}, which stays the scheme of targets that name none. */
+  private static final int PRIORITY = 4;
+
+  private static final NameResolverRegistry GRPC = NameResolverRegistry.getDefaultRegistry();
+
+  /** The newest first, and guarded by itself. gRPC knows only the newest of each scheme. */
+  private static final Deque<ServiceResolverProvider> INSTALLED = new ArrayDeque<>();
+
+  private final String scheme;
+  private final ServiceRegistry<ServiceAddress> registry;
+  private final Map<String, ServiceDirectory<ServiceAddress>> directories =
+      new ConcurrentHashMap<>();
+  private volatile boolean isRemoved;
+
+  ServiceResolverProvider(String scheme, ServiceRegistry<ServiceAddress> registry) {
+    if (!scheme.matches("[a-z][a-z0-9+.-]*")) {
+      throw new IllegalArgumentException(
+          "scheme must be that of a URI, in lower case, was \"" + scheme + '"');
+    }
+    this.scheme = scheme;
+    this.registry = registry;
+  }
+
+  Subscription install() {
+    synchronized (INSTALLED) {
+      NameResolverProvider other = GRPC.getProviderForScheme(scheme);
+      if (other != null && !INSTALLED.contains(other)) {
+        throw new IllegalStateException(
+            "the scheme " + scheme + " belongs to " + other.getClass().getName() + "; use another");
+      }
+      INSTALLED.addFirst(this);
+      GRPC.register(this);
+      if (other != null) {
+        GRPC.deregister(other);
+      }
+    }
+    return this::remove;
+  }
+
+  private void remove() {
+    synchronized (INSTALLED) {
+      INSTALLED.remove(this);
+      INSTALLED.stream()
+          .filter(other -> other.scheme.equals(scheme))
+          .findFirst()
+          .ifPresent(GRPC::register);
+      GRPC.deregister(this);
+    }
+    isRemoved = true;
+    directories.values().forEach(ServiceDirectory::close);
+  }
+
+  @Override
+  public @Nullable NameResolver newNameResolver(URI target, NameResolver.Args args) {
+    if (!scheme.equalsIgnoreCase(target.getScheme())) {
+      return null;
+    }
+    String service = serviceOf(target);
+    ServiceDirectory<ServiceAddress> directory =
+        directories.computeIfAbsent(service, registry::directory);
+    if (isRemoved) {
+      directory.close();
+    }
+    return new ServiceResolver(registry.root(), service, directory, args);
+  }
+
+  private String serviceOf(URI target) {
+    if (target.getRawAuthority() != null
+        || target.getRawQuery() != null
+        || target.getRawFragment() != null) {
+      throw new IllegalArgumentException(
+          "a target must be "
+              + scheme
+              + ":///service, with three slashes, and without '?' and '#'");
+    }
+    return target.isOpaque() ? target.getSchemeSpecificPart() : target.getPath().substring(1);
+  }
+
+  @Override
+  public String getDefaultScheme() {
+    return scheme;
+  }
+
+  @Override
+  protected boolean isAvailable() {
+    return true;
+  }
+
+  @Override
+  protected int priority() {
+    return PRIORITY;
+  }
+}
