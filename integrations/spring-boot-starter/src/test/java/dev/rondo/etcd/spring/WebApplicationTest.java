@@ -56,6 +56,7 @@ class WebApplicationTest {
                 etcd.endpoints(),
                 "server.address=127.0.0.1",
                 "server.port=0",
+                "rondo.etcd.registry.enabled=false",
                 "management.endpoint.health.show-details=always",
                 "management.endpoints.web.exposure.include=*",
                 "management.tracing.sampling.probability=1",

@@ -65,6 +65,10 @@ final class CompanionStarter implements ApplicationListener<SpringApplicationEve
     sources.addFirst(
         new MapPropertySource(
             SOURCE, Map.of("rondo.etcd.endpoints", String.join(",", cluster.endpoints()))));
+    // No caller outlives this cluster, so there is nobody to wait for at the end.
+    sources.addLast(
+        new MapPropertySource(
+            SOURCE + " registry", Map.of("rondo.etcd.registry.drain-time", "0s")));
     // Spring Boot is about to reset the level that the companion has set.
     sources.addLast(
         new MapPropertySource(

@@ -1,0 +1,107 @@
+package dev.rondo.etcd.spring.discovery;
+
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.naming.EtcdNaming;
+import dev.rondo.etcd.spring.autoconfigure.EtcdAutoConfiguration;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.cloud.client.ConditionalOnReactiveDiscoveryEnabled;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
+import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
+
+/** Registers the application and finds other services, if Spring Cloud is on the class path. */
+@AutoConfiguration(after = EtcdAutoConfiguration.class)
+@ConditionalOnClass(DiscoveryClient.class)
+@ConditionalOnSingleCandidate(Etcd.class)
+@ConditionalOnBooleanProperty(
+    name = {"spring.cloud.discovery.enabled", RegistryProperties.PREFIX + ".enabled"},
+    matchIfMissing = true)
+@EnableConfigurationProperties(RegistryProperties.class)
+public final class EtcdDiscoveryAutoConfiguration {
+  @Bean
+  @ConditionalOnMissingBean
+  EtcdNaming etcdNaming(Etcd etcd, RegistryProperties properties) {
+    return RegistryProperties.checked(
+        () -> EtcdNaming.over(properties.registryOn(etcd)).withDrainTime(properties.drainTime()));
+  }
+
+  @Bean
+  @ConditionalOnSingleCandidate(EtcdNaming.class)
+  ResolverInstaller etcdGrpcResolver(EtcdNaming naming, RegistryProperties properties) {
+    return new ResolverInstaller(naming, properties.grpcScheme());
+  }
+
+  @Bean
+  SharedDirectory etcdServiceDirectory(Etcd etcd, RegistryProperties properties) {
+    return new SharedDirectory(properties.registryOn(etcd));
+  }
+
+  @Bean
+  @ConditionalOnBooleanProperty(
+      name = "spring.cloud.discovery.blocking.enabled",
+      matchIfMissing = true)
+  DiscoveryClient etcdDiscoveryClient(SharedDirectory directory) {
+    return new EtcdDiscoveryClient(directory);
+  }
+
+  @Bean
+  OwnAddress etcdOwnAddress(RegistryProperties properties, ApplicationContext context) {
+    return new OwnAddress(properties, context);
+  }
+
+  @Bean
+  @ConditionalOnBooleanProperty(
+      name = "spring.cloud.service-registry.auto-registration.enabled",
+      matchIfMissing = true)
+  ReadyRegistration etcdRegistration(
+      Etcd etcd, RegistryProperties properties, OwnAddress address, ApplicationContext context) {
+    return new ReadyRegistration(properties.registryOn(etcd), properties, address, context);
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnReactiveDiscoveryEnabled
+  static final class WithWebFlux {
+    @Bean
+    ReactiveDiscoveryClient etcdReactiveDiscoveryClient(SharedDirectory directory) {
+      return new EtcdReactiveDiscoveryClient(directory);
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(LoadBalancerCacheManager.class)
+  static final class WithLoadBalancer {
+    @Bean
+    static LoadBalancerCacheBypass etcdLoadBalancerCacheBypass() {
+      return new LoadBalancerCacheBypass();
+    }
+
+    /** Loads the directory now, because etcd may be down at the first request. */
+    @Bean
+    SmartInitializingSingleton etcdDirectoryLoader(
+        SharedDirectory directory, ObjectProvider<LoadBalancerClientFactory> balancers) {
+      return () -> balancers.ifAvailable(unused -> directory.open());
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(GrpcServerStartedEvent.class)
+  static final class WithSpringGrpc {
+    @Bean
+    ApplicationListener<GrpcServerStartedEvent> etcdGrpcServerListener(OwnAddress address) {
+      return started -> address.grpcServerStarted(started.getServer());
+    }
+  }
+}

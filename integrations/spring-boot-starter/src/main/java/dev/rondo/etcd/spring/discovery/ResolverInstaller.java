@@ -1,0 +1,45 @@
+package dev.rondo.etcd.spring.discovery;
+
+import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.naming.EtcdNaming;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactoryInitializer;
+import org.springframework.beans.factory.ListableBeanFactory;
+
+/**
+ * Installs the resolver for gRPC before beans build their channels, and removes it when the
+ * application closes.
+ */
+final class ResolverInstaller
+    implements BeanFactoryInitializer<ListableBeanFactory>, AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(ResolverInstaller.class);
+
+  private final Subscription installed;
+
+  ResolverInstaller(EtcdNaming naming, String scheme) {
+    this.installed = RegistryProperties.checked(() -> install(naming, scheme));
+  }
+
+  private static Subscription install(EtcdNaming naming, String scheme) {
+    try {
+      return naming.installResolver(scheme);
+    } catch (
+        IllegalStateException taken) { // the application may have its own, and not need this one
+      log.warn(
+          "no resolver for gRPC was installed: {} ({}.grpc-scheme)",
+          taken.getMessage(),
+          RegistryProperties.PREFIX);
+      return () -> {};
+    }
+  }
+
+  /** Does nothing more, because Spring has just created this bean ahead of the others. */
+  @Override
+  public void initialize(ListableBeanFactory beans) {}
+
+  @Override
+  public void close() {
+    installed.close();
+  }
+}

@@ -1,0 +1,9 @@
+/**
+ * Spring Cloud on the service registry. {@code EtcdDiscoveryAutoConfiguration} declares all beans.
+ * {@code ReadyRegistration} registers the application, and both discovery clients read one {@code
+ * SharedDirectory}.
+ */
+@NullMarked
+package dev.rondo.etcd.spring.discovery;
+
+import org.jspecify.annotations.NullMarked;
