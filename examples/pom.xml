@@ -23,6 +23,7 @@
     <module>leader</module>
     <module>observability</module>
     <module>recipes</module>
+    <module>rolling-restart</module>
     <module>spring-boot</module>
   </modules>
 
