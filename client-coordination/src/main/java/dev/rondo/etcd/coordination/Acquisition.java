@@ -20,7 +20,7 @@ import java.util.function.Function;
  * @param outcome completes in the recipes' tasks; cancelling it ends the attempt
  * @param observed ends when the caller gets the outcome
  * @param operation what is acquired, for messages
- * @param timeout the timeout of the attempt
+ * @param timeout the timeout of the attempt, or of its calls
  */
 record Acquisition<H extends HeldLock>(
     CompletableFuture<Optional<H>> outcome,
@@ -31,6 +31,22 @@ record Acquisition<H extends HeldLock>(
   /** Waits for the outcome. An interrupt ends the attempt. */
   Optional<H> await() {
     return observed.endAfter(this::awaitOutcome);
+  }
+
+  /** Waits for the outcome. An interrupt only sets the thread's status, once the wait is over. */
+  Optional<H> awaitUninterruptibly() {
+    boolean isInterrupted = false;
+    while (!outcome.isDone()) {
+      try {
+        scheduler.await(outcome, Contender.LONGEST);
+      } catch (InterruptedException e) {
+        isInterrupted = true;
+      }
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+    return await();
   }
 
   private Optional<H> awaitOutcome() {

@@ -1,13 +1,10 @@
 package dev.rondo.etcd.coordination;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
-import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
@@ -50,31 +47,25 @@ final class Contender<H extends HeldLock> {
 
   private final Recipes recipes;
   private final QueueRole role;
-  private final boolean isWaiting; // else it leaves unless it holds at once
-  private final long deadline;
+  private final ContenderTimer timer;
   private final ObservedCall observed;
   private final Function<QueueKey, H> hold;
 
-  /** What became of the attempt; empty if it does not wait and somebody else holds. */
+  /** What became of the attempt; empty if others still hold when its wait is over. */
   private final CompletableFuture<Optional<H>> outcome = new CompletableFuture<>();
 
   private final KeyWatches watches = new KeyWatches();
-  private @Nullable QueueKey key; // once there is a session
+  private @Nullable QueueKey key; // from when there is a session until giveUp()
   private CompletableFuture<?> call = CompletableFuture.completedFuture(null); // the last one
   private CompletableFuture<?> joined = call; // when the last put of the key has been handled
   private final Set<Bytes> awaited = new LinkedHashSet<>(); // older keys, of which one must go
   private boolean isHolding;
 
   private Contender(
-      Recipes recipes,
-      QueueRole role,
-      Duration timeout,
-      boolean isWaiting,
-      Function<QueueKey, H> hold) {
+      Recipes recipes, QueueRole role, ContenderTimer timer, Function<QueueKey, H> hold) {
     this.recipes = recipes;
     this.role = role;
-    this.isWaiting = isWaiting;
-    this.deadline = recipes.scheduler().nanoTime() + timeout.toNanos();
+    this.timer = timer;
     this.hold = hold;
     this.observed = recipes.startObserved(role.operation());
   }
@@ -82,45 +73,33 @@ final class Contender<H extends HeldLock> {
   /**
    * Starts an attempt.
    *
-   * @param timeout for the whole attempt
-   * @param isWaiting whether to wait while others hold
    * @param hold makes what the contender gets
    */
   static <H extends HeldLock> Acquisition<H> start(
-      Recipes recipes,
-      QueueRole role,
-      Duration timeout,
-      boolean isWaiting,
-      Function<QueueKey, H> hold) {
-    if (timeout.isNegative() || timeout.compareTo(LONGEST) > 0) {
-      throw new IllegalArgumentException(
-          "timeout must be between PT0S and " + LONGEST + ", was " + timeout);
-    }
-    Contender<H> contender = new Contender<>(recipes, role, timeout, isWaiting, hold);
+      Recipes recipes, QueueRole role, ContenderTimer timer, Function<QueueKey, H> hold) {
+    Contender<H> contender = new Contender<>(recipes, role, timer, hold);
     recipes.tasks().execute(contender::run);
     return new Acquisition<>(
-        contender.outcome, contender.observed, recipes.scheduler(), role.operation(), timeout);
+        contender.outcome,
+        contender.observed,
+        recipes.scheduler(),
+        role.operation(),
+        timer.timeout());
   }
 
   private void run() {
-    Timer timer = recipes.tasks().after(nanosLeft(), () -> fail(timeout()));
-    var unused =
-        outcome.whenCompleteAsync(
-            (holding, failure) -> {
-              timer.cancel();
-              ended();
-            },
-            recipes.tasks());
+    timer.start(this::timeOut);
+    var unused = outcome.whenCompleteAsync((holding, failure) -> ended(), recipes.tasks());
     openSession();
   }
 
   /** Says what the contender waits for: the cluster, or a key, so that its owner can be found. */
-  private TimeoutException timeout() {
-    return new TimeoutException(recipes.connection().outageReason().orElseGet(this::awaitedKey));
+  private void timeOut() {
+    fail(new TimeoutException(recipes.connection().outageReason().orElseGet(this::awaitedKey)));
   }
 
   private String awaitedKey() {
-    if (awaited.isEmpty()) {
+    if (awaited.isEmpty() || !timer.timeoutCoversWait()) {
       return "no response from the cluster. Give it a longer timeout";
     }
     String line = awaited.iterator().next().utf8().replaceAll("\\R|\\p{Cc}", "?");
@@ -129,24 +108,8 @@ final class Contender<H extends HeldLock> {
         + " to be deleted. Wait longer, or have them release it";
   }
 
-  private boolean isRetryable(Throwable failure) {
-    return recipes.kv().settings().isWaitForReady()
-        && failure instanceof EtcdException known
-        && known.code().category() == Code.Category.RETRY_LATER
-        && !(known instanceof MisconfigurationException);
-  }
-
-  /** Returns the time left, for the timeout of a call. */
-  private Duration timeLeft() {
-    return Duration.ofNanos(Math.max(MILLISECONDS.toNanos(1), nanosLeft()));
-  }
-
-  private long nanosLeft() {
-    return deadline - recipes.scheduler().nanoTime();
-  }
-
   private AsyncKvClient kv() {
-    Duration timeout = timeLeft();
+    Duration timeout = timer.timeLeft();
     return recipes.stepsOf(observed).with(settings -> settings.timeout(timeout));
   }
 
@@ -165,7 +128,7 @@ final class Contender<H extends HeldLock> {
                   }
                   if (opened != null) {
                     join(opened);
-                  } else if (isRetryable(failure)) {
+                  } else if (recipes.isRetryable(failure)) {
                     openSessionLater();
                   } else {
                     fail(failure);
@@ -183,7 +146,7 @@ final class Contender<H extends HeldLock> {
     QueueKey own = new QueueKey(recipes, session, role);
     key = own;
     var unused = own.loss().thenRun(() -> fail(session.ended(role.operation())));
-    join(own, !isWaiting && role.permits() == 1);
+    join(own, !timer.mayWait() && role.permits() == 1);
   }
 
   /**
@@ -310,11 +273,19 @@ final class Contender<H extends HeldLock> {
               null));
     } else if (older.size() < role.permits()) {
       hold(own);
-    } else if (isWaiting) {
+    } else if (timer.mayWait()) {
       await(own, older, revision.next());
     } else {
-      outcome.complete(Optional.empty());
+      giveUp(own);
     }
+  }
+
+  /** Removes the key first, so that the caller's next attempt does not take it for a holder's. */
+  private void giveUp(QueueKey own) {
+    key = null;
+    CompletableFuture<Void> removed = new CompletableFuture<>();
+    own.remove(observed, removed);
+    var unused = removed.thenRun(() -> outcome.complete(Optional.empty()));
   }
 
   private void hold(QueueKey own) {
@@ -332,6 +303,7 @@ final class Contender<H extends HeldLock> {
   private void await(QueueKey own, List<KeyValue> older, Revision from) {
     Bytes newest = older.get(older.size() - 1).key();
     boolean isExclusive = role.permits() == 1;
+    timer.beginWait(() -> wakeUp(own));
     awaited.clear();
     awaited.addAll(isExclusive ? List.of(newest) : older.stream().map(KeyValue::key).toList());
     watch(
@@ -349,7 +321,14 @@ final class Contender<H extends HeldLock> {
         range,
         options -> options.startRevision(from).noPuts(),
         event -> event instanceof WatchEvent.Delete deleted && isEnough.test(deleted.key()),
-        cause -> check(own));
+        cause -> wakeUp(own));
+  }
+
+  /** Also follows a wait that is over: a silent watch does not prove that others still hold. */
+  private void wakeUp(QueueKey own) {
+    watches.close();
+    timer.endWait(this::timeOut);
+    check(own);
   }
 
   private void fail(@Nullable Throwable failure) {
@@ -358,6 +337,7 @@ final class Contender<H extends HeldLock> {
 
   /** The attempt has succeeded, failed or was given up. */
   private void ended() {
+    timer.stop();
     watches.close();
     if (!isHolding && key != null) {
       leave(key);
@@ -369,11 +349,11 @@ final class Contender<H extends HeldLock> {
    * the key has to be watched for until the session ends.
    */
   private void leave(QueueKey own) {
-    Timer timer = recipes.tasks().after(recipes.kv().settings().timeout(), () -> call.cancel(true));
+    Timer limit = recipes.tasks().after(recipes.kv().settings().timeout(), () -> call.cancel(true));
     var unused =
         joined.whenComplete(
             (result, failure) -> {
-              timer.cancel();
+              limit.cancel();
               call.cancel(true);
               own.remove();
             });

@@ -149,6 +149,14 @@ public final class CoordinationClient {
   }
 
   /**
+   * Returns {@link #lock} as a reentrant {@link java.util.concurrent.locks.Lock}. Keep it: each
+   * call returns a new object, and a thread that locks two of the same name waits for itself.
+   */
+  public FencedLock reentrantLock(String name) {
+    return new FencedLock(recipes, lock(name));
+  }
+
+  /**
    * Returns a lock that many readers hold at a time, but never together with a holder of {@link
    * #lock} with the same name.
    */

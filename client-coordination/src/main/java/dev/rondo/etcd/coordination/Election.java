@@ -68,7 +68,10 @@ public final class Election {
 
   private Acquisition<Leadership> attempt(String value, Duration timeout) {
     return Contender.start(
-        recipes, role(value), timeout, true, key -> new Leadership(recipes, key));
+        recipes,
+        role(value),
+        ContenderTimer.ofTimeout(recipes, timeout),
+        key -> new Leadership(recipes, key));
   }
 
   /**

@@ -101,10 +101,14 @@ public class HeldLock implements AutoCloseable {
    */
   public KvClient kv() {
     if (!isHeld()) {
-      throw EtcdException.of(
-          Code.GUARD_FAILED, WriteOutcome.NOT_APPLIED, "lock", "no longer held", null);
+      throw noLongerHeld();
     }
     return guarded;
+  }
+
+  static EtcdException noLongerHeld() {
+    return EtcdException.of(
+        Code.GUARD_FAILED, WriteOutcome.NOT_APPLIED, "lock", "no longer held", null);
   }
 
   /**

@@ -15,12 +15,9 @@ import java.util.concurrent.CompletableFuture;
  * }
  * }</pre>
  *
- * <p>It is not reentrant: a thread that acquires it twice waits for itself.
+ * <p>It is not reentrant: a thread that acquires it twice waits for itself. {@link FencedLock} is.
  */
 public final class Lock {
-  /** For an attempt that does not wait for others. */
-  private static final Duration TRY_TIMEOUT = Duration.ofSeconds(10);
-
   private final Recipes recipes;
   private final QueueRole role;
 
@@ -32,13 +29,14 @@ public final class Lock {
   /**
    * Waits until the lock is free, and acquires it.
    *
-   * @param timeout includes the calls to etcd, so zero is never enough; see {@link #tryAcquire}
+   * @param timeout includes the calls to etcd, so zero is never enough; see {@link
+   *     #tryAcquire(Duration)}
    * @throws EtcdException with code {@code DEADLINE_EXCEEDED} if that takes longer than the
    *     timeout, {@code LEASE_NOT_FOUND} if the session ends meanwhile, or {@code CANCELLED} if the
    *     thread is interrupted. The attempt leaves nothing behind
    */
   public HeldLock acquire(Duration timeout) {
-    return attempt(timeout, true).await().orElseThrow();
+    return attempt(timeout).await().orElseThrow();
   }
 
   /**
@@ -46,23 +44,54 @@ public final class Lock {
    * attempt.
    */
   public CompletableFuture<HeldLock> acquireAsync(Duration timeout) {
-    return attempt(timeout, true).future(Optional::orElseThrow, recipes.callbacks());
+    return attempt(timeout).future(Optional::orElseThrow, recipes.callbacks());
   }
 
-  /** Acquires the lock if it is free; otherwise returns empty. */
+  /** Acquires the lock if it is free: {@link #tryAcquire(Duration)} with a wait of zero. */
   public Optional<HeldLock> tryAcquire() {
-    return attempt(TRY_TIMEOUT, false).await();
+    return tryAcquire(Duration.ZERO);
   }
 
   /**
-   * Acquires the lock as {@link #tryAcquire} does. Cancelling or completing the future ends the
+   * Acquires the lock if it is free, or becomes free within {@code wait}. The calls to etcd have
+   * the timeout of the call settings, so this takes at most that much longer than the wait.
+   *
+   * @param wait for others, from zero to 365 days; a free lock is acquired however short it is
+   * @return empty only if etcd responds at the end of the wait that others hold the lock or are
+   *     ahead in its queue
+   * @throws EtcdException with code {@code DEADLINE_EXCEEDED} if etcd does not respond in time,
+   *     {@code LEASE_NOT_FOUND} if the session ends meanwhile, or {@code CANCELLED} if the thread
+   *     is interrupted. The attempt leaves nothing behind
+   */
+  public Optional<HeldLock> tryAcquire(Duration wait) {
+    return tryAttempt(wait).await();
+  }
+
+  /**
+   * Acquires the lock as {@link #tryAcquire()} does. Cancelling or completing the future ends the
    * attempt.
    */
   public CompletableFuture<Optional<HeldLock>> tryAcquireAsync() {
-    return attempt(TRY_TIMEOUT, false).future(held -> held, recipes.callbacks());
+    return tryAcquireAsync(Duration.ZERO);
   }
 
-  private Acquisition<HeldLock> attempt(Duration timeout, boolean isWaiting) {
-    return Contender.start(recipes, role, timeout, isWaiting, key -> new HeldLock(recipes, key));
+  /**
+   * Acquires the lock as {@link #tryAcquire(Duration)} does. Cancelling or completing the future
+   * ends the attempt.
+   */
+  public CompletableFuture<Optional<HeldLock>> tryAcquireAsync(Duration wait) {
+    return tryAttempt(wait).future(held -> held, recipes.callbacks());
+  }
+
+  Acquisition<HeldLock> attempt(Duration timeout) {
+    return start(ContenderTimer.ofTimeout(recipes, timeout));
+  }
+
+  Acquisition<HeldLock> tryAttempt(Duration wait) {
+    return start(ContenderTimer.ofWait(recipes, wait));
+  }
+
+  private Acquisition<HeldLock> start(ContenderTimer timer) {
+    return Contender.start(recipes, role, timer, key -> new HeldLock(recipes, key));
   }
 }

@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.observed.CallObservers;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the recipes of one client share.
@@ -48,6 +50,14 @@ record Recipes(
   /** Returns the background client for the steps of {@code call}. */
   AsyncKvClient stepsOf(ObservedCall call) {
     return call.isOpen() ? background.with(call::addTo) : background;
+  }
+
+  /** Returns whether a failure may pass, and the call settings allow waiting for that. */
+  boolean isRetryable(@Nullable Throwable failure) {
+    return kv.settings().isWaitForReady()
+        && failure instanceof EtcdException known
+        && known.code().category() == Code.Category.RETRY_LATER
+        && !(known instanceof MisconfigurationException);
   }
 
   /** Checks the name of a lock, a group or the like, which becomes a part of its keys. */

@@ -3,7 +3,7 @@
  * dev.rondo.etcd.coordination.CoordinationClient}.
  *
  * <p>Locks, semaphores and elections are queues of keys, which {@code Contender} joins and waits
- * in.
+ * in, for as long as its {@code ContenderTimer} allows.
  *
  * <p>{@code QueueRole} says for which older keys it waits, {@code QueueKey} removes its key
  * whatever happens, and {@code LeftoverKeys} finds those of a restore or a copy. {@code Delivery}

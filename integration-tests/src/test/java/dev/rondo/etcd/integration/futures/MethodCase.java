@@ -176,7 +176,8 @@ record MethodCase(
             "session group",
             caller -> caller.etcd.coordination().async()),
         on(Lock.class, "acquireAsync tryAcquireAsync", MethodCase::lock),
-        on(Lock.class, "acquireAsync", caller -> lock(caller.behindAHolder())).waitingAfter(2),
+        on(Lock.class, "acquireAsync tryAcquireAsync", caller -> lock(caller.behindAHolder()))
+            .waitingAfter(2),
         on(Election.class, "campaignAsync", MethodCase::election),
         on(Election.class, "campaignAsync", caller -> election(caller.behindAHolder()))
             .waitingAfter(2),

@@ -1,0 +1,88 @@
+package dev.rondo.etcd.coordination;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Repeats the attempts of a {@link FencedLock}, whose callers know neither sessions nor a longest
+ * timeout. The argument {@code await} blocks for one attempt, and decides what an interrupt does.
+ */
+final class RetriedLock {
+  private static final Logger log = LoggerFactory.getLogger(FencedLock.class);
+
+  private final Recipes recipes;
+  private final Lock lock;
+
+  RetriedLock(Recipes recipes, Lock lock) {
+    this.recipes = recipes;
+    this.lock = lock;
+  }
+
+  /** Outlasts outages and sessions. The result is never empty. */
+  Optional<HeldLock> acquire(Function<Acquisition<HeldLock>, Optional<HeldLock>> await) {
+    while (true) {
+      try {
+        return await.apply(lock.attempt(Contender.LONGEST));
+      } catch (EtcdException e) {
+        if (!mayPass(e)) {
+          throw e;
+        }
+        log.debug("an attempt to lock has failed with {}; trying again", e.code());
+        pause();
+      }
+    }
+  }
+
+  private boolean mayPass(EtcdException failure) {
+    return failure.code() == Code.LEASE_NOT_FOUND
+        || failure.getCause() instanceof TimeoutException
+        || recipes.isRetryable(failure.getCause());
+  }
+
+  /**
+   * Tries again if the session has ended: once even without time left, because the first attempt
+   * may be the one that discovers a revoked lease.
+   */
+  Optional<HeldLock> tryAcquire(
+      Duration wait, Function<Acquisition<HeldLock>, Optional<HeldLock>> await) {
+    long start = recipes.scheduler().nanoTime();
+    for (boolean isFirst = true; ; isFirst = false) {
+      try {
+        Optional<HeldLock> held = await.apply(lock.tryAttempt(nextWait(wait, start)));
+        if (held.isPresent() || nextWait(wait, start).isZero()) {
+          return held;
+        }
+      } catch (EtcdException e) {
+        if (e.code() != Code.LEASE_NOT_FOUND || (!isFirst && nextWait(wait, start).isZero())) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private Duration nextWait(Duration wait, long start) {
+    Duration left = wait.minus(recipes.scheduler().since(start));
+    return left.isNegative() ? Duration.ZERO : Collections.min(List.of(left, Contender.LONGEST));
+  }
+
+  /** Leaves an interrupt to the next attempt. One that came earlier does not shorten the pause. */
+  private void pause() {
+    boolean isInterrupted = Thread.interrupted();
+    try {
+      recipes.scheduler().sleep(Contender.SESSION_RETRY_DELAY);
+    } catch (InterruptedException e) {
+      isInterrupted = true;
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
