@@ -3,6 +3,7 @@ package dev.rondo.etcd.seeds;
 import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.HeldLock;
+import dev.rondo.etcd.coordination.Lock;
 import dev.rondo.etcd.simulation.loop.Lane;
 import dev.rondo.etcd.simulation.member.Epoch;
 import java.time.Duration;
@@ -15,7 +16,7 @@ import java.util.stream.LongStream;
 
 /**
  * Contenders for a lock, a leadership or two permits. No more hold than may, and only their guarded
- * writes count.
+ * writes count. An attempt is refused only after its wait, and never for an empty queue.
  */
 final class LockHolders implements SeededWorkload {
   static final String NAME = "lock";
@@ -35,6 +36,8 @@ final class LockHolders implements SeededWorkload {
   private final Lane checks;
   private final Set<Long> served = new HashSet<>(); // tokens
   private final List<Holder> holders = new ArrayList<>();
+  private boolean isTaken; // whether there is a key for each permit
+  private long lastTaken = -1; // the time of the last commit before which it was taken
 
   LockHolders(SeededRun run) {
     this.run = run;
@@ -44,6 +47,10 @@ final class LockHolders implements SeededWorkload {
   }
 
   private void committed(Epoch.Entry entry) {
+    if (isTaken) {
+      lastTaken = run.loop.now();
+    }
+    isTaken = queue(run.history.current(), entry.revision()).size() >= permits;
     if (run.isCalm()
         && entry.changes().stream().anyMatch(change -> change.key().startsWith(KEYS))) {
       List<Long> front =
@@ -89,19 +96,25 @@ final class LockHolders implements SeededWorkload {
   @Override
   public void start(Application application) {
     CoordinationClient usual = application.etcd.coordination();
-    Contention lock =
-        contention(run.loop.chance(0.5) ? usual : usual.withTtl(Duration.ofSeconds(3)));
+    CoordinationClient coordination =
+        run.loop.chance(0.5) ? usual : usual.withTtl(Duration.ofSeconds(3));
     for (int actors = 1 + run.loop.random().nextInt(2); actors > 0; actors--) {
-      application.repeat(next -> acquire(application, lock, next));
+      if (run.loop.chance(0.35)) {
+        application.repeat(next -> tryAcquire(application, coordination, next));
+      } else {
+        Contention lock = contention(coordination);
+        application.repeat(next -> acquire(application, lock, next));
+      }
     }
   }
 
+  private Lock lock(CoordinationClient coordination) {
+    return permits > 1 ? coordination.semaphore(NAME, permits) : coordination.lock(NAME);
+  }
+
   private Contention contention(CoordinationClient coordination) {
-    if (permits > 1) {
-      return coordination.semaphore(NAME, permits)::acquireAsync;
-    }
-    return run.loop.chance(0.7)
-        ? coordination.lock(NAME)::acquireAsync
+    return permits > 1 || run.loop.chance(0.4)
+        ? lock(coordination)::acquireAsync
         : timeout -> coordination.election(NAME).campaignAsync("me", timeout);
   }
 
@@ -120,12 +133,45 @@ final class LockHolders implements SeededWorkload {
         });
   }
 
+  private void tryAcquire(Application application, CoordinationClient coordination, Runnable next) {
+    Duration timeout = application.drawTimeout();
+    Duration wait = run.loop.chance(0.2) ? Duration.ZERO : run.loop.millis(1, 4_000);
+    Lock lock = lock(coordination.with(call -> call.timeout(timeout)));
+    application.call(
+        "try lock for " + wait,
+        wait.plus(timeout),
+        () -> lock.tryAcquireAsync(wait),
+        ending -> {
+          application.checkCalm(ending, timeout);
+          if (!ending.isSuccess()) {
+            next.run();
+          } else if (ending.value().isPresent()) {
+            hold(application, new Holder(ending.value().get(), ending.start()), next);
+          } else {
+            checkRefusal(ending.start(), wait, timeout);
+            next.run();
+          }
+        });
+  }
+
+  /** The response that refuses may be as old as a call can be when the wait is over. */
+  private void checkRefusal(long start, Duration wait, Duration timeout) {
+    run.reach("refused lock");
+    long waitEnd = start + wait.toNanos();
+    long earliest = Math.max(start, waitEnd - timeout.toNanos());
+    run.check(run.loop.now() >= waitEnd, "refused before the wait of %s was over", wait);
+    run.check(
+        isTaken || lastTaken >= earliest || run.hasReachedAny("restore"),
+        "a free lock was refused");
+  }
+
   private void hold(Application application, Holder holder, Runnable next) {
     holders.add(holder);
     served.add(holder.lock().token());
     checkAlone(holder);
     application.process.after(
-        run.loop.millis(0.1, 2_000),
+        // Some hold for longer than a session lasts without renewals.
+        run.loop.chance(0.2) ? run.loop.millis(4_000, 8_000) : run.loop.millis(0.1, 2_000),
         () -> write(application, holder, () -> release(application, holder, next)));
   }
 

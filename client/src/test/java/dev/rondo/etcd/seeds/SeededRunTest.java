@@ -55,6 +55,7 @@ class SeededRunTest {
                 "UNAVAILABLE UNKNOWN",
                 "DEADLINE_EXCEEDED NOT_APPLIED",
                 "lost lease",
+                "refused lock",
                 "paused watch",
                 "watch Reconnected",
                 "watch Resynced"));
