@@ -149,7 +149,7 @@
                 <include>%regex[dev/rondo/etcd/kv(/bulk|/cache|/transact|/watch)?/[^/]+]</include>
                 <include>%regex[dev/rondo/etcd/cluster(/auth|/maintenance)?/[^/]+]</include>
                 <include>%regex[dev/rondo/etcd/companion(/activity)?/[^/]+]</include>
-                <include>%regex[dev/rondo/etcd/spring(/test)?/[^/]+]</include>
+                <include>%regex[dev/rondo/etcd/spring(/integration|/test)?/[^/]+]</include>
                 <include>%regex[io/etcd/jetcd/(?!api/).+]</include>
               </sourceFileIncludes>
               <groups>

@@ -64,6 +64,11 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>jakarta.validation</groupId>
       <artifactId>jakarta.validation-api</artifactId>
       <optional>true</optional>
@@ -201,6 +206,7 @@
         <configuration>
           <sourceFileIncludes>
             <include>dev/rondo/etcd/spring/*.java</include>
+            <include>dev/rondo/etcd/spring/integration/*.java</include>
           </sourceFileIncludes>
         </configuration>
       </plugin>

@@ -1,0 +1,38 @@
+package dev.rondo.etcd.spring.autoconfigure;
+
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
+import dev.rondo.etcd.spring.integration.EtcdLockRegistry;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.Ordered;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/**
+ * Declares a {@link LockRegistry} if there is none. It comes last, so that it does not displace the
+ * registry of another starter.
+ */
+@AutoConfiguration(after = EtcdAutoConfiguration.class)
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
+@ConditionalOnClass(LockRegistry.class)
+@ConditionalOnSingleCandidate(Etcd.class)
+@ConditionalOnBooleanProperty(name = EtcdLockProperties.PREFIX + ".enabled", matchIfMissing = true)
+@EnableConfigurationProperties(EtcdLockProperties.class)
+public final class EtcdLockAutoConfiguration {
+  @Bean
+  @ConditionalOnMissingBean(LockRegistry.class)
+  EtcdLockRegistry etcdLockRegistry(Etcd etcd, EtcdLockProperties properties) {
+    try {
+      return new EtcdLockRegistry(
+          etcd.coordination().withTtl(properties.ttl()), properties.prefix());
+    } catch (IllegalArgumentException e) {
+      throw new EtcdConfigurationException(EtcdLockProperties.PREFIX + ": " + e.getMessage());
+    }
+  }
+}

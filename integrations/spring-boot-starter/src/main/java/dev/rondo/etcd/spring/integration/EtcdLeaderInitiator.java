@@ -1,0 +1,153 @@
+package dev.rondo.etcd.spring.integration;
+
+import dev.rondo.etcd.coordination.CoordinationClient;
+import dev.rondo.etcd.coordination.Election;
+import dev.rondo.etcd.lease.LeaseClient;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationEventPublisherAware;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.integration.leader.Candidate;
+import org.springframework.integration.leader.Context;
+
+/**
+ * Has a {@link Candidate} stand in the {@link Election} that its role names, for as long as this
+ * bean runs. It starts without waiting for etcd, and stands again after each term and each failure.
+ * Safe for use by many threads.
+ *
+ * <p>For each {@link LeaderTerm}, one thread publishes an {@code OnGrantedEvent}, calls {@code
+ * onGranted}, waits for the end of the term, calls {@code onRevoked}, publishes an {@code
+ * OnRevokedEvent}, and only then resigns. If {@code onGranted} blocks, the end of the term
+ * interrupts it. If it throws, the term ends.
+ *
+ * <p>If somebody else revokes the leader's lease, the next candidate may lead before this one knows
+ * of its loss. So write through {@link LeaderTerm#kv}, and pass {@link LeaderTerm#token} to other
+ * systems.
+ */
+public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEventPublisherAware {
+  private static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
+
+  private final CoordinationClient coordination;
+  private final Candidate candidate;
+  private final Duration ttl;
+  private volatile ApplicationEventPublisher events = event -> {};
+  private volatile boolean isAutoStartup = true;
+  private volatile int phase = Integer.MAX_VALUE - 1000;
+  private volatile @Nullable Candidacy candidacy; // of the last start; written under this
+
+  /** Creates an initiator with a time to live of 10 seconds. */
+  public EtcdLeaderInitiator(CoordinationClient coordination, Candidate candidate) {
+    this(coordination, candidate, DEFAULT_TTL);
+  }
+
+  /**
+   * Creates an initiator.
+   *
+   * @param coordination has the namespace and the call settings; its session is not used
+   * @param candidate its id is the value that {@link Election#leader} returns
+   * @param ttl how long others wait for a leader that has crashed; at least one second
+   */
+  public EtcdLeaderInitiator(CoordinationClient coordination, Candidate candidate, Duration ttl) {
+    LeaseClient.checkTtl(ttl);
+    Objects.requireNonNull(candidate.getId(), "the id of the candidate");
+    var unused = coordination.election(candidate.getRole()); // checks the name
+    this.coordination = coordination;
+    this.candidate = candidate;
+    this.ttl = ttl;
+  }
+
+  /** Returns the current term; empty unless the candidate leads. */
+  public Optional<LeaderTerm> term() {
+    return Optional.ofNullable(candidacy).flatMap(Candidacy::term);
+  }
+
+  /** Returns a context that always refers to the current term, and so may be kept. */
+  public Context getContext() {
+    return new Context() {
+      @Override
+      public boolean isLeader() {
+        return term().isPresent();
+      }
+
+      @Override
+      public void yield() {
+        term().ifPresent(LeaderTerm::yield);
+      }
+
+      @Override
+      public String getRole() {
+        return candidate.getRole();
+      }
+    };
+  }
+
+  @Override
+  public synchronized void start() {
+    if (!isRunning()) {
+      var next = new Candidacy(coordination, ttl, new CandidateCallbacks(candidate, events, this));
+      CompletableFuture<Void> previous = withdraw(); // its callbacks may still run
+      candidacy = next;
+      var unused = previous.thenRun(next::start);
+    }
+  }
+
+  /**
+   * Leaves the election, and waits until the term has been revoked and the candidate has resigned.
+   * Called by a candidate or a listener on the thread of an initiator, it does not wait.
+   */
+  @Override
+  public void stop() {
+    CompletableFuture<Void> ended = withdraw();
+    if (!Candidacy.isOnCandidateThread()) {
+      ended.join();
+    }
+  }
+
+  /** Does the same as {@link #stop()} without blocking, so that Spring can limit the wait. */
+  @Override
+  public void stop(Runnable callback) {
+    var unused = withdraw().thenRun(callback);
+  }
+
+  private synchronized CompletableFuture<Void> withdraw() {
+    Candidacy last = candidacy;
+    return last == null ? CompletableFuture.completedFuture(null) : last.stop();
+  }
+
+  @Override
+  public boolean isRunning() {
+    Candidacy last = candidacy;
+    return last != null && last.isRunning();
+  }
+
+  @Override
+  public boolean isAutoStartup() {
+    return isAutoStartup;
+  }
+
+  /** Sets whether the application context starts this bean, as it does by default. */
+  public void setAutoStartup(boolean isAutoStartup) {
+    this.isAutoStartup = isAutoStartup;
+  }
+
+  @Override
+  public int getPhase() {
+    return phase;
+  }
+
+  /**
+   * Sets the phase. The default is that of Spring's initiator, {@code Integer.MAX_VALUE - 1000}.
+   */
+  public void setPhase(int phase) {
+    this.phase = phase;
+  }
+
+  @Override
+  public void setApplicationEventPublisher(ApplicationEventPublisher events) {
+    this.events = events;
+  }
+}

@@ -1,0 +1,186 @@
+package dev.rondo.etcd.spring.integration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.TcpProxy;
+import dev.rondo.etcd.testing.timing.Timed;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.integration.leader.Candidate;
+import org.springframework.integration.leader.Context;
+
+@Slow
+@ExtendWith(OutputCaptureExtension.class)
+class EtcdLeaderInitiatorTest {
+  @AutoClose private final ElectionStore store = ElectionStore.companion();
+  private final List<String> calls = new CopyOnWriteArrayList<>();
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLeaderThatStopsOrYieldsIsRevokedBeforeTheNextIsGranted(boolean isYield) {
+    var first =
+        start(
+            new RecordingCandidate("a", calls) {
+              @Override
+              public void onGranted(Context context) throws InterruptedException {
+                super.onGranted(context);
+                new CountDownLatch(1).await();
+              }
+
+              @Override
+              public void onRevoked(Context context) {
+                ((LeaderTerm) context).kv().put("farewell", "fails if another can lead");
+                super.onRevoked(context);
+              }
+            });
+    awaitCalls("a granted");
+    var second = start(new RecordingCandidate("b", calls));
+    store.awaitCandidates(2);
+
+    if (isYield) {
+      first.getContext().yield();
+    } else {
+      first.stop();
+      assertThat(calls).contains("a revoked");
+      first.start();
+    }
+
+    assertThat(first.getContext().isLeader()).isFalse();
+    awaitCalls("a granted", "a revoked", "b granted");
+    second.stop();
+    awaitCalls("a granted", "a revoked", "b granted", "b revoked", "a granted");
+  }
+
+  @Test
+  void aLeaderThatIsCutOffStepsDownBeforeTheNextIsGranted() {
+    TcpProxy network = store.newProxy();
+    var first =
+        store.start(
+            new EtcdLeaderInitiator(
+                store.connect(network.authority()).coordination(),
+                new RecordingCandidate("a", calls),
+                Duration.ofSeconds(4)));
+    awaitCalls("a granted");
+    var sawTwoLeaders = new CompletableFuture<Boolean>();
+    start(
+        new RecordingCandidate("b", calls) {
+          @Override
+          public void onGranted(Context context) throws InterruptedException {
+            sawTwoLeaders.complete(first.getContext().isLeader());
+            super.onGranted(context);
+          }
+        });
+    store.awaitCandidates(2);
+    long lastWrite = store.operator.kv().put("last", "").header().revision().value();
+
+    network.blackhole();
+
+    await().until(() -> calls.size() == 3);
+    assertThat(sawTwoLeaders).isCompletedWithValue(false);
+    Timed.check(() -> assertThat(calls).containsExactly("a granted", "a revoked", "b granted"));
+    assertThat(store.operator.kv().getWithHeader("last").header().revision().value())
+        .as("the expiry is the only write while the second candidate waits")
+        .isEqualTo(lastWrite + 1);
+    network.heal();
+    store.awaitCandidates(2);
+  }
+
+  @Test
+  void startsAndStopsWhileEtcdIsDownAndLeadsOnceItIsUp(CapturedOutput log) {
+    TcpProxy network = store.newProxy();
+    network.refuse();
+    var impatient =
+        store.connect(network.authority()).coordination().with(call -> call.waitForReady(false));
+    var initiator =
+        store.start(new EtcdLeaderInitiator(impatient, new RecordingCandidate("a", calls)));
+    initiator.stop();
+    initiator.start();
+    await().untilAsserted(() -> assertThat(log).contains("the campaign has failed"));
+
+    network.accept();
+
+    awaitCalls("a granted");
+    assertThat(store.leader().value().utf8()).isEqualTo("a");
+  }
+
+  @Test
+  void aCandidateThatIsStoppedWhileItWaitsHasLeftTheQueue() {
+    start(new RecordingCandidate("a", calls));
+    awaitCalls("a granted");
+
+    store
+        .application()
+        .withUserConfiguration(IntegrationPageTest.Reports.class)
+        .run(context -> store.awaitCandidates(2));
+
+    assertThat(store.keys(ElectionStore.ROLE + "/")).hasSize(1);
+  }
+
+  @Test
+  void aCandidateThatThrowsIsRevokedAndStandsAgain(CapturedOutput log) {
+    start(
+        new RecordingCandidate("a", calls) {
+          @Override
+          public void onGranted(Context context) throws InterruptedException {
+            super.onGranted(context);
+            if (calls.size() == 1) {
+              throw new IllegalStateException("not ready");
+            }
+          }
+        });
+
+    awaitCalls("a granted", "a revoked", "a granted");
+    assertThat(log).contains("Candidate.onGranted has thrown", "not ready");
+  }
+
+  @Test
+  void aListenerMayStopTheInitiator() {
+    var initiator =
+        new EtcdLeaderInitiator(store.operator.coordination(), new RecordingCandidate("a", calls));
+    initiator.setApplicationEventPublisher(
+        event -> {
+          calls.add(event.getClass().getSimpleName());
+          initiator.stop();
+        });
+
+    store.start(initiator);
+
+    awaitCalls("OnGrantedEvent", "a granted", "a revoked", "OnRevokedEvent");
+    store.awaitCandidates(0);
+  }
+
+  @Test
+  void endsWithItsClient() {
+    Etcd etcd = store.connect();
+    var initiator =
+        store.start(
+            new EtcdLeaderInitiator(etcd.coordination(), new RecordingCandidate("a", calls)));
+    awaitCalls("a granted");
+
+    etcd.close();
+
+    await().until(() -> !initiator.isRunning());
+    assertThat(calls).containsExactly("a granted", "a revoked");
+  }
+
+  private EtcdLeaderInitiator start(Candidate candidate) {
+    return store.start(new EtcdLeaderInitiator(store.connect().coordination(), candidate));
+  }
+
+  private void awaitCalls(String... expected) {
+    await().untilAsserted(() -> assertThat(calls).containsExactly(expected));
+  }
+}

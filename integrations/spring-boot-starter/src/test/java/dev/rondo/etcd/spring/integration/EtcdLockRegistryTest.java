@@ -1,0 +1,128 @@
+package dev.rondo.etcd.spring.integration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.coordination.FencedLock;
+import dev.rondo.etcd.testing.Slow;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.integration.support.locks.DefaultLockRegistry;
+import org.springframework.integration.support.locks.LockRegistry;
+
+@Slow
+@SuppressWarnings("LockNotBeforeTry") // locks are left held on purpose
+class EtcdLockRegistryTest {
+  @AutoClose private static final ElectionStore store = ElectionStore.companion();
+
+  private final EtcdLockRegistry locks = new EtcdLockRegistry(store.operator.coordination(), "");
+  private final EtcdLockRegistry others = new EtcdLockRegistry(store.operator.coordination(), "");
+
+  @Test
+  void keysWithSlashesAreIndependent() {
+    List<String> keys = List.of("order/1", "order", "order/", "order/1/\"ü\"", "/");
+
+    assertThat(keys).allMatch(key -> locks.obtain(key).tryLock());
+    assertThat(keys).noneMatch(key -> others.obtain(key).tryLock());
+  }
+
+  @Test
+  void aKeyMustHaveTheSameTextInAllProcesses() {
+    assertThat(List.<Object>of(17, UUID.randomUUID(), Code.CLOSED))
+        .allMatch(key -> locks.obtain(key).equals(locks.obtain(key.toString())));
+    assertThatThrownBy(() -> locks.obtain(new Object()))
+        .hasMessageEndingWith("was a java.lang.Object");
+    assertThatThrownBy(() -> locks.obtain("")).hasMessageEndingWith("was empty");
+  }
+
+  @Test
+  void forgetsLocksUnlessTheyAreHeld() {
+    locks.obtain("held").lock();
+    List<WeakReference<String>> keys = useKeys(10_000);
+
+    await()
+        .until(
+            () -> {
+              System.gc();
+              locks.obtain("next");
+              return keys.stream().allMatch(key -> key.refersTo(null));
+            });
+
+    locks.obtain("held").unlock();
+    assertThat(store.keys("held/")).isEmpty();
+  }
+
+  private List<WeakReference<String>> useKeys(int count) {
+    List<WeakReference<String>> keys = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      String key = "key" + i;
+      FencedLock lock = locks.obtain(key);
+      if (i % 1_000 == 0) {
+        lock.lock();
+        lock.unlock();
+      }
+      keys.add(new WeakReference<>(key));
+    }
+    return keys;
+  }
+
+  @Test
+  void theBeanHasThePrefixAndTheTimeToLiveOfItsProperties() {
+    store
+        .application()
+        .withPropertyValues("rondo.etcd.locks.prefix=shop/", "rondo.etcd.locks.ttl=1h")
+        .run(context -> context.getBean(EtcdLockRegistry.class).obtain("a").lock());
+
+    LeaseId lease = store.keys("shop/a/").get(0).lease();
+    assertThat(store.operator.leases().keep(lease).ttl()).hasHours(1);
+  }
+
+  @Test
+  void aTimeToLiveThatIsTooShortStopsTheStart() {
+    store
+        .application()
+        .withPropertyValues("rondo.etcd.locks.ttl=10")
+        .run(
+            context ->
+                assertThat(context)
+                    .getFailure()
+                    .hasMessageContaining("rondo.etcd.locks: ttl must"));
+  }
+
+  @Test
+  void thereIsNoBeanWhereItIsNotWanted() {
+    ApplicationContextRunner usual = store.application();
+
+    for (ApplicationContextRunner application :
+        List.of(
+            usual.withBean(DefaultLockRegistry.class, () -> new DefaultLockRegistry()),
+            usual.withConfiguration(AutoConfigurations.of(OtherStarter.class)),
+            usual.withPropertyValues("rondo.etcd.locks.enabled=false"),
+            usual.withClassLoader(new FilteredClassLoader("org.springframework.integration")))) {
+      application.run(context -> assertThat(context).doesNotHaveBean(EtcdLockRegistry.class));
+    }
+  }
+
+  /** By its name, it would come after ours. */
+  @AutoConfiguration
+  static class OtherStarter {
+    @Bean
+    @ConditionalOnMissingBean
+    LockRegistry<?> otherRegistry() {
+      return new DefaultLockRegistry();
+    }
+  }
+}
