@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.companion.CompanionCluster;
+import dev.rondo.etcd.coordination.Group;
 import dev.rondo.etcd.integration.FullRun;
 import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.ManualPage;
@@ -13,6 +14,10 @@ import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
 import java.io.File;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,6 +46,7 @@ class SpringBootPageTest {
       """;
 
   @TempDir private Path folder;
+  private final HttpClient http = HttpClient.newHttpClient();
 
   @ParameterizedTest
   @ValueSource(strings = {OLDEST, NEWEST})
@@ -48,7 +54,7 @@ class SpringBootPageTest {
     Path output = folder.resolve("output");
     try (CompanionCluster cluster = CompanionCluster.builder().start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
-      String classPath = build(boot, "", cluster.endpoints().get(0), "Shop");
+      String classPath = build(PAGE, boot, "", cluster.endpoints().get(0), "Shop");
       assertThat(classPath)
           .doesNotContain(
               "actuator", "micrometer-core", "validation", "spring-cloud", "testcontainers");
@@ -77,6 +83,7 @@ class SpringBootPageTest {
   void itsTestPasses(String boot) throws Exception {
     String classPath =
         build(
+            PAGE,
             boot,
             PAGE.block("xml", "starter-test") + MORE_FOR_TESTS,
             "replaced.invalid",
@@ -95,6 +102,58 @@ class SpringBootPageTest {
     assertThat(result.output()).contains(" 1 tests successful").doesNotContain("ratis");
   }
 
+  /** The tests of the starter have the oldest Spring Cloud. */
+  @Test
+  void withTheNewestSpringCloudItCallsItselfAndLeavesWhenItIsTerminated() throws Exception {
+    var page = new ManualPage(PAGE.file().resolveSibling("spring-cloud.md"));
+    try (CompanionCluster cluster = CompanionCluster.builder().start();
+        Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build();
+        Group orders = etcd.coordination().group("services/orders")) {
+      String classPath =
+          build(
+              page,
+              NEWEST,
+              page.block("xml", "loadbalancer"),
+              cluster.endpoints().get(0),
+              "Orders");
+      Process shop =
+          JavaProgram.prepare(
+                  List.of(
+                      "-cp",
+                      classPath,
+                      "shop.Orders",
+                      "--server.address=127.0.0.1",
+                      "--server.port=0",
+                      "--rondo.etcd.registry.drain-time=1m"))
+              .redirectErrorStream(true)
+              .redirectOutput(folder.resolve("output").toFile())
+              .start();
+      try {
+        await()
+            .atMost(JavaProgram.LIMIT) // for the start of a JVM
+            .untilAsserted(
+                () ->
+                    assertThat(orders.members())
+                        .as(Files.readString(folder.resolve("output")))
+                        .hasSize(1));
+        URI base = URI.create("http://" + orders.members().keySet().iterator().next());
+        await().until(() -> get(base.resolve("/relay")).equals("open"));
+
+        shop.destroy();
+
+        await().until(() -> get(base.resolve("/relay")).contains("Internal Server Error"));
+        assertThat(get(base.resolve("/state"))).isEqualTo("open");
+      } finally {
+        shop.destroyForcibly().waitFor();
+      }
+    }
+  }
+
+  private String get(URI uri) throws IOException, InterruptedException {
+    return http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
+        .body();
+  }
+
   @Test
   void theSnippetsAboutConfigurationAreOfTheExample() throws IOException {
     Path example = Path.of("../examples/spring-boot/src/main/java/dev/rondo/etcd/examples/shop");
@@ -107,12 +166,13 @@ class SpringBootPageTest {
   }
 
   /** Compiles classes of the page, and returns the class path to run them. */
-  private String build(String boot, String dependencies, String endpoint, String... names)
+  private String build(
+      ManualPage page, String boot, String dependencies, String endpoint, String... names)
       throws Exception {
     Path classes = Files.createDirectory(folder.resolve("classes"));
     Files.writeString(
         classes.resolve("application.properties"),
-        PAGE.block("properties", "localhost:2379").replace("localhost:2379", endpoint));
+        page.block("properties", "localhost:2379").replace("localhost:2379", endpoint));
     String classPath = classes + File.pathSeparator + resolve(boot, dependencies);
     List<String> arguments =
         new ArrayList<>(
@@ -120,7 +180,7 @@ class SpringBootPageTest {
     for (String name : names) {
       arguments.add(
           Files.writeString(
-                  folder.resolve(name + ".java"), PAGE.block("java", "class " + name + " "))
+                  folder.resolve(name + ".java"), page.block("java", "class " + name + " "))
               .toString());
     }
     assertThat(

@@ -202,6 +202,7 @@ record DocumentedPage(String name, List<String> imports, List<DocumentedExample>
       import dev.rondo.etcd.balancer.endpoint.*;
       import dev.rondo.etcd.balancer.observer.*;
       import dev.rondo.etcd.coordination.*;
+      import dev.rondo.etcd.coordination.registry.*;
       import dev.rondo.etcd.kv.*;
       import dev.rondo.etcd.kv.cache.*;
       import dev.rondo.etcd.kv.transact.*;

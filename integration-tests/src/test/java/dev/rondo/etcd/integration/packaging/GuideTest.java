@@ -27,6 +27,9 @@ import dev.rondo.etcd.companion.activity.CallRecording;
 import dev.rondo.etcd.companion.activity.ClusterEventType;
 import dev.rondo.etcd.companion.activity.RecordedCall;
 import dev.rondo.etcd.coordination.HeldLock;
+import dev.rondo.etcd.coordination.ServiceRegistry;
+import dev.rondo.etcd.coordination.registry.ServiceDirectory;
+import dev.rondo.etcd.coordination.registry.ServiceRegistration;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.PutResult;
 import dev.rondo.etcd.kv.bulk.BulkException;
@@ -264,6 +267,23 @@ class GuideTest {
     }
 
     assertThat(etcd.kv().get("last-report")).isPresent();
+  }
+
+  @Test
+  void services() {
+    etcd.kv().put("services/payments/a", "10.0.0.8:8080");
+
+    ServiceRegistry<String> registry = etcd.coordination().registry("services/", Codec.utf8());
+    try (ServiceRegistration<String> self =
+            registry.register("orders", "orders-1", "10.0.0.7:8080");
+        ServiceDirectory<String> directory = registry.directory()) {
+      self.onStatusChange(status -> show(status.state()));
+      directory.awaitLoaded(Duration.ofSeconds(30));
+      show(directory.instances("payments")); // the value of each instance, by its id
+    } // leaves the registry
+
+    assertThat(shown).contains(Map.of("a", "10.0.0.8:8080"));
+    assertThat(etcd.kv().get("services/orders/orders-1")).isEmpty();
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.naming;
 
 import static dev.rondo.etcd.naming.CountingServer.call;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,15 +15,18 @@ import dev.rondo.etcd.companion.Timings;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
+import dev.rondo.etcd.testing.ManualPage;
 import dev.rondo.etcd.testing.Slow;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +79,33 @@ class EtcdNamingTest {
 
   private void put(String id, String address) {
     etcd.kv().put("services/orders/" + id, "{\"Addr\":\"" + address + "\"}");
+  }
+
+  @Test
+  void theSnippetOfThePageWorks() throws IOException {
+    Server server = one.server;
+    String host = "orders.test";
+
+    EtcdNaming naming = EtcdNaming.over(etcd, "services/");
+
+    // in the server, once it has started
+    RegisteredServer orders =
+        naming.register("orders", server, new ServiceAddress(host, server.getPort()));
+
+    // in each caller, before it builds its channels
+    Subscription resolver = naming.installResolver();
+    ManagedChannel channel =
+        Grpc.newChannelBuilder("etcd:///orders", InsecureChannelCredentials.create()).build();
+
+    channels.add(channel);
+    try (resolver) {
+      orders.registration().awaitRegistered(ofSeconds(30));
+      await().until(() -> call(channel).isOk());
+    }
+    assertThat(Path.of("src/test/java", getClass().getName().replace('.', '/') + ".java"))
+        .content(UTF_8)
+        .containsIgnoringWhitespaces(
+            new ManualPage(Path.of("../../docs/integrations/grpc.md")).block("java", "register"));
   }
 
   @Test

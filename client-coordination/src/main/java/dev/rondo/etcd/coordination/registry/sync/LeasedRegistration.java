@@ -115,7 +115,7 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
 
   /** Takes the next step towards the goal. */
   private void converge() {
-    Goal wanted = goal.get();
+    Goal wanted = Objects.requireNonNull(goal.get());
     if (attempt == null && !wanted.equals(reached) && !context.scheduler().isClosed()) {
       Bytes value = wanted.value();
       SelfHealingLease held = lease;
@@ -138,7 +138,7 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
   }
 
   private void adopt(SelfHealingLease granted) {
-    if (goal.get().equals(Goal.LEAVE)) {
+    if (Goal.LEAVE.equals(goal.get())) {
       var unused = granted.closeAsync(); // it has no key, so it may as well expire
       return;
     }
@@ -204,7 +204,7 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
 
   @Override
   public RegistrationStatus status() {
-    Goal wanted = goal.get();
+    Goal wanted = Objects.requireNonNull(goal.get());
     SelfHealingLease held = lease;
     if (Goal.LEAVE.equals(reached)) {
       return new RegistrationStatus(State.LEFT, Optional.empty());
@@ -224,7 +224,7 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
     if (now.state()
         == LeaseState.CLOSED) { // by a leave that has just begun, or with the connection
       return new RegistrationStatus(
-          goal.get().equals(Goal.LEAVE) ? State.LEAVING : State.CLOSED, Optional.empty());
+          Goal.LEAVE.equals(goal.get()) ? State.LEAVING : State.CLOSED, Optional.empty());
     }
     if (now.remaining().isZero()) {
       return new RegistrationStatus(State.PENDING, now.reason());

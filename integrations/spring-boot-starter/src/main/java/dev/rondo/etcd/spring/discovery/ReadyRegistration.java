@@ -93,7 +93,7 @@ final class ReadyRegistration implements SmartLifecycle {
     String id = Objects.requireNonNullElse(properties.instanceId(), address.hostAndPort());
     registration = RegistryProperties.checked(() -> registry.register(service, id, address));
     registration.onStatusChange(
-        status -> log.info("the registration of {} in etcd is {}", address, status.state()));
+        status -> log.info("the registration of this application in etcd is {}", status.state()));
   }
 
   /**
