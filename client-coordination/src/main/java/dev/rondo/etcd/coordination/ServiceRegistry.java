@@ -63,9 +63,9 @@ public final class ServiceRegistry<T> {
 
   /**
    * Returns a registry whose directories keep the last list of a service for this long when all its
-   * instances vanish within a second, because their leases may just have been lost. A new instance
-   * ends the grace. A single instance is kept for at most half a second, unless the directory has
-   * missed changes.
+   * instances vanish within a second, because their leases may just have been lost. Registrations
+   * that leave get no grace, and a new instance ends it. A single instance is kept for at most half
+   * a second, unless the directory has missed changes.
    *
    * @param grace 5 seconds by default; zero for none
    */

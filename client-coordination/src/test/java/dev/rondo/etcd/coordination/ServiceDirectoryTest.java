@@ -96,16 +96,14 @@ class ServiceDirectoryTest extends TwoProcesses {
   }
 
   @Test
-  void anInstanceThatLeavesIsGoneWithinASecondEvenIfItIsTheLast() {
+  void instancesThatLeaveAreGoneAMomentLaterAndGetNoGrace() {
     var instances = register("orders", "a", "b");
+    var lists = recordLists("orders");
 
-    instances.get(0).close();
+    instances.forEach(ServiceRegistration::close);
     cluster.advance(MOMENT);
-    assertThat(directory.instances("orders")).containsOnlyKeys("b");
 
-    cluster.advance(ofSeconds(1));
-    instances.get(1).close();
-    assertThat(untilNoOrders()).isLessThan(ofMillis(600));
+    assertThat(lists).containsExactly(Set.of("a", "b"), Set.of("b"), Set.of());
     assertThat(directory.services()).isEmpty();
   }
 
@@ -185,7 +183,6 @@ class ServiceDirectoryTest extends TwoProcesses {
   void instancesThatVanishAtOnceAreKeptForTheGrace() {
     var withoutGrace = callers.withGrace(Duration.ZERO).directory();
     register("orders", "a", "b", "left").get(2).close();
-    cluster.advance(ofSeconds(2));
     cutOffFirst();
 
     revokeAllLeases();
@@ -193,6 +190,18 @@ class ServiceDirectoryTest extends TwoProcesses {
     assertThat(withoutGrace.instances("orders")).isEmpty();
     assertThat(directory.instances("orders")).containsOnlyKeys("a", "b");
     assertThat(untilNoOrders()).isCloseTo(ofSeconds(5), MOMENT);
+  }
+
+  @Test
+  void instancesThatVanishOneByOneAreGoneWithinASecond() {
+    register("orders", "a", "b");
+    cutOffFirst();
+    kv.delete("services/orders/a");
+    cluster.advance(ofSeconds(2));
+
+    kv.delete("services/orders/b");
+
+    assertThat(untilNoOrders()).isCloseTo(ofMillis(500), MOMENT);
   }
 
   @Test
@@ -212,9 +221,12 @@ class ServiceDirectoryTest extends TwoProcesses {
 
   @Test
   void aNewInstanceEndsTheGrace() {
-    register("orders", "a", "b").forEach(ServiceRegistration::close);
+    register("orders", "a", "b");
+    cutOffFirst();
+    revokeAllLeases();
 
-    register("orders", "a");
+    callers.register("orders", "a", "restarted");
+    cluster.advance(MOMENT);
 
     assertThat(directory.instances("orders")).containsOnlyKeys("a");
   }

@@ -15,6 +15,7 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.NameResolverRegistry;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
@@ -135,7 +136,9 @@ class AutoRegistrationTest {
   static class ServerBean {
     @Bean(initMethod = "start", destroyMethod = "shutdownNow")
     static Server server() {
-      return NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0)).build();
+      return NettyServerBuilder.forAddress(
+              new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+          .build();
     }
   }
 

@@ -121,7 +121,7 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
       SelfHealingLease held = lease;
       if (value == null) {
         follow(
-            held == null ? CompletableFuture.completedFuture(null) : revoke(held),
+            held == null ? CompletableFuture.completedFuture(null) : deregister(held),
             () -> reached = wanted);
       } else if (held == null) {
         grant();
@@ -156,15 +156,10 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
     publish();
   }
 
-  private CompletableFuture<Void> revoke(SelfHealingLease held) {
+  private CompletableFuture<?> deregister(SelfHealingLease held) {
     held.release();
-    return leases
-        .revoke(held.id())
-        .exceptionallyCompose(
-            thrown ->
-                thrown instanceof EtcdException known && known.code() == Code.LEASE_NOT_FOUND
-                    ? CompletableFuture.completedFuture(null)
-                    : CompletableFuture.failedFuture(thrown));
+    return new Deregistration(context.kv().async().with(context.settingsFor(tasks)), leases, key)
+        .attempt(held.id());
   }
 
   private void follow(CompletableFuture<?> call, Runnable onSuccess) {

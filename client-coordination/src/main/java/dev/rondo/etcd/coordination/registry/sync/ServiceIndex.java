@@ -11,7 +11,6 @@ import dev.rondo.etcd.kv.cache.CacheSnapshot;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,16 +60,19 @@ final class ServiceIndex<T> {
 
   private void put(KeyValue kv) {
     KeyValue before = known.put(kv.key(), kv);
-    if (before != null && before.value().equals(kv.value()) && before.lease().equals(kv.lease())) {
-      return;
-    }
-    Optional<InstanceKey> key = InstanceKey.parse(context.root(), kv.key());
-    if (key.isPresent()) {
-      decode(key.get(), kv);
-    } else if (before == null) {
-      log.warn(
-          "skipping an entry of the registry whose key is not service/id: {}",
-          KeyRange.key(kv.key()));
+    InstanceKey key = InstanceKey.parse(context.root(), kv.key()).orElse(null);
+    if (key == null) {
+      if (before == null) {
+        log.warn(
+            "skipping an entry of the registry whose key is not service/id: {}",
+            KeyRange.key(kv.key()));
+      }
+    } else if (before == null
+        || !before.value().equals(kv.value())
+        || !before.lease().equals(kv.lease())) {
+      decode(key, kv);
+    } else if (kv.version() > before.version()) {
+      change(key.service()).announceLeave(key.id());
     }
   }
 

@@ -16,16 +16,17 @@ import org.jspecify.annotations.Nullable;
  * only.
  *
  * <p>etcd does not say whether a key was deleted because its instance left, or because its lease
- * was lost. So vanished instances are listed only if that takes no request from a registered
- * instance, or if one of them has come back under its old lease, which shows that the leases were
- * lost.
+ * was lost, and only a {@link Deregistration} announces the former. So other vanished instances are
+ * listed only if that takes no request from a registered instance, or if one of them has come back
+ * under its old lease, which shows that the leases were lost.
  */
 final class ServiceInstances<T> {
   /** Leases are revoked one by one. Those that go within this time count as lost at once. */
   private static final Duration AT_ONCE = Duration.ofSeconds(1);
 
   /**
-   * A single instance has most likely left. If it has not, this is enough for it to register again.
+   * A single instance has most likely ended. If it has not, this is enough for it to register
+   * again.
    */
   private static final Duration SINGLE_GRACE = Duration.ofMillis(500);
 
@@ -39,6 +40,7 @@ final class ServiceInstances<T> {
   private final Map<String, Instance<T>> registered = new HashMap<>();
   private final Map<String, Vanished<T>> vanished = new HashMap<>(); // recently
   private final Map<String, Instance<T>> kept = new HashMap<>(); // until graceEnd
+  private final Map<String, Long> announcedAt = new HashMap<>();
   private @Nullable Timer graceEnd;
 
   ServiceInstances(TaskLoop tasks, Duration grace, Runnable onGraceEnd) {
@@ -56,10 +58,23 @@ final class ServiceInstances<T> {
     registered.put(id, new Instance<>(value, lease));
   }
 
+  /**
+   * The key of an instance was written again unchanged. A retry does that too, so it counts only if
+   * the deletion follows at once.
+   */
+  void announceLeave(String id) {
+    announcedAt.put(id, tasks.scheduler().nanoTime());
+  }
+
+  private boolean isRecent(@Nullable Long nanoTime) {
+    return nanoTime != null && tasks.scheduler().since(nanoTime).compareTo(AT_ONCE) <= 0;
+  }
+
   /** The key of an instance was deleted. */
   void delete(String id) {
     Instance<T> gone = registered.remove(id);
-    if (gone != null && !gone.lease().isNone()) {
+    boolean hasLeft = isRecent(announcedAt.remove(id));
+    if (gone != null && !hasLeft && !gone.lease().isNone()) {
       vanished.put(id, new Vanished<>(gone, tasks.scheduler().nanoTime()));
     }
   }
@@ -77,9 +92,7 @@ final class ServiceInstances<T> {
    * @param isAfterGap whether changes were missed before, as they are when etcd is restored
    */
   void endBatch(boolean isAfterGap) {
-    vanished
-        .values()
-        .removeIf(gone -> tasks.scheduler().since(gone.nanoTime()).compareTo(AT_ONCE) > 0);
+    vanished.values().removeIf(gone -> !isRecent(gone.nanoTime()));
     if (!registered.isEmpty() || vanished.isEmpty() || grace.isZero()) {
       return;
     }

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.examples.restart;
 
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -41,11 +42,29 @@ class ServiceRestartTest {
   private static final boolean IS_LONG = Boolean.getBoolean("rondo.long");
   private static final Duration TTL = ofSeconds(10);
 
+  /**
+   * A fault of etcd's leader.
+   *
+   * @param goal for how long an instance may be chosen after it has left. A watch stays at a silent
+   *     member for longer than the election takes
+   */
+  private record LeaderFault(
+      String name, Consumer<EtcdMember> begin, Consumer<EtcdMember> end, Duration goal) {}
+
+  private static final LeaderFault KILLED =
+      new LeaderFault("killed", EtcdMember::kill, EtcdMember::restart, ofSeconds(1));
+  private static final LeaderFault FROZEN =
+      new LeaderFault("frozen", EtcdMember::pause, EtcdMember::resume, ofMillis(1500));
+  private static final LeaderFault ISOLATED =
+      new LeaderFault("isolated", EtcdMember::isolate, EtcdMember::heal, ofSeconds(4));
+
   /** When a member without a fault has last reported a deletion. */
   private final Map<String, Long> leftAt = new ConcurrentHashMap<>();
 
   static Stream<EtcdBackend> etcds() {
-    return EtcdBackend.real().stream().limit(IS_LONG ? Long.MAX_VALUE : 1);
+    return EtcdBackend.real().stream()
+        .filter(EtcdBackend::isPartitionable)
+        .limit(IS_LONG ? Long.MAX_VALUE : 1);
   }
 
   @Test
@@ -67,12 +86,12 @@ class ServiceRestartTest {
   @MethodSource("etcds")
   @Timeout(600)
   void noRequestFailsOnEtcd(EtcdBackend backend) throws Exception {
-    try (EtcdCluster cluster = backend.cluster().members(3).start();
+    try (EtcdCluster cluster = backend.cluster().members(3).partitionable().start();
         Deployment deployment = new Deployment(cluster.endpoints())) {
-      restart(cluster, deployment, "killed", EtcdMember::kill, EtcdMember::restart);
-      restart(cluster, deployment, "frozen", EtcdMember::pause, EtcdMember::resume);
+      restart(cluster, deployment, KILLED);
+      restart(cluster, deployment, FROZEN);
       if (IS_LONG) {
-        restart(cluster, deployment, "healthy", leader -> {}, leader -> {});
+        restart(cluster, deployment, ISOLATED);
         outlastAnOutage(cluster, deployment);
         crash(deployment);
       }
@@ -83,12 +102,7 @@ class ServiceRestartTest {
     }
   }
 
-  private void restart(
-      EtcdCluster cluster,
-      Deployment deployment,
-      String fault,
-      Consumer<EtcdMember> begin,
-      Consumer<EtcdMember> end)
+  private void restart(EtcdCluster cluster, Deployment deployment, LeaderFault fault)
       throws IOException {
     for (int round = 0; round < (IS_LONG ? 3 : 1); round++) {
       EtcdMember leader = cluster.awaitLeader();
@@ -98,15 +112,17 @@ class ServiceRestartTest {
         noteDeletions(witness, "orders", "gRPC");
         noteDeletions(witness, "web-orders", "Spring");
 
-        begin.accept(leader);
+        fault.begin().accept(leader);
         deployment.restartOldest();
       }
 
       for (RequestLoad load : deployment.loads()) {
-        new Figure(load.name() + " chose an instance that had left, leader " + fault, ofSeconds(1))
+        new Figure(
+                load.name() + " chose an instance that had left, leader " + fault.name(),
+                fault.goal())
             .check(load.chosenAfter(leftAt.remove(load.name()), instance), Duration.ZERO);
       }
-      end.accept(leader);
+      fault.end().accept(leader);
       cluster.awaitHealthy(ofMinutes(1));
     }
   }
