@@ -33,9 +33,9 @@ final class ContenderTimer {
     return new ContenderTimer(recipes, checked("timeout", timeout), null);
   }
 
-  /** Returns the limits of an attempt whose calls have the timeout of the call settings. */
-  static ContenderTimer ofWait(Recipes recipes, Duration wait) {
-    return new ContenderTimer(recipes, recipes.kv().settings().timeout(), checked("wait", wait));
+  /** Returns the limits of an attempt whose calls have a timeout apart from the wait. */
+  static ContenderTimer ofWait(Recipes recipes, Duration wait, Duration timeout) {
+    return new ContenderTimer(recipes, timeout, checked("wait", wait));
   }
 
   private static Duration checked(String name, Duration time) {

@@ -87,8 +87,12 @@ public final class Lock {
     return start(ContenderTimer.ofTimeout(recipes, timeout));
   }
 
-  Acquisition<HeldLock> tryAttempt(Duration wait) {
-    return start(ContenderTimer.ofWait(recipes, wait));
+  private Acquisition<HeldLock> tryAttempt(Duration wait) {
+    return tryAttempt(wait, recipes.kv().settings().timeout());
+  }
+
+  Acquisition<HeldLock> tryAttempt(Duration wait, Duration timeout) {
+    return start(ContenderTimer.ofWait(recipes, wait, timeout));
   }
 
   private Acquisition<HeldLock> start(ContenderTimer timer) {

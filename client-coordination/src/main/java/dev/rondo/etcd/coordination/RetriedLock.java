@@ -54,9 +54,14 @@ final class RetriedLock {
   Optional<HeldLock> tryAcquire(
       Duration wait, Function<Acquisition<HeldLock>, Optional<HeldLock>> await) {
     long start = recipes.scheduler().nanoTime();
+    Duration timeout = recipes.kv().settings().timeout();
     for (boolean isFirst = true; ; isFirst = false) {
       try {
-        Optional<HeldLock> held = await.apply(lock.tryAttempt(nextWait(wait, start)));
+        Optional<HeldLock> held =
+            await.apply(
+                lock.tryAttempt(
+                    nextWait(wait, start),
+                    isFirst ? timeout : timeout.minus(overrun(wait, start))));
         if (held.isPresent() || nextWait(wait, start).isZero()) {
           return held;
         }
@@ -66,6 +71,13 @@ final class RetriedLock {
         }
       }
     }
+  }
+
+  /** Returns for how long the wait has been over. */
+  private Duration overrun(Duration wait, long start) {
+    Duration overrun =
+        recipes.scheduler().since(start).minus(wait.isNegative() ? Duration.ZERO : wait);
+    return overrun.isNegative() ? Duration.ZERO : overrun;
   }
 
   private Duration nextWait(Duration wait, long start) {

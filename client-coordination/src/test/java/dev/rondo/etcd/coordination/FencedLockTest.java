@@ -110,6 +110,20 @@ class FencedLockTest extends TwoProcesses {
     assertThat(lock.isLockedByCurrentThread()).isFalse();
   }
 
+  @Test
+  void tryLockKeepsItsLimitIfItsSessionEndsInAnOutage() {
+    lock.lock();
+    lock.unlock();
+    cutOffFirst();
+
+    Duration took =
+        cluster.time(
+            () ->
+                assertThat(code(() -> lock.tryLock(1, SECONDS))).isEqualTo(Code.DEADLINE_EXCEEDED));
+
+    assertThat(took).isCloseTo(kv.settings().timeout().plusSeconds(1), MOMENT);
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {Long.MIN_VALUE, 0, Long.MAX_VALUE})
   void tryLockTakesAnyTime(long days) throws InterruptedException {

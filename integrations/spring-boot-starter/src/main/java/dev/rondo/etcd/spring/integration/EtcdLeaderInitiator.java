@@ -22,7 +22,7 @@ import org.springframework.integration.leader.Context;
  * <p>For each {@link LeaderTerm}, one thread publishes an {@code OnGrantedEvent}, calls {@code
  * onGranted}, waits for the end of the term, calls {@code onRevoked}, publishes an {@code
  * OnRevokedEvent}, and only then resigns. If {@code onGranted} blocks, the end of the term
- * interrupts it. If it throws, the term ends.
+ * interrupts it. If it or a listener throws, the term ends.
  *
  * <p>If somebody else revokes the leader's lease, the next candidate may lead before this one knows
  * of its loss. So write through {@link LeaderTerm#kv}, and pass {@link LeaderTerm#token} to other
@@ -110,7 +110,12 @@ public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEve
   /** Does the same as {@link #stop()} without blocking, so that Spring can limit the wait. */
   @Override
   public void stop(Runnable callback) {
-    var unused = withdraw().thenRun(callback);
+    CompletableFuture<Void> ended = withdraw();
+    if (Candidacy.isOnCandidateThread()) {
+      callback.run(); // a listener closes the application, and Spring would wait for its own thread
+    } else {
+      var unused = ended.thenRun(callback);
+    }
   }
 
   private synchronized CompletableFuture<Void> withdraw() {

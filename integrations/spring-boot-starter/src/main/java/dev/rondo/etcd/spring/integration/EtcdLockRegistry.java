@@ -6,6 +6,7 @@ import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import org.springframework.integration.support.locks.LockRegistry;
 
@@ -39,7 +40,7 @@ public final class EtcdLockRegistry implements LockRegistry<FencedLock> {
    */
   @Override
   public FencedLock obtain(Object lockKey) {
-    String name = name(lockKey);
+    String name = name(Objects.requireNonNull(lockKey, "lockKey"));
     synchronized (locks) {
       while (collected.poll() instanceof LockReference stale) {
         locks.remove(stale.name, stale);

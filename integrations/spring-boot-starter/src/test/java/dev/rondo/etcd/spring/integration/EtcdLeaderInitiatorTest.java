@@ -130,6 +130,21 @@ class EtcdLeaderInitiatorTest {
   }
 
   @Test
+  void aCandidateThatClosesItsApplicationDoesNotWaitForItself() {
+    var self = new CompletableFuture<EtcdLeaderInitiator>();
+    self.complete(
+        start(
+            new RecordingCandidate("a", calls) {
+              @Override
+              public void onGranted(Context context) {
+                self.join().stop(() -> calls.add("Spring goes on"));
+              }
+            }));
+
+    awaitCalls("Spring goes on", "a revoked");
+  }
+
+  @Test
   void aCandidateThatThrowsIsRevokedAndStandsAgain(CapturedOutput log) {
     start(
         new RecordingCandidate("a", calls) {

@@ -11,14 +11,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.annotation.Order;
 import org.springframework.integration.channel.DirectChannel;
 import org.springframework.integration.config.EnableIntegration;
 import org.springframework.integration.endpoint.EventDrivenConsumer;
 import org.springframework.integration.leader.DefaultCandidate;
+import org.springframework.integration.leader.event.AbstractLeaderEvent;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 
 /** Runs the snippets of the page in an application with Spring Integration. */
@@ -52,6 +55,37 @@ class IntegrationPageTest {
                     .map(key -> key.key().utf8())
                     .containsExactly("last-term", "shipped/17");
               });
+    }
+  }
+
+  @Test
+  void aListenerThatThrowsLeavesNeitherAnIdleLeaderNorAWorkingFollower() {
+    try (ElectionStore store = ElectionStore.companion()) {
+      store
+          .application()
+          .withUserConfiguration(Reports.class, RoleEndpoint.class, FailingListener.class)
+          .run(
+              context -> {
+                var endpoint = context.getBean("endpoint", SmartLifecycle.class);
+                await().until(endpoint::isRunning);
+
+                context.getBean(EtcdLeaderInitiator.class).stop();
+
+                assertThat(endpoint.isRunning()).isFalse();
+              });
+    }
+  }
+
+  /** Comes before Spring's listener, and fails for the first grant and for all revocations. */
+  static class FailingListener {
+    private final AtomicInteger grants = new AtomicInteger();
+
+    @EventListener
+    @Order(0)
+    void onEvent(AbstractLeaderEvent event) {
+      if (!(event instanceof OnGrantedEvent) || grants.incrementAndGet() == 1) {
+        throw new IllegalStateException("a bug of the application");
+      }
     }
   }
 
