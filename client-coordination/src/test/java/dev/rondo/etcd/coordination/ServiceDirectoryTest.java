@@ -133,7 +133,11 @@ class ServiceDirectoryTest extends TwoProcesses {
     cluster.advance(ofMinutes(1));
 
     assertThat(lists).containsExactly(Set.of("a", "b"));
-    assertThat(states).containsExactly(State.ACTIVE, State.STALE, State.ACTIVE);
+    assertThat(states)
+        .startsWith(State.ACTIVE, State.STALE)
+        .endsWith(State.STALE, State.ACTIVE)
+        .filteredOn(state -> state != State.STALE)
+        .hasSize(2);
     instances.forEach(instance -> instance.awaitRegistered(Duration.ZERO));
   }
 

@@ -7,7 +7,7 @@ import java.util.Optional;
  * Where a {@link ServiceDirectory} stood at one moment.
  *
  * @param state its state
- * @param failure why the last attempt to load it failed, or why it has ended
+ * @param failure why the last attempt to read etcd failed, or why it has ended
  */
 public record DirectoryStatus(State state, Optional<EtcdException> failure) {
   /** The state of a directory. */

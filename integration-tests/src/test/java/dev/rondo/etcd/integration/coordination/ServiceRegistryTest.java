@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -59,7 +60,8 @@ class ServiceRegistryTest {
       root.auth().grantPermission("a", Permission.read(orders));
       directory.awaitLoaded(WAIT);
       assertThat(log.text())
-          .containsOnlyOnce("registration was refused")
+          .containsOnlyOnce(
+              "registration was refused, and keeps trying; it needs the permission readwrite")
           .containsOnlyOnce("directory was refused");
 
       root.auth().revokePermission("a", orders);
@@ -94,6 +96,35 @@ class ServiceRegistryTest {
       await().until(() -> directory.instances("orders").equals(Map.of("a", "up")));
       self.leave();
       await().until(() -> directory.services().isEmpty());
+    }
+  }
+
+  @Test
+  void aDirectoryNoticesARestoreThatAProxyHidesFromItsWatch(@TempDir Path folder) {
+    try (var cluster = backend.cluster().start();
+        var proxy = GrpcProxy.start(cluster);
+        var operator =
+            Etcd.builder()
+                .endpoints(cluster.endpoints())
+                .calls(call -> call.idempotent(true))
+                .build();
+        var caller = Etcd.builder().endpoints(proxy.endpoint()).build();
+        var directory = registry(caller).directory()) {
+      Path backup = cluster.backUp(folder.resolve("backup"));
+      directory.awaitLoaded(WAIT);
+      IntStream.rangeClosed(1, 10).forEach(i -> operator.kv().put("services/orders/old", "" + i));
+      await().until(() -> directory.instances("orders").containsValue("10"));
+
+      cluster.restore(backup);
+      operator.kv().put("services/orders/new", "up");
+
+      await()
+          .atMost(WAIT.multipliedBy(2))
+          .until(
+              () ->
+                  directory
+                      .instances("orders")
+                      .equals(Map.of("new", "up"))); // the proxy backs off too
     }
   }
 

@@ -49,7 +49,7 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
   private final AtomicReference<@Nullable EtcdException> end = new AtomicReference<>();
 
   // Written by tasks, read by all.
-  private final LastFailure failure = new LastFailure(OPERATION);
+  private final LastFailure failure = new LastFailure(OPERATION, "read");
   private volatile @Nullable KeyCache followed; // whose contents the lists show
 
   // Used by tasks only.
@@ -57,6 +57,7 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
   private final Backoff backoff;
   private @Nullable CompletableFuture<KeyCache> opened; // the last attempt
   private @Nullable Timer statusTimer;
+  private @Nullable RevisionCheck revisionCheck; // while a cache is followed
 
   /** Creates a directory that does nothing until {@link #start}. */
   public CachedDirectory(RegistryContext<T> context, KeyRange range, Duration grace) {
@@ -96,8 +97,15 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
     }
   }
 
-  private void failed(Throwable thrown) {
+  private void unfollow() {
     followed = null;
+    if (revisionCheck != null) {
+      revisionCheck.stop();
+    }
+  }
+
+  private void failed(Throwable thrown) {
+    unfollow();
     if (end.get() != null) {
       return;
     }
@@ -127,8 +135,9 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
       return new DirectoryStatus(State.LOADING, failure.get());
     }
     KeyCache cache = followed;
-    boolean isActive = cache != null && cache.state() == CacheState.ACTIVE;
-    return new DirectoryStatus(isActive ? State.ACTIVE : State.STALE, failure.get());
+    Optional<EtcdException> last = failure.get();
+    boolean isActive = last.isEmpty() && cache != null && cache.state() == CacheState.ACTIVE;
+    return new DirectoryStatus(isActive ? State.ACTIVE : State.STALE, last);
   }
 
   @Override
@@ -193,6 +202,7 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
 
   private void release() {
     Timer.stop(statusTimer);
+    unfollow();
     if (opened != null && !opened.cancel(true)) {
       var unused = opened.thenAccept(KeyCache::close);
     }
@@ -219,6 +229,7 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
       failure.clear();
       backoff.reset();
       followed = cache;
+      revisionCheck = new RevisionCheck(context, tasks, range, failure);
       lists.loaded();
       publish();
     }

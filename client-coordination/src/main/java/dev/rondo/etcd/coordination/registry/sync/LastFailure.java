@@ -17,9 +17,11 @@ final class LastFailure {
   private static final Logger log = LoggerFactory.getLogger(LastFailure.class);
 
   private final String operation;
+  private final String permission; // may be more than the refused call names
   private volatile @Nullable EtcdException failure; // written by one thread at a time
 
-  LastFailure(String operation) {
+  LastFailure(String operation, String permission) {
+    this.permission = permission;
     this.operation = operation;
   }
 
@@ -39,7 +41,9 @@ final class LastFailure {
     if (isRepeated || next.code().isTransient() || next.code() == Code.CLOSED) {
       log.debug("an attempt of a {} failed", operation, next);
     } else {
-      log.warn("a {} was refused, and keeps trying: {}", operation, next.getMessage());
+      String advice =
+          next.code() == Code.PERMISSION_DENIED ? "; it needs the permission " + permission : "";
+      log.warn("a {} was refused, and keeps trying{}: {}", operation, advice, next.getMessage());
     }
     failure = next;
   }

@@ -62,7 +62,7 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
   private final LatestValue<RegistrationStatus> statuses = new LatestValue<>();
 
   // Written by tasks, read by all.
-  private final LastFailure failure = new LastFailure(OPERATION);
+  private final LastFailure failure = new LastFailure(OPERATION, "readwrite");
   private volatile @Nullable SelfHealingLease lease;
   private volatile @Nullable Goal reached;
 
@@ -150,7 +150,7 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
   private void keyChanged(BoundKey changed) {
     if (changed.state() == BoundKey.State.TAKEN) {
       log.warn(
-          "another instance has registered with the same id, and replaces this one until it leaves: {}",
+          "an instance with the same id, or a manual edit, replaces this instance until the key is deleted: {}",
           KeyRange.key(key));
     }
     publish();
