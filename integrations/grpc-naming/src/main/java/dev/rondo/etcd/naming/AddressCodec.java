@@ -23,6 +23,10 @@ final class AddressCodec implements Codec<ServiceAddress> {
 
   @Override
   public Bytes encode(ServiceAddress address) {
+    if (address.host().matches("[0.:]+")) {
+      throw new IllegalArgumentException(
+          "host must be one that callers can reach, was " + address.host());
+    }
     JsonObject metadata = new JsonObject();
     new TreeMap<>(address.metadata()).forEach(metadata::addProperty);
     JsonObject entry = new JsonObject();

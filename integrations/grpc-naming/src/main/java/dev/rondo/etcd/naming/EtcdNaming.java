@@ -27,14 +27,17 @@ import java.util.Objects;
  */
 public final class EtcdNaming {
   /** Longer than a caller needs to leave a frozen or isolated member of etcd. */
-  private static final Duration DEFAULT_DRAIN_TIME = Duration.ofSeconds(5);
+  private static final Duration DEFAULT_DRAIN_TIME = Duration.ofSeconds(6);
 
   private final ServiceRegistry<ServiceAddress> registry;
   private final Duration drainTime;
+  private final boolean isRoundRobin;
 
-  private EtcdNaming(ServiceRegistry<ServiceAddress> registry, Duration drainTime) {
+  private EtcdNaming(
+      ServiceRegistry<ServiceAddress> registry, Duration drainTime, boolean isRoundRobin) {
     this.registry = registry;
     this.drainTime = drainTime;
+    this.isRoundRobin = isRoundRobin;
   }
 
   /**
@@ -51,18 +54,28 @@ public final class EtcdNaming {
    * Returns the naming of a registry, which may have a namespace, or another time to live or grace.
    */
   public static EtcdNaming over(ServiceRegistry<ServiceAddress> registry) {
-    return new EtcdNaming(Objects.requireNonNull(registry, "registry"), DEFAULT_DRAIN_TIME);
+    return new EtcdNaming(Objects.requireNonNull(registry, "registry"), DEFAULT_DRAIN_TIME, true);
   }
 
   /**
-   * Returns a naming whose servers go on serving for this long after they have left the registry; 5
+   * Returns a naming whose servers go on serving for this long after they have left the registry; 6
    * seconds by default.
    */
   public EtcdNaming withDrainTime(Duration drainTime) {
     if (drainTime.isNegative()) {
       throw new IllegalArgumentException("drainTime must not be negative, was " + drainTime);
     }
-    return new EtcdNaming(registry, drainTime);
+    return new EtcdNaming(registry, drainTime, isRoundRobin);
+  }
+
+  /**
+   * Returns a naming whose resolver supplies the policy {@code round_robin}, as it does by default,
+   * or does not. gRPC ignores a channel's {@code defaultServiceConfig}, with its retries and
+   * timeouts, if the resolver supplies a policy. Otherwise each channel has to name its own, or it
+   * sends all calls to one instance.
+   */
+  public EtcdNaming withRoundRobin(boolean isRoundRobin) {
+    return new EtcdNaming(registry, drainTime, isRoundRobin);
   }
 
   /**
@@ -131,6 +144,6 @@ public final class EtcdNaming {
    * @throws IllegalStateException if another library has a resolver for the scheme
    */
   public Subscription installResolver(String scheme) {
-    return new ServiceResolverProvider(scheme, registry).install();
+    return new ServiceResolverProvider(scheme, registry, isRoundRobin).install();
   }
 }

@@ -27,6 +27,7 @@ final class ServiceResolver extends NameResolver {
   private final String root;
   private final String service;
   private final ServiceDirectory<ServiceAddress> directory;
+  private final boolean isRoundRobin;
   private final Args args;
   private final HostLookups hosts;
   private final List<Subscription> subscriptions = new ArrayList<>();
@@ -36,10 +37,15 @@ final class ServiceResolver extends NameResolver {
   private boolean hasServers; // in the last result
 
   ServiceResolver(
-      String root, String service, ServiceDirectory<ServiceAddress> directory, Args args) {
+      String root,
+      String service,
+      ServiceDirectory<ServiceAddress> directory,
+      boolean isRoundRobin,
+      Args args) {
     this.root = root;
     this.service = service;
     this.directory = directory;
+    this.isRoundRobin = isRoundRobin;
     this.args = args;
     this.hosts = new HostLookups(args, this::publish);
   }
@@ -97,7 +103,8 @@ final class ServiceResolver extends NameResolver {
             .toList();
     if (!servers.isEmpty()) {
       hasServers = true;
-      listener.onResult(result(servers, "round_robin").build());
+      listener.onResult(
+          result(servers).setServiceConfig(isRoundRobin ? configOf("round_robin") : null).build());
     } else if (instances.isEmpty()) {
       failCalls(listener, unavailable("has no instances"));
     } else if (!hosts.isWaiting()) {
@@ -107,25 +114,28 @@ final class ServiceResolver extends NameResolver {
 
   /**
    * A balancer ignores errors and empty lists while it has connections, so another policy has to
-   * replace it. A call that falls between the two steps gets gRPC's own error, which quotes the
+   * replace it. A call that falls between the steps gets gRPC's own error, which quotes the
    * attributes.
    */
   private void failCalls(Listener2 listener, Status failure) {
     if (hasServers) {
       hasServers = false;
-      listener.onResult(
-          result(List.of(), "pick_first")
-              .setAttributes(Attributes.newBuilder().set(REASON, failure).build())
-              .build());
+      var empty =
+          result(List.of()).setAttributes(Attributes.newBuilder().set(REASON, failure).build());
+      for (String policy : List.of("round_robin", "pick_first")) { // at least one is another
+        listener.onResult(empty.setServiceConfig(configOf(policy)).build());
+      }
     }
     listener.onError(failure);
   }
 
-  private ResolutionResult.Builder result(List<EquivalentAddressGroup> servers, String policy) {
-    Map<String, ?> config = Map.of("loadBalancingConfig", List.of(Map.of(policy, Map.of())));
-    return ResolutionResult.newBuilder()
-        .setAddressesOrError(StatusOr.fromValue(servers))
-        .setServiceConfig(args.getServiceConfigParser().parseServiceConfig(config));
+  private static ResolutionResult.Builder result(List<EquivalentAddressGroup> servers) {
+    return ResolutionResult.newBuilder().setAddressesOrError(StatusOr.fromValue(servers));
+  }
+
+  private ConfigOrError configOf(String policy) {
+    return args.getServiceConfigParser()
+        .parseServiceConfig(Map.of("loadBalancingConfig", List.of(Map.of(policy, Map.of()))));
   }
 
   private Status unavailable(String reason) {

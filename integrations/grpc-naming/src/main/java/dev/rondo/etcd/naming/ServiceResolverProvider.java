@@ -28,17 +28,20 @@ final class ServiceResolverProvider extends NameResolverProvider {
 
   private final String scheme;
   private final ServiceRegistry<ServiceAddress> registry;
+  private final boolean isRoundRobin;
   private final Map<String, ServiceDirectory<ServiceAddress>> directories =
       new ConcurrentHashMap<>();
   private volatile boolean isRemoved;
 
-  ServiceResolverProvider(String scheme, ServiceRegistry<ServiceAddress> registry) {
+  ServiceResolverProvider(
+      String scheme, ServiceRegistry<ServiceAddress> registry, boolean isRoundRobin) {
     if (!scheme.matches("[a-z][a-z0-9+.-]*")) {
       throw new IllegalArgumentException(
           "scheme must be that of a URI, in lower case, was \"" + scheme + '"');
     }
     this.scheme = scheme;
     this.registry = registry;
+    this.isRoundRobin = isRoundRobin;
   }
 
   Subscription install() {
@@ -81,7 +84,7 @@ final class ServiceResolverProvider extends NameResolverProvider {
     if (isRemoved) {
       directory.close();
     }
-    return new ServiceResolver(registry.root(), service, directory, args);
+    return new ServiceResolver(registry.root(), service, directory, isRoundRobin, args);
   }
 
   private String serviceOf(URI target) {

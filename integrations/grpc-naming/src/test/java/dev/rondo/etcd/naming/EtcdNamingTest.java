@@ -17,6 +17,7 @@ import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.ManualPage;
 import dev.rondo.etcd.testing.Slow;
+import io.grpc.ConnectivityState;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests real channels and servers that find each other on the companion. */
 @Slow
@@ -245,20 +247,32 @@ class EtcdNamingTest {
     }
   }
 
-  @Test
-  void aChannelKeepsItsOwnServiceConfig() {
-    register("orders", one);
+  @ParameterizedTest
+  @ValueSource(strings = {"round_robin", "pick_first"})
+  void withoutRoundRobinAChannelKeepsItsServiceConfigAndStillDropsTheLastInstance(String policy) {
     Map<String, ?> config =
-        Map.of("methodConfig", List.of(Map.of("name", List.of(Map.of()), "timeout", "0s")));
+        Map.of(
+            "loadBalancingPolicy",
+            policy,
+            "methodConfig",
+            List.of(Map.of("name", List.of(Map.of()), "timeout", "0s")));
+    Subscription plain = naming.withRoundRobin(false).installResolver();
+    try (plain) {
+      ManagedChannel channel =
+          build(
+              ManagedChannelBuilder.forTarget("etcd:///orders")
+                  .usePlaintext()
+                  .defaultServiceConfig(config));
 
-    ManagedChannel channel =
-        build(
-            ManagedChannelBuilder.forTarget("etcd:///orders")
-                .usePlaintext()
-                .defaultServiceConfig(config)
-                .disableServiceConfigLookUp());
+      for (int round = 0; round < 2; round++) {
+        RegisteredServer registered = register("orders", one);
+        await().until(() -> channel.getState(true) == ConnectivityState.READY);
+        assertThat(call(channel).getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
 
-    assertThat(call(channel).getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+        registered.registration().close();
+        await().until(() -> channel.getState(true) == ConnectivityState.TRANSIENT_FAILURE);
+      }
+    }
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.rondo.etcd.spring;
 
 import static java.time.Duration.ofMillis;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.KeyRange;
@@ -14,6 +15,8 @@ import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.NameResolverRegistry;
 import io.grpc.Server;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyServerBuilder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -179,6 +182,32 @@ class AutoRegistrationTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"'', UNIMPLEMENTED", "false, DEADLINE_EXCEEDED"})
+  void aPropertyLetsChannelsKeepTheirServiceConfig(String isRoundRobin, String code) {
+    Map<String, ?> noTime =
+        Map.of("methodConfig", List.of(Map.of("name", List.of(Map.of()), "timeout", "0s")));
+    Shop shop =
+        Shop.start(
+            shop("rondo.etcd.registry.grpc-round-robin=" + isRoundRobin).sources(ServerBean.class));
+    ManagedChannel channel =
+        ManagedChannelBuilder.forTarget("etcd:///shop")
+            .usePlaintext()
+            .defaultServiceConfig(noTime)
+            .build();
+    try (shop) {
+      await().until(() -> channel.getState(true) == ConnectivityState.READY);
+
+      assertThatThrownBy(
+              () ->
+                  HealthGrpc.newBlockingStub(channel)
+                      .check(HealthCheckRequest.getDefaultInstance()))
+          .hasMessageStartingWith(code);
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  @ParameterizedTest
   @CsvSource({"server.ssl.bundle=web, true", "server.ssl.enabled=false,", "server.port=0,"})
   void aWebServerWithTlsIsMarkedAsSecure(String property, String secure) {
     Shop shop = Shop.start(shop("local.server.port=8443", "server.address=127.0.0.2", property));
@@ -211,6 +240,7 @@ class AutoRegistrationTest {
     "drain-time=-1s, must not be negative",
     "instance-id=a/b, without slashes",
     "host=http://shop, without scheme",
+    "host=0.0.0.0, that callers can reach",
     "port=0, port must be from 1",
     "grpc-scheme=A, in lower case"
   })

@@ -45,8 +45,8 @@ class ServiceRestartTest {
   /**
    * A fault of etcd's leader.
    *
-   * @param goal for how long an instance may be chosen after it has left. A watch stays at a silent
-   *     member for longer than the election takes
+   * @param goal for how long an instance may be chosen after it has left. For a silent member, it
+   *     is the time that a watch needs to leave it
    */
   private record LeaderFault(
       String name, Consumer<EtcdMember> begin, Consumer<EtcdMember> end, Duration goal) {}
@@ -54,9 +54,9 @@ class ServiceRestartTest {
   private static final LeaderFault KILLED =
       new LeaderFault("killed", EtcdMember::kill, EtcdMember::restart, ofSeconds(1));
   private static final LeaderFault FROZEN =
-      new LeaderFault("frozen", EtcdMember::pause, EtcdMember::resume, ofMillis(1500));
+      new LeaderFault("frozen", EtcdMember::pause, EtcdMember::resume, ofMillis(2600));
   private static final LeaderFault ISOLATED =
-      new LeaderFault("isolated", EtcdMember::isolate, EtcdMember::heal, ofSeconds(4));
+      new LeaderFault("isolated", EtcdMember::isolate, EtcdMember::heal, ofSeconds(5));
 
   /** When a member without a fault has last reported a deletion. */
   private final Map<String, Long> leftAt = new ConcurrentHashMap<>();

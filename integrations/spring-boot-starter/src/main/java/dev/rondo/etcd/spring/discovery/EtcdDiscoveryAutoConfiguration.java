@@ -34,8 +34,7 @@ public final class EtcdDiscoveryAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
   EtcdNaming etcdNaming(Etcd etcd, RegistryProperties properties) {
-    return RegistryProperties.checked(
-        () -> EtcdNaming.over(properties.registryOn(etcd)).withDrainTime(properties.drainTime()));
+    return properties.namingOn(etcd);
   }
 
   @Bean

@@ -5,6 +5,7 @@ import dev.rondo.etcd.coordination.registry.RegistrationStatus;
 import dev.rondo.etcd.coordination.registry.ServiceRegistration;
 import dev.rondo.etcd.naming.ServiceAddress;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,8 +93,13 @@ final class ReadyRegistration implements SmartLifecycle {
     }
     String id = Objects.requireNonNullElse(properties.instanceId(), address.hostAndPort());
     registration = RegistryProperties.checked(() -> registry.register(service, id, address));
+    AtomicReference<RegistrationStatus.State> logged = new AtomicReference<>();
     registration.onStatusChange(
-        status -> log.info("the registration of this application in etcd is {}", status.state()));
+        status -> {
+          if (logged.getAndSet(status.state()) != status.state()) {
+            log.info("the registration of {} in etcd is {}", address, status.state());
+          }
+        });
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.rondo.etcd.spring.discovery;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.coordination.ServiceRegistry;
+import dev.rondo.etcd.naming.EtcdNaming;
 import dev.rondo.etcd.naming.ServiceAddress;
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
 import dev.rondo.etcd.spring.connection.EtcdProperties;
@@ -11,6 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.ClassUtils;
 
 /**
  * The properties of registration and discovery. Spring's processor copies these descriptions for
@@ -28,6 +30,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param drainTime Time for which the application goes on serving after it has left.
  * @param grace Time for which callers keep the instances of a service that all vanish at once.
  * @param grpcScheme Scheme of the gRPC targets that are resolved in etcd.
+ * @param grpcRoundRobin Whether the resolver supplies round_robin, in place of a channel's service
+ *     config. By default, only without Spring Boot's gRPC client.
  */
 @ConfigurationProperties(RegistryProperties.PREFIX)
 record RegistryProperties(
@@ -38,10 +42,13 @@ record RegistryProperties(
     @Nullable Integer port,
     @DefaultValue Map<String, String> metadata,
     @DefaultValue("10s") Duration ttl,
-    @DefaultValue("5s") Duration drainTime,
+    @DefaultValue("6s") Duration drainTime,
     @DefaultValue("5s") Duration grace,
-    @DefaultValue("etcd") String grpcScheme) {
+    @DefaultValue("etcd") String grpcScheme,
+    @Nullable Boolean grpcRoundRobin) {
   static final String PREFIX = EtcdProperties.PREFIX + ".registry";
+  private static final String BOOT_GRPC_CLIENT =
+      "org.springframework.boot.grpc.client.autoconfigure.GrpcClientAutoConfiguration";
 
   ServiceRegistry<ServiceAddress> registryOn(Etcd etcd) {
     if (root.isEmpty()) {
@@ -54,6 +61,17 @@ record RegistryProperties(
                 .registry(root, ServiceAddress.codec())
                 .withTtl(ttl)
                 .withGrace(grace));
+  }
+
+  EtcdNaming namingOn(Etcd etcd) {
+    // Spring Boot gives its channels round_robin, and a service config that must not be replaced.
+    boolean isRoundRobin =
+        grpcRoundRobin != null ? grpcRoundRobin : !ClassUtils.isPresent(BOOT_GRPC_CLIENT, null);
+    return checked(
+        () ->
+            EtcdNaming.over(registryOn(etcd))
+                .withDrainTime(drainTime)
+                .withRoundRobin(isRoundRobin));
   }
 
   /** Runs code that passes these properties to the client, and reports one that it refuses. */
