@@ -1,5 +1,5 @@
 /**
- * Locks, elections, groups and counters. Begin with {@link
+ * Locks, elections, groups, service registries and counters. Begin with {@link
  * dev.rondo.etcd.coordination.CoordinationClient}.
  *
  * <p>Locks, semaphores and elections are queues of keys, which {@code Contender} joins and waits

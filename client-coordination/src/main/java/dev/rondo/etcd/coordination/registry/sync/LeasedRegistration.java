@@ -39,7 +39,7 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
   /**
    * What the application wants.
    *
-   * @param number tells a value that is wanted again from its first time
+   * @param number counts the updates, so that going back to an earlier value is a new goal
    * @param value null to leave
    */
   private record Goal(long number, @Nullable Bytes value) {
@@ -60,6 +60,12 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
   private final AsyncLeaseClient leases;
   private final AtomicReference<Goal> goal;
   private final LatestValue<RegistrationStatus> statuses = new LatestValue<>();
+
+  /**
+   * Wakes waiting threads after each event, because they may have seen a status that was too brief
+   * to be published.
+   */
+  private final LatestValue<Object> events = new LatestValue<>();
 
   // Written by tasks, read by all.
   private final LastFailure failure = new LastFailure(OPERATION, "readwrite");
@@ -195,6 +201,7 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
 
   private void publish() {
     statuses.set(status());
+    events.set(new Object());
   }
 
   @Override
@@ -215,16 +222,17 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
   }
 
   private RegistrationStatus statusOf(SelfHealingLease held) {
+    List<BoundKey> keys = held.keys(); // first, because a closed lease need not have any
     LeaseStatus now = held.status();
-    if (now.state()
-        == LeaseState.CLOSED) { // by a leave that has just begun, or with the connection
+    if (now.state() == LeaseState.CLOSED) {
+      // A leave has just begun, or the connection is being closed.
       return new RegistrationStatus(
           Goal.LEAVE.equals(goal.get()) ? State.LEAVING : State.CLOSED, Optional.empty());
     }
     if (now.remaining().isZero()) {
       return new RegistrationStatus(State.PENDING, now.reason());
     }
-    BoundKey bound = held.keys().get(0);
+    BoundKey bound = keys.get(0);
     State state =
         switch (bound.state()) {
           case PENDING -> State.PENDING;
@@ -241,7 +249,7 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
 
   @Override
   public void awaitRegistered(Duration timeout) {
-    if (!context.await(statuses, () -> !isIn(State.PENDING, State.TAKEN), timeout)) {
+    if (!context.await(events, () -> !isIn(State.PENDING, State.TAKEN), timeout)) {
       String reason = isIn(State.TAKEN) ? ": another instance has the same id" : "";
       throw context.waitFailed(
           OPERATION,
@@ -258,7 +266,7 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
   @Override
   public void close() {
     leave();
-    context.await(statuses, () -> !isIn(State.LEAVING), context.kv().settings().timeout());
+    context.await(events, () -> !isIn(State.LEAVING), context.kv().settings().timeout());
   }
 
   private boolean isIn(State... states) {

@@ -24,8 +24,8 @@ final class ResolverInstaller
   private static Subscription install(EtcdNaming naming, String scheme) {
     try {
       return naming.installResolver(scheme);
-    } catch (
-        IllegalStateException taken) { // the application may have its own, and not need this one
+    } catch (IllegalStateException taken) {
+      // The application may have its own resolver, and not need this one.
       log.warn(
           "no resolver for gRPC was installed: {} ({}.grpc-scheme)",
           taken.getMessage(),
