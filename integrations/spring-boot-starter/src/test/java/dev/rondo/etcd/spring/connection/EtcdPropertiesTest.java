@@ -87,7 +87,9 @@ class EtcdPropertiesTest {
 
   @Test
   void eachPropertyIsDescribedForIdesAndOnThePage() throws IOException {
-    String page = Files.readString(Path.of("../../docs/integrations/spring-boot.md"));
+    String page =
+        Files.readString(Path.of("../../docs/integrations/spring-boot.md"))
+            + Files.readString(Path.of("../../docs/integrations/spring-cloud.md"));
 
     assertThat(metadata()).allMatch(property -> property.has("description"));
     assertThat(names())
