@@ -136,7 +136,7 @@ public final class EtcdCluster implements AutoCloseable {
     if (wanted.stream().anyMatch(member -> !member.isRunning())) {
       return true;
     }
-    var answers = probe.status(wanted);
+    var answers = probe.status(wanted, StatusProbe.POLL_TIMEOUT);
     var leaders = answers.values().stream().map(StatusResponse::getLeader).distinct().toList();
     return answers.size() == wanted.size()
         && leaders.size() == 1
@@ -153,8 +153,14 @@ public final class EtcdCluster implements AutoCloseable {
    * @throws IllegalStateException if there is none; {@link #awaitLeader} waits for one
    */
   public EtcdMember leader() {
-    return currentLeader(probe.status(wanted()))
+    // The short timeout comes first, so that a silent follower does not hold the caller up.
+    return findLeader(StatusProbe.POLL_TIMEOUT)
+        .or(() -> findLeader(StatusProbe.SINGLE_TIMEOUT))
         .orElseThrow(() -> new IllegalStateException("the cluster has no leader"));
+  }
+
+  private Optional<EtcdMember> findLeader(Duration timeout) {
+    return currentLeader(probe.status(wanted(), timeout));
   }
 
   /**
@@ -171,7 +177,7 @@ public final class EtcdCluster implements AutoCloseable {
 
   /** Waits up to 30 seconds for a leader. */
   public EtcdMember awaitLeader() {
-    return Polling.find("a leader", DEFAULT_TIMEOUT, () -> currentLeader(probe.status(wanted())));
+    return Polling.find("a leader", DEFAULT_TIMEOUT, () -> findLeader(StatusProbe.POLL_TIMEOUT));
   }
 
   /**
@@ -182,7 +188,7 @@ public final class EtcdCluster implements AutoCloseable {
     return Polling.find(
         "another leader than " + old,
         DEFAULT_TIMEOUT,
-        () -> currentLeader(probe.status(wanted())).filter(leader -> leader != old));
+        () -> findLeader(StatusProbe.POLL_TIMEOUT).filter(leader -> leader != old));
   }
 
   /** Returns all followers that were not killed, stopped or paused. */

@@ -78,10 +78,7 @@ public final class EtcdMember {
 
   /** Requests the status of the member. */
   public StatusResponse status() {
-    return cluster
-        .probe()
-        .status(this)
-        .orElseThrow(() -> new IllegalStateException(name + " does not answer"));
+    return cluster.probe().status(this, StatusProbe.SINGLE_TIMEOUT);
   }
 
   /** Kills the process, like a power failure, and returns once it has ended. */
@@ -153,7 +150,10 @@ public final class EtcdMember {
 
   /** Waits until the member serves clients and has a leader. */
   public void awaitReady(Duration atMost) {
-    Polling.await(name + " ready", atMost, () -> status().getLeader() != 0);
+    Polling.await(
+        name + " ready",
+        atMost,
+        () -> cluster.probe().status(this, StatusProbe.POLL_TIMEOUT).getLeader() != 0);
   }
 
   /**

@@ -11,6 +11,7 @@ import dev.rondo.etcd.wire.StatusRequest;
 import dev.rondo.etcd.wire.StatusResponse;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
@@ -18,6 +19,7 @@ import io.grpc.stub.MetadataUtils;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.net.URI;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +36,13 @@ import org.jspecify.annotations.Nullable;
  * <p>It trusts every certificate: verification is tested with real clients.
  */
 final class StatusProbe {
-  private static final long DEADLINE_MILLIS = 1000;
+  /** The timeout for callers that ask again. */
+  static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
+
+  /** The timeout for callers that ask only once. It outlasts a stall of a busy machine. */
+  static final Duration SINGLE_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final long RETRY_DELAY_MILLIS = 10;
   private static final Metadata.Key<String> TOKEN =
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
   private static final ByteString ANY_KEY = ByteString.copyFromUtf8("probe");
@@ -65,22 +73,34 @@ final class StatusProbe {
     }
   }
 
-  Optional<StatusResponse> status(EtcdMember member) {
-    return Optional.ofNullable(status(List.of(member)).get(member));
+  /**
+   * Requests the status of one member.
+   *
+   * @throws IllegalStateException with the reason, if there is none within the timeout
+   */
+  StatusResponse status(EtcdMember member, Duration timeout) {
+    try {
+      return requestStatus(member, token(timeout), timeout).await();
+    } catch (ExecutionException e) {
+      var reason = Status.fromThrowable(e).asException();
+      throw new IllegalStateException(
+          member.name() + " does not answer: " + reason.getMessage(), e);
+    }
   }
 
-  /**
-   * Requests the status of all members in parallel. Omits those that do not respond within a
-   * second.
-   */
-  Map<EtcdMember, StatusResponse> status(List<EtcdMember> members) {
+  /** Requests the status of all members in parallel. Omits those that report none in time. */
+  Map<EtcdMember, StatusResponse> status(List<EtcdMember> members, Duration timeout) {
     var questions = new LinkedHashMap<EtcdMember, PendingStatus>();
-    var token = token();
-    members.forEach(member -> questions.put(member, requestStatus(member, token)));
+    var token = token(timeout);
+    members.forEach(member -> questions.put(member, requestStatus(member, token, timeout)));
     var answers = new LinkedHashMap<EtcdMember, StatusResponse>();
-    questions.forEach(
-        (member, pendingStatus) ->
-            pendingStatus.await().ifPresent(status -> answers.put(member, status)));
+    for (var question : questions.entrySet()) {
+      try {
+        answers.put(question.getKey(), question.getValue().await());
+      } catch (ExecutionException e) {
+        // the caller decides whether the others suffice
+      }
+    }
     return answers;
   }
 
@@ -94,7 +114,7 @@ final class StatusProbe {
     var channel = channel(endpoint);
     try {
       KVGrpc.newBlockingStub(channel)
-          .withDeadlineAfter(DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
+          .withDeadlineAfter(POLL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
           .range(RangeRequest.newBuilder().setKey(ANY_KEY).build());
       return true;
     } catch (StatusRuntimeException e) {
@@ -114,24 +134,27 @@ final class StatusProbe {
     return (tls == null ? builder.usePlaintext() : builder.sslContext(tls)).build();
   }
 
-  private PendingStatus requestStatus(EtcdMember member, Metadata token) {
+  private PendingStatus requestStatus(EtcdMember member, Metadata token, Duration timeout) {
     var channel = channel(member);
     var stub =
         MaintenanceGrpc.newFutureStub(channel)
             .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token))
-            .withDeadlineAfter(DEADLINE_MILLIS, TimeUnit.MILLISECONDS);
-    return new PendingStatus(channel, stub.status(StatusRequest.getDefaultInstance()));
+            .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    return new PendingStatus(channel, stub, stub.status(StatusRequest.getDefaultInstance()));
   }
 
   /** Returns headers with a token, or without one if no member issues one. */
-  private Metadata token() {
+  private Metadata token(Duration timeout) {
     var headers = new Metadata();
     for (var member : loginMembers) {
+      if (member.isDown()) {
+        continue;
+      }
       var channel = channel(member);
       try {
         var answer =
             AuthGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
+                .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .authenticate(login);
         headers.put(TOKEN, answer.getToken());
         return headers;
@@ -144,17 +167,38 @@ final class StatusProbe {
     return headers;
   }
 
-  private record PendingStatus(ManagedChannel channel, Future<StatusResponse> reply) {
-    Optional<StatusResponse> await() {
+  private record PendingStatus(
+      ManagedChannel channel,
+      MaintenanceGrpc.MaintenanceFutureStub stub,
+      Future<StatusResponse> firstReply) {
+    StatusResponse await() throws ExecutionException {
       try {
-        return Optional.of(reply.get());
-      } catch (ExecutionException e) {
-        return Optional.empty();
+        return awaitAcceptedToken();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new IllegalStateException("interrupted while asking for a status", e);
       } finally {
         channel.shutdownNow();
+      }
+    }
+
+    /**
+     * A member refuses a token until it has applied the login that another member has confirmed. It
+     * would refuse a new token for the same reason, so it gets the same one again, until the
+     * deadline of the stub.
+     */
+    private StatusResponse awaitAcceptedToken() throws ExecutionException, InterruptedException {
+      var reply = firstReply;
+      while (true) {
+        try {
+          return reply.get();
+        } catch (ExecutionException e) {
+          if (Status.fromThrowable(e).getCode() != Status.Code.UNAUTHENTICATED) {
+            throw e;
+          }
+        }
+        Thread.sleep(RETRY_DELAY_MILLIS);
+        reply = stub.status(StatusRequest.getDefaultInstance());
       }
     }
   }

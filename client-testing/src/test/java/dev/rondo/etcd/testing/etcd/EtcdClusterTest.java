@@ -10,6 +10,7 @@ import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TemporaryFolder;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -35,11 +36,25 @@ class EtcdClusterTest {
 
       member.kill();
       assertThat(member.isRunning()).isFalse();
-      assertThatThrownBy(member::status).hasMessage("m0 does not answer");
+      assertThatThrownBy(member::status).hasMessageStartingWith("m0 does not answer: UNAVAILABLE");
       member.restart();
       member.awaitReady();
 
       assertThat(member.etcdctl("get", "colour", "--print-value-only")).isEqualTo("green\n");
+    }
+  }
+
+  @Test
+  void waitsForTheStatusOfAMemberThatStalls() {
+    try (var cluster = backend.cluster().start()) {
+      var member = cluster.member(0);
+      long id = member.id();
+
+      member.throttle(Duration.ofSeconds(30), Duration.ofSeconds(32));
+      assertThat(member.id()).isEqualTo(id);
+
+      member.throttle(Duration.ofSeconds(30), Duration.ofSeconds(32));
+      assertThat(cluster.leader()).isSameAs(member);
     }
   }
 
