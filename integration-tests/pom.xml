@@ -199,7 +199,7 @@
       <properties>
         <quiet.forks>3</quiet.forks>
       </properties>
-      <!-- Only for the order of the build: tests here read the shaded jar and the starters, and those of the example measure times. -->
+      <!-- Only for the order of the build: tests here read the shaded jar and the starters, and those of the examples measure times. -->
       <dependencies>
         <dependency>
           <groupId>dev.rondo</groupId>
@@ -230,6 +230,19 @@
         <dependency>
           <groupId>dev.rondo</groupId>
           <artifactId>rondo-example-etcd-3.4</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>dev.rondo</groupId>
+          <artifactId>rondo-example-rolling-restart</artifactId>
           <version>${project.version}</version>
           <type>pom</type>
           <scope>test</scope>
