@@ -5,12 +5,23 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
 /** Runs Java programs, each in its own JVM. */
 public final class JavaProgram {
   public static final Duration LIMIT = Duration.ofSeconds(60);
 
   private JavaProgram() {}
+
+  /**
+   * Begins a wait that includes the start of a JVM, with the same limit as for a program that is
+   * run to its end. A start needs seconds of processor time, so it takes ten times as long beside
+   * other tests.
+   */
+  public static ConditionFactory awaitStart() {
+    return Awaitility.await().atMost(LIMIT);
+  }
 
   /**
    * Runs a program and waits for its end.

@@ -65,7 +65,7 @@ class SpringBootPageTest {
               .redirectOutput(output.toFile())
               .start();
       try {
-        await()
+        JavaProgram.awaitStart()
             .untilAsserted(
                 () ->
                     assertThat(output).content().contains("v" + boot, "The sign says: open since"));
@@ -129,8 +129,7 @@ class SpringBootPageTest {
               .redirectOutput(folder.resolve("output").toFile())
               .start();
       try {
-        await()
-            .atMost(JavaProgram.LIMIT) // for the start of a JVM
+        JavaProgram.awaitStart()
             .untilAsserted(
                 () ->
                     assertThat(orders.members())

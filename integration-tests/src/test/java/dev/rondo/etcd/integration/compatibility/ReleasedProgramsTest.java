@@ -1,7 +1,6 @@
 package dev.rondo.etcd.integration.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
@@ -125,7 +124,7 @@ class ReleasedProgramsTest {
                 command("leader/target/lib", "leader.Candidate", "a", cluster.endpoints().get(0)))
             .start();
     try {
-      await().untilAsserted(() -> assertThat(etcd.kv().get("steps")).isPresent());
+      JavaProgram.awaitStart().untilAsserted(() -> assertThat(etcd.kv().get("steps")).isPresent());
     } finally {
       candidate.destroyForcibly();
     }

@@ -100,8 +100,7 @@ class ElectionUnderFaultsTest {
       for (int i = 0; i < CANDIDATES; i++) {
         candidates.add(new Candidate("c" + i, cluster));
       }
-      await()
-          .atMost(ofSeconds(60))
+      JavaProgram.awaitStart()
           .until(() -> kv.get(KeyRange.prefix(CandidateProgram.ELECTION)).count() == CANDIDATES);
 
       for (Fault fault : Fault.values()) {

@@ -28,7 +28,8 @@ final class RecipeProcess implements AutoCloseable {
 
   /** Waits until the program prints {@code text}, later than the text of the previous call. */
   void awaitOutput(String text) throws IOException {
-    await().untilAsserted(() -> assertThat(unread()).contains(text));
+    var wait = awaited == 0 ? JavaProgram.awaitStart() : await();
+    wait.untilAsserted(() -> assertThat(unread()).contains(text));
     awaited += unread().indexOf(text) + text.length();
   }
 
