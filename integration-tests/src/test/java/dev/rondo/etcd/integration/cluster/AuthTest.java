@@ -22,6 +22,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
+import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.cluster.auth.Permission;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.Guarded;
@@ -49,11 +50,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(120)
 class AuthTest {
   private static final String BACKENDS = "dev.rondo.etcd.integration.Guarded#backends";
-
-  /**
-   * A call logs in a second time if it reaches a member that has not applied the first login yet.
-   */
-  private static final int MOST_LOGINS = 2;
 
   private static EtcdException failure(Runnable call) {
     EtcdException failure = catchThrowableOfType(EtcdException.class, call::run);
@@ -369,28 +365,29 @@ class AuthTest {
   void twoHundredCallsShareOneLoginAfterAMemberThatKnewTheTokenWasRestarted(EtcdBackend backend) {
     var logins = new Guarded.Logins();
     try (var guarded = Guarded.start(backend.cluster().members(3));
+        var applied = new AppliedLogins(guarded);
         Etcd alice =
             guarded
                 .client()
                 .user(ALICE, ALICE_PASSWORD)
                 .policy(PickPolicy.ROUND_ROBIN) // so that writes go to the restarted member as well
-                .grpc(logins.tuning())
+                .grpc(GrpcTuning.builder().interceptor(logins).interceptor(applied).build())
                 .build()) {
       alice.kv().put("a/1", "x");
-      var before = logins.count();
-      assertThat(before).isBetween(1, MOST_LOGINS);
+      assertThat(logins.count()).isEqualTo(1);
       var member = guarded.cluster.followers().get(0);
       // a clean stop, so that the member does not find the login in its log after the restart
       member.stop();
       member.restart();
       member.awaitReady();
       await().until(() -> isConnectedToAll(alice));
+      applied.readAtAllMembers().join(); // so that the calls do not wait for a reader to reconnect
 
       var calls =
           IntStream.range(0, 200).mapToObj(i -> alice.kv().async().put("a/" + i, "y")).toList();
       calls.forEach(CompletableFuture::join);
 
-      assertThat(logins.count()).isBetween(before + 1, before + MOST_LOGINS);
+      assertThat(logins.count()).isEqualTo(2);
       for (int i = 0; i < 200; i++) {
         assertThat(alice.kv().get("a/" + i).orElseThrow().version()).isEqualTo(i == 1 ? 2 : 1);
       }
