@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.naming.EtcdNaming;
 import dev.rondo.etcd.naming.ServiceAddress;
 import dev.rondo.etcd.spring.discovery.EtcdDiscoveryAutoConfiguration;
 import dev.rondo.etcd.testing.Slow;
@@ -89,6 +90,16 @@ class AutoRegistrationTest {
       assertThat(shop.etcd().kv().caches()).isEmpty();
     }
     assertThat(entries()).isEmpty();
+  }
+
+  @Test
+  void hasTheSameDefaultTimesAsTheClient() {
+    try (Shop shop = Shop.start(Shop.on(store.endpoints()).sources(Registering.class))) {
+      assertThat(shop.context().getBean(EtcdNaming.class))
+          .usingRecursiveComparison()
+          .comparingOnlyFields("drainTime", "registry.ttl", "registry.grace")
+          .isEqualTo(EtcdNaming.over(shop.etcd(), "services/"));
+    }
   }
 
   @Test
