@@ -109,6 +109,17 @@ class ServiceRegistrationTest extends TwoProcesses {
   }
 
   @Test
+  void closeWarnsOnlyIfEtcdHasNotConfirmedTheLeave() {
+    registered().close();
+    var unconfirmed = registered();
+    killEtcd();
+
+    unconfirmed.close();
+
+    assertThat(log.text()).containsOnlyOnce("may still be listed").contains(KEY, "LEAVING");
+  }
+
+  @Test
   void oneThatNeverReachedEtcdLeavesAtOnceAndNeverAppears() {
     killEtcd();
     var registration = registry.register("orders", "a", "up");

@@ -2,19 +2,15 @@ package dev.rondo.etcd.naming;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
-import dev.rondo.etcd.coordination.registry.RegistrationStatus;
 import dev.rondo.etcd.coordination.registry.ServiceRegistration;
 import io.grpc.Server;
 import java.time.Duration;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A gRPC server that callers find in etcd. Close it to stop the server without a failed request.
  * Safe for use by many threads.
  */
 public final class RegisteredServer implements AutoCloseable {
-  private static final Logger log = LoggerFactory.getLogger(RegisteredServer.class);
   private static final Duration CALLS_TIMEOUT = Duration.ofSeconds(10);
 
   private final Server server;
@@ -49,7 +45,7 @@ public final class RegisteredServer implements AutoCloseable {
    */
   public void close(Duration timeout) {
     try {
-      leave();
+      registration.close();
       server.awaitTermination(
           NANOSECONDS.convert(drainTime), NANOSECONDS); // ends early if the server is gone
       server.shutdown().awaitTermination(NANOSECONDS.convert(timeout), NANOSECONDS);
@@ -57,14 +53,6 @@ public final class RegisteredServer implements AutoCloseable {
       Thread.currentThread().interrupt();
     } finally {
       server.shutdownNow();
-    }
-  }
-
-  private void leave() {
-    registration.close();
-    RegistrationStatus status = registration.status();
-    if (status.state() != RegistrationStatus.State.LEFT) {
-      log.warn("a server stops although it may still be listed in etcd: {}", status);
     }
   }
 }

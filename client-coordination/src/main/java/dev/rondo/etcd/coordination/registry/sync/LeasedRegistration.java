@@ -267,6 +267,13 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
   public void close() {
     leave();
     context.await(events, () -> !isIn(State.LEAVING), context.kv().settings().timeout());
+    RegistrationStatus status = status();
+    if (status.state() != State.LEFT) {
+      log.warn(
+          "an instance may still be listed after its registration was closed: {}, {}",
+          KeyRange.key(key),
+          status);
+    }
   }
 
   private boolean isIn(State... states) {

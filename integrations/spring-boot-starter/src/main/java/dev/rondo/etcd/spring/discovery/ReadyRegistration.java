@@ -129,9 +129,6 @@ final class ReadyRegistration implements SmartLifecycle {
 
   private void leaveAndDrain(ServiceRegistration<ServiceAddress> last) {
     last.close();
-    if (last.status().state() != RegistrationStatus.State.LEFT) {
-      log.warn("the application stops although it may still be listed in etcd: {}", last.status());
-    }
     log.info(
         "serving for another {} ms, until all callers have moved on",
         properties.drainTime().toMillis());
