@@ -118,6 +118,16 @@ public final class EtcdBackend {
     return new EtcdBackend(ProcessLauncher.onPath());
   }
 
+  /**
+   * Returns one release of etcd, such as 3.6.8, for tests of what the versions of {@link #all} do
+   * not do.
+   *
+   * @throws MissingPrerequisite if {@code .ci/etcd-release} has not built it
+   */
+  public static EtcdBackend release(String version) {
+    return new EtcdBackend(ProcessLauncher.ofRelease(version));
+  }
+
   /** Returns the version that this etcd reports. */
   public EtcdVersion version() {
     return launcher.version();

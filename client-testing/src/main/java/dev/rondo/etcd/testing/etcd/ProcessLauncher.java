@@ -49,6 +49,17 @@ final class ProcessLauncher implements Launcher {
     return new ProcessLauncher(etcd);
   }
 
+  /** Uses what {@code .ci/etcd-release} has built. */
+  static ProcessLauncher ofRelease(String version) {
+    var cache =
+        System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache");
+    var etcd = Path.of(cache, "rondo", "etcd-v" + version, "etcd");
+    if (!Files.isExecutable(etcd)) {
+      throw new MissingPrerequisite("a release of etcd (.ci/etcd-release " + version + ")");
+    }
+    return new ProcessLauncher(etcd);
+  }
+
   @Override
   public String kind() {
     return "etcd";
