@@ -17,6 +17,7 @@ import dev.rondo.etcd.balancer.liveness.LivenessSettings;
 import dev.rondo.etcd.balancer.login.UserCredentials;
 import dev.rondo.etcd.balancer.observer.CallObserver;
 import dev.rondo.etcd.balancer.transport.HttpProxy;
+import dev.rondo.etcd.balancer.transport.MessageMemory;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -47,7 +48,7 @@ public final class ConnectionBuilder<T> {
   private @Nullable Tls tls;
   private CallSettings calls = CallSettings.DEFAULT;
   private WriteSettings writes = WriteSettings.DEFAULT;
-  private int maxResponseBytes = Integer.MAX_VALUE;
+  private int maxResponseBytes = MessageMemory.maxResponseBytes();
   private ConnectionListener listener = event -> {};
   private final List<CallObserver> observers = new ArrayList<>();
   private @Nullable Executor executor;
@@ -385,7 +386,8 @@ public final class ConnectionBuilder<T> {
    * larger: with the previous value, up to twice {@code --max-request-bytes}. 4 MiB are enough for
    * etcd's defaults.
    *
-   * @param bytes at least 1; by default 2 GiB minus one byte, as in etcd's own client
+   * @param bytes at least 1; by default half of the JVM's memory for messages, which is usually the
+   *     heap's maximum, and less than 2 GiB
    */
   public ConnectionBuilder<T> maxResponseBytes(int bytes) {
     if (bytes < 1) {

@@ -4,6 +4,7 @@ import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.dns.EventLoops;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.transport.HttpProxy;
+import dev.rondo.etcd.balancer.transport.MessageMemory;
 import dev.rondo.etcd.balancer.transport.NettyView;
 import dev.rondo.etcd.balancer.transport.ProxyHandshake;
 import dev.rondo.etcd.balancer.transport.SharedEventLoops;
@@ -37,6 +38,7 @@ final class NettyTransport implements Transport {
       String target, Consumer<ManagedChannelBuilder<?>> settings, boolean needsOwnLoops) {
     NettyChannelBuilder builder = builder(target);
     settings.accept(builder);
+    MessageMemory.configure(builder);
     EventLoopGroup ownLoops = null;
     if (sharedLoops == null) {
       ownLoops = EventLoops.one("rondo-socket-file");

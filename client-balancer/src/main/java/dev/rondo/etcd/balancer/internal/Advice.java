@@ -54,7 +54,8 @@ public final class Advice {
           case REQUEST_TOO_LARGE ->
               "Send less at once, or raise etcd's --max-request-bytes (1.5 MiB by default)";
           case RESPONSE_TOO_LARGE ->
-              "Read less at once with limit(...) or scan(...), or raise the maximum";
+              "Read less at once with limit(...) or scan(...), or raise maxResponseBytes, whose default"
+                  + " depends on -Xmx and -XX:MaxDirectMemorySize";
           case TOO_MANY_OPS ->
               "Split the transaction, or raise etcd's --max-txn-ops (128 by default)";
           case DUPLICATE_KEY -> "Write each key only once in a transaction";

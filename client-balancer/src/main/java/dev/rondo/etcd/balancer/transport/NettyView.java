@@ -58,6 +58,7 @@ public final class NettyView {
   }
 
   private static ChannelHandler observe(GrpcHttp2ConnectionHandler grpc, ChannelHandler next) {
+    MessageMemory.configure(grpc);
     NettyView view = grpc.getEagAttributes().get(KEY);
     if (view == null) {
       return next;
