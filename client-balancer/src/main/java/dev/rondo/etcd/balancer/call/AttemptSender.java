@@ -9,6 +9,7 @@ import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.liveness.PendingWrite;
 import dev.rondo.etcd.balancer.login.Token;
@@ -110,7 +111,12 @@ final class AttemptSender<Q, R> {
     return rpc.kind() == Rpc.Idempotency.READ
         && calls.pinned() == null
         && channel.settings().policy() == PickPolicy.QUICKEST
-        && channel.endpoints().size() > 1;
+        && channel.endpoints().size() > 1
+        && (calls.areReadTxnsSafe() || !isTxn());
+  }
+
+  private boolean isTxn() {
+    return rpc.method().getFullMethodName().equals(Rpcs.Kv.TXN.method().getFullMethodName());
   }
 
   private HedgedRead<R> hedged(
@@ -135,7 +141,7 @@ final class AttemptSender<Q, R> {
   }
 
   private ClientCall<Q, R> newCall(CallAttempt attempt) {
-    CallOptions options = attempt.addTo(GrpcCalls.OPTIONS.withDeadline(deadline));
+    CallOptions options = attempt.addTo(calls.options(rpc).withDeadline(deadline));
     return calls.context().channel().newCall(rpc.method(), options);
   }
 

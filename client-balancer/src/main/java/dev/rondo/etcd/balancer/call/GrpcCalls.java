@@ -20,6 +20,7 @@ import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.login.TokenSource;
 import dev.rondo.etcd.balancer.observer.CallStart;
+import dev.rondo.etcd.balancer.transport.MessageMemory;
 import io.grpc.CallOptions;
 import io.grpc.Metadata;
 import java.time.Duration;
@@ -63,7 +64,7 @@ public record GrpcCalls(
    * All calls wait for a connected endpoint. The deadline ends the wait, or the owner of a stream
    * cancels it.
    */
-  static final CallOptions OPTIONS = CallOptions.DEFAULT.withWaitForReady();
+  private static final CallOptions OPTIONS = CallOptions.DEFAULT.withWaitForReady();
 
   /**
    * Returns blocking calls to any endpoint.
@@ -111,6 +112,24 @@ public record GrpcCalls(
   @Override
   public WriteSettings writeSettings() {
     return context.writes();
+  }
+
+  @Override
+  public int affordableResponseBytes() {
+    return Math.min(
+        context.channel().settings().maxResponseBytes(), MessageMemory.maxResponseBytes() / 4);
+  }
+
+  @Override
+  public boolean areReadTxnsSafe() {
+    return context.channel().cluster().areReadTxnsSafe();
+  }
+
+  /** Returns the options that all attempts of {@code rpc} have. */
+  CallOptions options(Rpc<?, ?> rpc) {
+    return rpc.maxResponseBytes() < context.channel().settings().maxResponseBytes()
+        ? OPTIONS.withMaxInboundMessageSize(rpc.maxResponseBytes())
+        : OPTIONS;
   }
 
   private Calls with(CompletionMode other) {

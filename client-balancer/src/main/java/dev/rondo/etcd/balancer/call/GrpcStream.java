@@ -109,7 +109,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R> implements RpcStream
 
   private void open(@Nullable Token found) {
     token = found;
-    CallOptions options = attempt.addTo(GrpcCalls.OPTIONS.withExecutor(executor));
+    CallOptions options = attempt.addTo(calls.options(rpc).withExecutor(executor));
     ClientCall<Q, R> opened = calls.context().channel().newCall(rpc.method(), options);
     call = opened; // before the listener can be called
     opened.start(this, GrpcCalls.headers(rpc, found));

@@ -201,7 +201,7 @@ final class EndpointConnector {
     ConnectedMember before = phase.member();
     ConnectedMember member = new ConnectedMember(made, context, this::reportReceived);
     context.admission().attemptEnded(endpoint);
-    context.cluster().reached();
+    context.cluster().reached(endpoint, said == null ? "" : said.version());
     lastFailure = null;
     backoff.reset();
     if (said != null) {

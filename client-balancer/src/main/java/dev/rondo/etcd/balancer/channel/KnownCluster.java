@@ -3,17 +3,24 @@ package dev.rondo.etcd.balancer.channel;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * All that a connection knows about its cluster: the ID, the term and the leader, and how far the
  * store has come. It outlives gRPC's channels and their balancers. Thread-safe.
  */
 public final class KnownCluster {
+  /** The versions that may panic when a transaction that only reads is cancelled. */
+  private static final Pattern FRAGILE_VERSION = Pattern.compile("3\\.5\\.[0-6](\\D.*)?");
+
   private final RestoreDetector store = new RestoreDetector();
   private volatile LeaderTracker leader = new LeaderTracker();
+  private volatile boolean areReadTxnsSafe;
 
   // guarded by this
+  private final Set<Endpoint> fragile = new HashSet<>(); // when they were last reached
   private long id;
   private boolean isChosen;
   private boolean wasReached;
@@ -60,8 +67,20 @@ public final class KnownCluster {
     return wasReached;
   }
 
-  synchronized void reached() {
+  /** Notes that an endpoint is connected. The version is empty if its member does not report it. */
+  synchronized void reached(Endpoint endpoint, String version) {
     wasReached = true;
+    if (FRAGILE_VERSION.matcher(version).matches()) {
+      fragile.add(endpoint);
+    } else {
+      fragile.remove(endpoint);
+    }
+    areReadTxnsSafe = fragile.isEmpty();
+  }
+
+  /** See {@code Calls.areReadTxnsSafe}. */
+  public boolean areReadTxnsSafe() {
+    return areReadTxnsSafe;
   }
 
   synchronized void choose(long clusterId) {
@@ -75,5 +94,7 @@ public final class KnownCluster {
       isChosen = false;
     }
     endpoints = Set.copyOf(changed);
+    fragile.retainAll(changed);
+    areReadTxnsSafe = wasReached && fragile.isEmpty();
   }
 }

@@ -145,6 +145,22 @@ public interface Calls {
     return TokenRefusal.MAX_TOKEN_RENEWALS;
   }
 
+  /**
+   * Returns the size of a response that the connection accepts, and of which several fit into
+   * memory.
+   */
+  default int affordableResponseBytes() {
+    return Integer.MAX_VALUE;
+  }
+
+  /**
+   * Returns false if a member may crash when a transaction that only reads is cancelled, or if none
+   * was reached yet.
+   */
+  default boolean areReadTxnsSafe() {
+    return true;
+  }
+
   /** Returns the connection's settings for writes. */
   default WriteSettings writeSettings() {
     return WriteSettings.DEFAULT;

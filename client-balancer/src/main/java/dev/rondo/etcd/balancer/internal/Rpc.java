@@ -15,6 +15,7 @@ import java.util.function.Function;
  * @param kind whether it may be retried
  * @param inWireClass returns a request in its class of {@code client-wire}, in which it is examined
  *     after a failure
+ * @param maxResponseBytes limits a response further than the connection does
  * @param <Q> request
  * @param <R> response
  */
@@ -24,7 +25,8 @@ public record Rpc<Q, R>(
     Function<R, ResponseHeader> header,
     Idempotency kind,
     Set<Trait> traits,
-    Function<Q, ?> inWireClass) {
+    Function<Q, ?> inWireClass,
+    int maxResponseBytes) {
   private static final Metadata.Key<String> HAS_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -71,6 +73,22 @@ public record Rpc<Q, R>(
     OVERLAPPING_ATTEMPTS
   }
 
+  /** Creates an RPC whose responses only the connection limits. */
+  public Rpc(
+      String operation,
+      MethodDescriptor<Q, R> method,
+      Function<R, ResponseHeader> header,
+      Idempotency kind,
+      Set<Trait> traits,
+      Function<Q, ?> inWireClass) {
+    this(operation, method, header, kind, traits, inWireClass, Integer.MAX_VALUE);
+  }
+
+  /** Returns this RPC for a caller that can ask for less if a response has more bytes than this. */
+  public Rpc<Q, R> limitedTo(int bytes) {
+    return new Rpc<>(operation, method, header, kind, traits, inWireClass, bytes);
+  }
+
   /** Returns whether this RPC has the trait. */
   public boolean has(Trait trait) {
     return traits.contains(trait);
@@ -78,7 +96,7 @@ public record Rpc<Q, R>(
 
   /** Returns this RPC as a step of another operation, whose name its messages then have. */
   public Rpc<Q, R> named(String other) {
-    return new Rpc<>(other, method, header, kind, traits, inWireClass);
+    return new Rpc<>(other, method, header, kind, traits, inWireClass, maxResponseBytes);
   }
 
   /** Returns this RPC for the same messages in other classes. */
@@ -88,12 +106,13 @@ public record Rpc<Q, R>(
       throw new IllegalArgumentException(
           "method must be " + method.getFullMethodName() + ", was " + same.getFullMethodName());
     }
-    return new Rpc<>(operation, same, itsHeader, kind, traits, Function.identity());
+    return new Rpc<>(
+        operation, same, itsHeader, kind, traits, Function.identity(), maxResponseBytes);
   }
 
   /** Returns this RPC for requests of another class, which {@code convert} turns into ours. */
   public Rpc<Q, R> examinedAs(Function<Q, ?> convert) {
-    return new Rpc<>(operation, method, header, kind, traits, convert);
+    return new Rpc<>(operation, method, header, kind, traits, convert, maxResponseBytes);
   }
 
   /** Returns new headers for a call of this RPC. */

@@ -11,11 +11,17 @@ import dev.rondo.etcd.wire.StatusResponse;
  * @param term its Raft term; 0 if it reported neither the term nor the leader
  * @param leaderId the ID of the leader in this term; 0 if the member sees none
  * @param isLearner whether it is a learner, which has no vote
+ * @param version its version of etcd; empty if not reported
  */
 public record MemberReport(
-    long clusterId, long memberId, long term, long leaderId, boolean isLearner) {
+    long clusterId, long memberId, long term, long leaderId, boolean isLearner, String version) {
   /** The report of a learner that reveals nothing else without permission. */
   static final MemberReport OF_LEARNER = new MemberReport(0, 0, 0, 0, true);
+
+  /** Creates a report without a version. */
+  public MemberReport(long clusterId, long memberId, long term, long leaderId, boolean isLearner) {
+    this(clusterId, memberId, term, leaderId, isLearner, "");
+  }
 
   static MemberReport of(StatusResponse status) {
     return new MemberReport(
@@ -23,7 +29,8 @@ public record MemberReport(
         status.getHeader().getMemberId(),
         status.getRaftTerm(),
         status.getLeader(),
-        status.getIsLearner());
+        status.getIsLearner(),
+        status.getVersion());
   }
 
   /** Returns the report of a voter that reveals only its identity without permission. */
