@@ -12,8 +12,8 @@ public final class ScanOptions {
 
   /**
    * Sets the maximum number of keys in a page. By default, a page is as large as arrives in a
-   * quarter of a second, up to 8 MiB. Small pages make a scan slow: for each of them, etcd counts
-   * all keys that are left.
+   * quarter of a second, up to about 8 MiB, or less in a small heap. Small pages make a scan slow:
+   * for each of them, etcd counts all keys that are left.
    *
    * @param pageSize at least 1
    */

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 public final class RangeReader {
   private static final Bytes ZERO = Bytes.of((byte) 0);
 
+  /** Pages are planned for half of their limit, because values differ in size. */
+  private static final int MAX_PAGE_BYTES = 16 << 20;
+
   /**
    * A page of a range.
    *
@@ -96,15 +99,20 @@ public final class RangeReader {
             .setRevision(revision.value())
             .build();
     long start = calls.scheduler().nanoTime();
+    var limited = size.keys() > 1 ? rpc.limitedTo(maxPageBytes()) : rpc;
     CompletableFuture<Page> page =
-        calls.call(rpc, request, response -> page(range, revision, response, size, start));
+        calls.call(limited, request, response -> page(range, revision, response, size, start));
     return Operations.chain(
         rpc.operation(),
         page,
         (read, failure) ->
             read == null && hasCode(failure, Code.RESPONSE_TOO_LARGE) && size.keys() > 1
-                ? read(range, revision, size.half(), isKeysOnly)
+                ? read(range, revision, size.afterTooLarge(), isKeysOnly)
                 : page);
+  }
+
+  private int maxPageBytes() {
+    return Math.min(MAX_PAGE_BYTES, calls.affordableResponseBytes());
   }
 
   /** Returns the size of a key and its value, in bytes. */
@@ -135,7 +143,7 @@ public final class RangeReader {
         kvs,
         response.getCount(),
         rest,
-        size.after(kvs, took));
+        size.after(kvs, took, response.getSerializedSize(), maxPageBytes() / 2));
   }
 
   private static Revision revisionOf(RangeResponse response, Revision asked) {

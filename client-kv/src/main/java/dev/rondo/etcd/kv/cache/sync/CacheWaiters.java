@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * by multiple threads: all state is accessed only by tasks that run one at a time.
  */
 final class CacheWaiters {
+  /** etcd loads the whole range for a read, which a watch that is only late makes needless. */
+  private static final Duration READ_DELAY_PER_1000_KEYS = Duration.ofMillis(10);
+
   private record Waiter(Revision revision, OperationFuture<CacheSnapshot> future) {}
 
   private final Calls calls;
@@ -131,7 +134,17 @@ final class CacheWaiters {
   }
 
   private void scheduleProgressRequest() {
-    progressTimer = tasks.after(backoff.next(), this::requestProgress);
+    progressTimer = tasks.after(backoff.next().plus(readDelay()), this::requestProgress);
+  }
+
+  private Duration readDelay() {
+    HeldSnapshot now = current();
+    if (!isReadNext || now == null) {
+      return Duration.ZERO;
+    }
+    Duration delay = READ_DELAY_PER_1000_KEYS.multipliedBy(now.keys().size() / 1000);
+    Duration most = calls.settings().timeout().dividedBy(4);
+    return delay.compareTo(most) < 0 ? delay : most;
   }
 
   private void requestProgress() {

@@ -92,6 +92,9 @@ final class Resync {
         || (code.text() != null && !code.isTransient() && !attempts.waitsForCredentials(code))) {
       watch.end(new WatchEnd.Refused(known));
     } else {
+      if (code == Code.DEADLINE_EXCEEDED || code == Code.SERVER_DEADLINE_EXCEEDED) {
+        size = size.afterTimeout();
+      }
       startLater();
     }
   }

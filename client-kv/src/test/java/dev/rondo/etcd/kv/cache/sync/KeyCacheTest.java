@@ -422,6 +422,22 @@ class KeyCacheTest {
   }
 
   @Test
+  void aLargeCacheWaitsLongerBeforeEtcdHasToScanItsRange() {
+    server.version = "3.4.23";
+    store.put(IntStream.range(0, 10_000).mapToObj(i -> "k" + i).toArray(String[]::new));
+    KeyCache cache = cache();
+    store.skip(5);
+    server.reads.clear();
+
+    var reached = cache.whenAtLeast(Revision.of(7));
+    given.advance(ofMillis(150));
+    assertThat(server.reads).isEmpty();
+    given.advance(ofMillis(10));
+
+    assertThat(reached).isCompleted();
+  }
+
+  @Test
   void provesThatNothingHasChangedWhereTheServerCannotSaySo() {
     server.version = "3.4.23";
     store.put("a");
@@ -662,7 +678,7 @@ class KeyCacheTest {
     KeyCache cache = cache();
 
     assertThat(cache.snapshot().map()).hasSize(200);
-    assertThat(server.reads).extracting(read -> read.getLimit()).startsWith(100L, 50L, 25L, 25L);
+    assertThat(server.reads).extracting(read -> read.getLimit()).startsWith(100L, 50L, 25L, 31L);
     assertThat(server.reads).allMatch(read -> read.getLimit() >= 25);
   }
 

@@ -261,4 +261,15 @@ class ResyncTest {
     assertThat(server.reads).hasSize(1);
     assertThat(given.time.waiting()).isZero();
   }
+
+  @Test
+  void readsFewerKeysAfterATimeout() {
+    server.readFailures.add(failure(Code.DEADLINE_EXCEEDED));
+
+    var unused = start(8);
+    given.advance(ofMillis(60));
+
+    assertThat(server.reads).extracting(read -> read.getLimit()).startsWith(8L, 4L, 8L);
+    assertThat(keys()).hasSize(5);
+  }
 }
