@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the watch whose next message is larger than the client accepts. Such a message ends the
- * whole stream, and does not show which watch it was for. So the watches of that stream are divided
- * between two new streams, again and again, until the watch is alone on its stream. Watches that
- * disturbed their stream in other ways are separated from the others as well. Accessed only by
- * tasks of the {@link WatchManager}.
+ * whole stream, and does not show which watch it was for. So the watches of that stream first move
+ * to one that asks for fragments. If that ends too, they are divided between two new streams, again
+ * and again, until the watch is alone on its stream. Watches that disturbed their stream in other
+ * ways are separated from the others as well. Accessed only by tasks of the {@link WatchManager}.
  */
 final class OversizedMessageSearch {
   /**
@@ -21,7 +21,13 @@ final class OversizedMessageSearch {
   private static final int REQUIRED_FAILURES = 3;
 
   /** Watches that share a stream with each other, and with no other watches. */
-  static final class Half {}
+  static final class Half {
+    final boolean isFragmented;
+
+    private Half(boolean isFragmented) {
+      this.isFragmented = isFragmented;
+    }
+  }
 
   private record SearchState(Half half, long next, int failures) {}
 
@@ -33,11 +39,16 @@ final class OversizedMessageSearch {
     return searchState == null ? null : searchState.half();
   }
 
-  /** Adds the watches of a stream that ended because of an oversized message. */
+  /** Moves the watches of a stream without fragments to one with them. */
+  void askForFragments(List<ResumableWatch> watches) {
+    addHalf(watches);
+  }
+
+  /** Adds the watches of a stream with fragments that ended because of an oversized message. */
   void add(List<ResumableWatch> watches) {
     if (watches.size() == 1) {
       ResumableWatch alone = watches.get(0);
-      states.put(alone, new SearchState(new Half(), alone.next(), failuresAlone(alone) + 1));
+      states.put(alone, new SearchState(new Half(true), alone.next(), failuresAlone(alone) + 1));
       return;
     }
     int half = watches.size() / 2;
@@ -47,14 +58,15 @@ final class OversizedMessageSearch {
 
   /** Separates these watches from all others, because they disturbed the stream that they left. */
   void isolate(List<ResumableWatch> watches) {
-    Half half = new Half();
+    Half half =
+        new Half(watches.stream().map(this::half).anyMatch(was -> was != null && was.isFragmented));
     for (ResumableWatch watch : watches) {
       states.put(watch, new SearchState(half, watch.next(), failuresAlone(watch)));
     }
   }
 
   private void addHalf(List<ResumableWatch> watches) {
-    Half half = new Half();
+    Half half = new Half(true);
     watches.forEach(watch -> states.put(watch, new SearchState(half, watch.next(), 0)));
   }
 

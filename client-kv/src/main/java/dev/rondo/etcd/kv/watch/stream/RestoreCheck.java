@@ -4,6 +4,8 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
+import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -18,9 +20,11 @@ import org.jspecify.annotations.Nullable;
  * evaluates the response. Accessed only by tasks of the {@link WatchManager}.
  */
 final class RestoreCheck {
-  private static final Duration AFTER_FAILURE = Duration.ofSeconds(1);
+  private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(4);
 
   private final WatchManager manager;
+  private final Backoff backoff;
   private final Set<ResumableWatch> unchecked = new LinkedHashSet<>(); // one reads for all
   private final Set<ResumableWatch> doubted = new LinkedHashSet<>(); // their member is behind
   // Their member has a lower term, and the read in flight may be answered by the store before it.
@@ -28,8 +32,9 @@ final class RestoreCheck {
   private final List<Runnable> waiting = new ArrayList<>(); // until there is no doubt
   private boolean isReading; // or waits until it may read again
 
-  RestoreCheck(WatchManager manager) {
+  RestoreCheck(WatchManager manager, Scheduler scheduler) {
     this.manager = manager;
+    this.backoff = new Backoff(scheduler, FIRST_PAUSE, MAX_PAUSE, 0.25);
   }
 
   /** Checks the header of the response with which a member created {@code watch}. */
@@ -93,6 +98,7 @@ final class RestoreCheck {
 
   private void finished(ResumableWatch first, @Nullable Throwable failure) {
     if (failure == null) {
+      backoff.reset();
       doubted.retainAll(awaitingNextRead);
       unchecked.retainAll(doubted);
       read();
@@ -103,7 +109,7 @@ final class RestoreCheck {
       doubted.remove(first); // it would wait forever
       releaseIfCertain();
     }
-    manager.tasks().after(AFTER_FAILURE, () -> readAfter(first));
+    manager.tasks().after(backoff.next(), () -> readAfter(first));
   }
 
   /** Lets the other watches read first, because this one alone may have no permission. */

@@ -162,8 +162,8 @@ final class ResumableWatch {
   }
 
   /** Returns the request that creates this watch on a stream, from the next revision on. */
-  WatchRequest request(long id) {
-    return messages.create(range, options, next, id);
+  WatchRequest request(long id, boolean isFragmented) {
+    return messages.create(range, options, next, id, isFragmented);
   }
 
   /** Converts an event of this watch. */
@@ -228,10 +228,10 @@ final class ResumableWatch {
     }
   }
 
-  /** Accepts changes of whole revisions, in order. */
-  void accept(List<WatchEvent.Change> changes, ResponseHeader header) {
+  /** Accepts changes of whole revisions, in order, and returns whether more may follow. */
+  boolean accept(List<WatchEvent.Change> changes, ResponseHeader header) {
     if (changes.isEmpty() || delivery.isClosed()) {
-      return;
+      return !delivery.isClosed();
     }
     List<WatchEvent.Change> wanted = slotFilter.keep(changes, WatchEvent.Change::key);
     int taken = wanted.isEmpty() ? 0 : delivery.buffer().offer(wanted, header);
@@ -246,6 +246,7 @@ final class ResumableWatch {
       next = last.value() + 1;
       delivery.skipTo(last, header);
     }
+    return taken == wanted.size();
   }
 
   private void roomAvailable() {

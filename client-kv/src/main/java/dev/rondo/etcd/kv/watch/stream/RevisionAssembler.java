@@ -58,12 +58,24 @@ final class RevisionAssembler {
         throw malformed.apply(
             "it sent revision " + change.revision() + " where " + last + " was next");
       }
+      if (revision > last
+          && pending.size() >= watch.options().bufferEvents()
+          && !pass(response, false)) {
+        return;
+      }
       last = revision;
       pending.add(change);
     }
     if (!pending.isEmpty()) {
-      watch.accept(takeComplete(response.getFragment()), Wire.header(response.getHeader()));
+      pass(response, response.getFragment());
     }
+  }
+
+  /**
+   * Returns false if the buffer is full. The rest of a large message is then not worth converting.
+   */
+  private boolean pass(WatchResponse response, boolean goesOn) {
+    return watch.accept(takeComplete(goesOn), Wire.header(response.getHeader()));
   }
 
   /** Passes on a progress notification, unless a revision is incomplete. */

@@ -77,11 +77,11 @@ final class WatchCreations {
   }
 
   /** Returns the request for the watch that has waited longest. */
-  WatchRequest next() {
+  WatchRequest next(boolean isFragmented) {
     WatchPlacement first = waiting.iterator().next();
     waiting.remove(first);
     requested.put(nextId, first);
-    return Objects.requireNonNull(first.watch()).request(nextId++);
+    return Objects.requireNonNull(first.watch()).request(nextId++, isFragmented);
   }
 
   /**

@@ -33,6 +33,12 @@ import org.slf4j.LoggerFactory;
 final class WatchManager implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(WatchManager.class);
 
+  /**
+   * How a stream ends if a message is too large for this client, for a proxy, or for etcd itself.
+   */
+  private static final Set<Code> SIZE_FAILURES =
+      Set.of(Code.RESPONSE_TOO_LARGE, Code.REQUEST_TOO_LARGE, Code.RESOURCE_EXHAUSTED);
+
   private final Calls calls;
   private final TaskLoop tasks;
   private volatile boolean isClosed;
@@ -43,13 +49,14 @@ final class WatchManager implements AutoCloseable {
   private final DelayedWatches disconnected; // their streams ended
   private final DelayedWatches failed; // alone, so they do not delay those of other streams
   private final OversizedMessageSearch oversizedMessages = new OversizedMessageSearch();
-  private final RestoreCheck restoreCheck = new RestoreCheck(this);
+  private final RestoreCheck restoreCheck;
 
   private final StreamReopener reopener; // a created watch counts as a success
 
   WatchManager(Calls calls) {
     this.calls = calls;
     this.tasks = new TaskLoop(calls.scheduler(), this::close);
+    this.restoreCheck = new RestoreCheck(this, calls.scheduler());
     this.reopener = new StreamReopener(tasks);
     this.disconnected = new DelayedWatches(reopener, this::assign);
     this.failed = new DelayedWatches(reopener.withOwnBackoff(), this::assign);
@@ -210,7 +217,9 @@ final class WatchManager implements AutoCloseable {
     log.debug("a watch stream to {} ended", stream.where(), failure);
     avoid(stream);
     List<ResumableWatch> left = stream.abandon();
-    if (failure != null && failure.code() == Code.RESPONSE_TOO_LARGE) {
+    if (failure != null && !stream.isFragmented() && SIZE_FAILURES.contains(failure.code())) {
+      oversizedMessages.askForFragments(left);
+    } else if (failure != null && failure.code() == Code.RESPONSE_TOO_LARGE) {
       oversizedMessages.add(left);
     }
     for (ResumableWatch watch : left) {

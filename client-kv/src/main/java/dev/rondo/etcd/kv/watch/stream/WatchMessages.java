@@ -34,14 +34,15 @@ final class WatchMessages {
   }
 
   /**
-   * Returns a request that creates a watch. It allows fragments, so that the server can split a
-   * batch that is larger than a message. It also enables progress notifications, which keep the
+   * Returns a request that creates a watch. It enables progress notifications, which keep the
    * revision of an idle watch recent.
    *
    * @param start the first revision to receive; 0 for all changes after the creation
    * @param id the requested id of the watch
+   * @param isFragmented whether the server is to split large batches
    */
-  WatchRequest create(KeyRange range, WatchOptions options, long start, long id) {
+  WatchRequest create(
+      KeyRange range, WatchOptions options, long start, long id, boolean isFragmented) {
     KeyRange keys = keys(range);
     WatchCreateRequest.Builder request =
         WatchCreateRequest.newBuilder()
@@ -51,7 +52,7 @@ final class WatchMessages {
             .setProgressNotify(true)
             .setPrevKv(options.isPrevKv())
             .setWatchId(id)
-            .setFragment(true);
+            .setFragment(isFragmented);
     if (!options.hasPuts()) {
       request.addFilters(WatchCreateRequest.FilterType.NOPUT);
     }

@@ -38,7 +38,13 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   static final int MAX_WATCHES = 256;
 
   /** The maximum number of messages that gRPC delivers before the first one is handled. */
-  private static final int MAX_PENDING_MESSAGES = 8;
+  private static final int MAX_PENDING_MESSAGES = 4;
+
+  /**
+   * Larger batches come in fragments. etcd's time to split one grows with the square of the events
+   * in a fragment, so this is far more than a batch of small events has.
+   */
+  private static final int MAX_UNFRAGMENTED_BYTES = 128 << 20;
 
   private static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(1);
 
@@ -80,7 +86,9 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     this.creationTimers = new CreationTimers(manager.tasks(), creations, this);
     this.fixes = new MemberFixes(manager);
     this.catchingUp = new CatchingUp(manager, this);
-    this.rpc = calls.open(Rpcs.Watch.STREAM, manager.tasks()::executeInline, this);
+    int limit = Math.min(MAX_UNFRAGMENTED_BYTES, calls.affordableResponseBytes());
+    var method = isFragmented() ? Rpcs.Watch.STREAM : Rpcs.Watch.STREAM.limitedTo(limit);
+    this.rpc = calls.open(method, manager.tasks()::executeInline, this);
     rpc.request(MAX_PENDING_MESSAGES);
   }
 
@@ -95,6 +103,11 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   @Override
   public Optional<Endpoint> endpoint() {
     return rpc.endpoint();
+  }
+
+  /** Returns whether the watches of this stream ask for fragments. That never changes. */
+  boolean isFragmented() {
+    return half != null && half.isFragmented;
   }
 
   String where() {
@@ -121,7 +134,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
 
   private void requestCreations() {
     while (creations.isNextReady()) {
-      rpc.send(creations.next());
+      rpc.send(creations.next(isFragmented()));
     }
     creationTimers.start();
   }
@@ -399,7 +412,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     scheduleRefreshProgress();
     if (half != null) {
       manager.searchEnded(half);
-      half = null;
+      half = half.isFragmented ? half : null; // other watches need no fragments
     }
     requestProgressIfOrdered();
   }

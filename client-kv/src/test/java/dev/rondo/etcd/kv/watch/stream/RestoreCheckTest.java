@@ -14,6 +14,7 @@ import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.kv.watch.WatchState;
 import dev.rondo.etcd.testing.CapturedLog;
+import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -120,5 +121,18 @@ class RestoreCheckTest {
 
     assertThat(server.reads).isEmpty();
     assertThat(recordingWatchListener.ends).isEmpty();
+  }
+
+  @Test
+  void thePausesBetweenFailedReadsGrow() {
+    given.watch(recordingWatchListener);
+    given.put("a");
+    server.reads.clear();
+    server.readFailures.addAll(Collections.nCopies(100, failure(Code.UNAVAILABLE)));
+
+    restore(1);
+    given.advance(ofSeconds(12));
+
+    assertThat(server.reads).as("after 0, 1, 3, 7 and 11 s").hasSize(5);
   }
 }

@@ -69,7 +69,7 @@ class WatchManagerTest {
     assertThat(create.getPrevKv()).isTrue();
     assertThat(create.getFiltersList()).extracting(Enum::name).containsExactly("NODELETE");
     assertThat(create.getStartRevision()).isEqualTo(7);
-    assertThat(create.getFragment()).isTrue();
+    assertThat(create.getFragment()).isFalse();
     assertThat(create.getProgressNotify()).isTrue();
     assertThat(create.getWatchId()).isEqualTo(FIRST_ID);
   }
@@ -759,7 +759,7 @@ class WatchManagerTest {
   }
 
   @Test
-  void takesEightMessagesAtATime() {
+  void takesFourMessagesAtATime() {
     var sent = new ArrayList<WatchResponse>();
     given.watch(recordingWatchListener, options -> options.startRevision(Revision.of(2)));
     server.historyBatch = 1;
@@ -769,7 +769,7 @@ class WatchManagerTest {
 
     server.beforeSending = (fakeWatchStream, message) -> sent.add(message);
     server.pump();
-    assertThat(sent).as("before the first was handled").hasSize(8);
+    assertThat(sent).as("before the first was handled").hasSize(4);
     given.run();
 
     assertThat(recordingWatchListener.changes()).hasSize(100);

@@ -12,6 +12,7 @@ import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.kv.watch.WatchState;
+import dev.rondo.etcd.wire.WatchCreateRequest;
 import dev.rondo.etcd.wire.WatchResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A message that is larger than the client takes ends its stream, and one watch at most. */
@@ -252,5 +254,21 @@ class WatchTooLargeTest {
 
     assertThat(recordingWatchListener.ends).containsExactly(new WatchEnd.TooLarge(Revision.of(2)));
     assertThat(watchesOfOthers).allMatch(other -> other.state() == WatchState.ACTIVE);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"RESPONSE_TOO_LARGE", "REQUEST_TOO_LARGE", "RESOURCE_EXHAUSTED"})
+  void onlyTheWatchesOfAStreamWithAnOversizedMessageAskForFragments(Code code) {
+    watchBeside(2);
+
+    server.stream().end(FakeWatchServer.failure(code));
+    given.advance(ofMinutes(2));
+    watchBeside(1);
+    server.stream().end(FakeWatchServer.failure(Code.UNAVAILABLE));
+    settle();
+
+    assertThat(server.fakeWatchStreams)
+        .map(stream -> stream.creates().stream().map(WatchCreateRequest::getFragment).toList())
+        .containsExactly(List.of(false, false), List.of(true, true), List.of(false, false, false));
   }
 }
