@@ -62,6 +62,9 @@ final class Batch {
       SpaceCheck check = SpaceCheck.of(connection);
       spaceCheck = check;
       check.run(connection, this::spaceChecked);
+    } else if (calls.size() > 1 && kind.isRead() && !calls.get(0).calls().areReadTxnsSafe()) {
+      sendApart();
+      onEnd.run();
     } else {
       send();
     }

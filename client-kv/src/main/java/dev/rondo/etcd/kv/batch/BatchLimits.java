@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class BatchLimits {
   /** {@code etcdctl make-mirror} ends at a revision with more changes, whatever etcd allows. */
-  private static final int MAX_OPERATIONS = 128;
+  static final int MAX_OPERATIONS = 128;
 
   /** Well below the 1.5 MiB that etcd takes by default, and the 1 MiB that many proxies take. */
   private static final int MAX_BYTES = 256 * 1024;

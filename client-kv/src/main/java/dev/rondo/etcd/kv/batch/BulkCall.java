@@ -27,9 +27,8 @@ import org.jspecify.annotations.Nullable;
  * application's iterator, so it is on the caller's thread or on the application's executor.
  */
 public final class BulkCall<E, R, T> {
-  private static final int MAX_IN_FLIGHT = 4;
-
-  private record SentElement<R>(Bytes key, BatchedCall<R> call, boolean isLastOfBatch) {}
+  private record SentElement<R>(
+      Bytes key, BatchedCall<R> call, long sentAt, boolean isLastOfBatch) {}
 
   private final String operation;
   private final Calls calls;
@@ -40,6 +39,7 @@ public final class BulkCall<E, R, T> {
   private final BulkSource<E, R> source;
   private final Queue<SentElement<R>> sent = new ArrayDeque<>();
   private final Set<Bytes> keysInFlight = new HashSet<>();
+  private final BulkWindow window = new BulkWindow();
   private BooleanSupplier isAbandoned = () -> Thread.currentThread().isInterrupted();
   private int batchesInFlight;
   private boolean isWrite;
@@ -132,7 +132,7 @@ public final class BulkCall<E, R, T> {
 
   /** Sends batches while there is room, and returns whether any request is in flight. */
   private boolean fill(WriteSender sender) {
-    while (batchesInFlight < MAX_IN_FLIGHT && !progress.isStopped()) {
+    while (hasRoom() && !progress.isStopped()) {
       Element<R> first = peek();
       if (first == null || mustWait(first)) {
         break;
@@ -147,6 +147,10 @@ public final class BulkCall<E, R, T> {
       }
     }
     return !sent.isEmpty();
+  }
+
+  private boolean hasRoom() {
+    return sent.isEmpty() || batchesInFlight < window.batches(sent.element().call().request());
   }
 
   /** Batches in flight have no order, but the last write of a key must win. */
@@ -164,7 +168,7 @@ public final class BulkCall<E, R, T> {
       }
       batch.add(element);
       source.take();
-      if (!mayShare) {
+      if (!mayShare || batch.size() == window.calls(element.request())) {
         break;
       }
     }
@@ -174,10 +178,11 @@ public final class BulkCall<E, R, T> {
   /** The timeout of a batch begins here, however long the source has taken. */
   private void send(WriteSender sender, BatchKind kind, List<Element<R>> batch) {
     List<BatchedCall<?>> members = new ArrayList<>(batch.size());
+    long now = calls.scheduler().nanoTime();
     for (Element<R> element : batch) {
       BatchedCall<R> call = new BatchedCall<>(sender, element.request(), () -> {});
       members.add(call);
-      sent.add(new SentElement<>(element.key(), call, members.size() == batch.size()));
+      sent.add(new SentElement<>(element.key(), call, now, members.size() == batch.size()));
       if (isWrite) {
         keysInFlight.add(element.key());
       }
@@ -189,9 +194,6 @@ public final class BulkCall<E, R, T> {
   private void takeOldest() {
     SentElement<R> oldest = sent.remove();
     keysInFlight.remove(oldest.key());
-    if (oldest.isLastOfBatch()) {
-      batchesInFlight--;
-    }
     try {
       job.add(Blocking.await(oldest.call()));
       progress.done(oldest.key());
@@ -199,6 +201,10 @@ public final class BulkCall<E, R, T> {
       progress.failed(oldest.key(), e);
     } catch (IllegalArgumentException e) { // an exactly-once put of a key among the slots
       progress.invalid(oldest.key(), e);
+    }
+    if (oldest.isLastOfBatch()) {
+      batchesInFlight--;
+      window.batchEnded(calls.scheduler().nanoTime() - oldest.sentAt());
     }
   }
 

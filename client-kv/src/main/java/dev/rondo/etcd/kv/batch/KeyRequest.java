@@ -117,6 +117,10 @@ public record KeyRequest<T>(
     };
   }
 
+  boolean hasLease() {
+    return op.getRequestPut().getLease() != 0;
+  }
+
   boolean isRead() {
     return op.hasRequestRange();
   }

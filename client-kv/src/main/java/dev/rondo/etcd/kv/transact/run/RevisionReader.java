@@ -105,8 +105,13 @@ final class RevisionReader {
         keys.stream().map(KeyRange::key).filter(key -> localCopy(key) == null).toList();
     int perCall = scope.calls().writeSettings().maxTxnOps();
     try {
-      for (int from = 0; from < missing.size(); from += perCall) {
-        load(missing.subList(from, Math.min(from + perCall, missing.size())));
+      for (int from = 0; from < missing.size(); ) {
+        if (scope.calls().areReadTxnsSafe()) {
+          load(missing.subList(from, Math.min(from + perCall, missing.size())));
+          from += perCall;
+        } else {
+          read(missing.get(from++), Long.MAX_VALUE);
+        }
       }
     } catch (EtcdException e) {
       if (e.code() != Code.RESPONSE_TOO_LARGE) { // else they are read one by one

@@ -1,0 +1,83 @@
+package dev.rondo.etcd.kv;
+
+import static java.time.Duration.ofMillis;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.MessageLite;
+import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.wire.TxnRequest;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests on simulated time which versions of etcd get transactions that only read. */
+@ParameterizedClass
+@CsvSource({"3.4.23, true", "3.5.0, false", "3.5.6, false", "3.5.7, true", "3.5.16, true"})
+class ReadTransactionTest {
+  private final boolean survivesCancellation;
+  private final SimulatedCluster cluster;
+  private final KvClient kv;
+  private final List<MessageLite> requests = new ArrayList<>();
+
+  ReadTransactionTest(String version, boolean survivesCancellation) {
+    this.survivesCancellation = survivesCancellation;
+    cluster = new SimulatedCluster(new EventLoop(1), version);
+    kv = KvClient.over(cluster.connect());
+    kv.put("a", "1");
+    cluster.members().forEach(member -> member.load().onRequest(requests::add));
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private long transactions() {
+    return requests.stream().filter(TxnRequest.class::isInstance).count();
+  }
+
+  @Test
+  void getAllSendsOneOnlyWhereThatIsSafe() {
+    assertThat(kv.getAll(List.of("a", "b"))).containsOnlyKeys("a");
+
+    assertThat(transactions()).isEqualTo(survivesCancellation ? 1 : 0);
+  }
+
+  @Test
+  void prefetchSendsOneOnlyWhereThatIsSafe() {
+    kv.transact(
+        txn -> {
+          txn.prefetch("a", "b");
+          return txn.get("a").orElseThrow();
+        });
+
+    assertThat(transactions()).isEqualTo(survivesCancellation ? 1 : 0);
+  }
+
+  @Test
+  void thatOfAnApplicationIsHedgedOnlyWhereThatIsSafe() {
+    for (int i = 0; i < 600; i++) {
+      kv.get("a");
+    }
+    for (SimulatedMember member : cluster.members()) {
+      member
+          .load()
+          .onRequest(
+              request -> {
+                requests.add(request);
+                if (request instanceof TxnRequest) {
+                  member.delayClients(ofMillis(100));
+                }
+              });
+    }
+
+    kv.txn(Txn.of(Op.get("a")));
+
+    assertThat(transactions()).isEqualTo(survivesCancellation ? 2 : 1);
+  }
+}
