@@ -128,7 +128,7 @@ public record GrpcCalls(
   /** Returns the options that all attempts of {@code rpc} have. */
   CallOptions options(Rpc<?, ?> rpc) {
     return rpc.maxResponseBytes() < context.channel().settings().maxResponseBytes()
-        ? OPTIONS.withMaxInboundMessageSize(rpc.maxResponseBytes())
+        ? MessageMemory.limitResponses(OPTIONS, rpc.maxResponseBytes())
         : OPTIONS;
   }
 

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.transport;
 
+import io.grpc.CallOptions;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.buffer.ByteBuf;
@@ -35,6 +36,11 @@ public final class MessageMemory {
   public static int maxResponseBytes() {
     long memory = IS_ON_HEAP ? HEAP : Math.min(HEAP, DIRECT);
     return (int) Math.min(Integer.MAX_VALUE, memory / 2);
+  }
+
+  /** Replaces the channel's limit of responses for one call. */
+  public static CallOptions limitResponses(CallOptions options, int bytes) {
+    return options.withMaxInboundMessageSize(bytes);
   }
 
   /** Chooses the memory for the requests of a channel. */
