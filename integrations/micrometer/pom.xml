@@ -40,6 +40,11 @@
     </dependency>
     <dependency>
       <groupId>dev.rondo</groupId>
+      <artifactId>rondo-companion-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.rondo</groupId>
       <artifactId>rondo-simulation</artifactId>
       <scope>test</scope>
     </dependency>

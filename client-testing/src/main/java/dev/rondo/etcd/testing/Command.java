@@ -28,6 +28,14 @@ public final class Command {
   }
 
   /**
+   * Sends a signal such as {@code STOP} through the shell, because slim images have no program
+   * {@code kill}.
+   */
+  public static void signal(Process process, String name) {
+    run("sh", "-c", "kill -" + name + " " + process.pid());
+  }
+
+  /**
    * Runs a program and returns its output.
    *
    * @throws IllegalStateException if the program fails, with its error output

@@ -106,7 +106,7 @@ public final class DnsServer implements AutoCloseable {
     if (process == null || !process.isAlive()) {
       throw new IllegalStateException("the DNS server does not run");
     }
-    Command.run("kill", "-" + signal, Long.toString(process.pid()));
+    Command.signal(process, signal);
   }
 
   /** Returns the number of queries for SRV records of {@code name}. */

@@ -31,7 +31,8 @@ public record SingleMember(EtcdBackend backend, EtcdCluster cluster, Etcd client
 
   /** Returns a member of the first etcd, for tests of the client alone; else of the companion. */
   static Stream<SingleMember> ofOne() {
-    return Stream.concat(EtcdBackend.real().stream(), EtcdBackend.all().stream())
+    return Stream.concat(
+            EtcdBackend.all().stream().filter(EtcdBackend::isReal), EtcdBackend.all().stream())
         .limit(1)
         .map(SingleMember::start);
   }

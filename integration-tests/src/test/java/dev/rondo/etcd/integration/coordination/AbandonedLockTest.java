@@ -109,10 +109,10 @@ class AbandonedLockTest {
         assertThat(output.readLine()).isEqualTo("held");
         assertThat(ask(input, output)).isEqualTo("true written 0");
 
-        Command.run("kill", "-STOP", Long.toString(holder.pid()));
+        Command.signal(holder, "STOP");
         HeldLock next = etcd.coordination().lock(FrozenHolderProgram.LOCK).acquire(LONG);
         next.kv().put(FrozenHolderProgram.GUARDED, "by the next one");
-        Command.run("kill", "-CONT", Long.toString(holder.pid()));
+        Command.signal(holder, "CONT");
 
         assertThat(ask(input, output)).startsWith("false GUARD_FAILED");
         await().until(() -> ask(input, output).equals("false GUARD_FAILED 1"));

@@ -79,7 +79,7 @@ class ElectionUnderFaultsTest {
     }
 
     private void signal(String name) {
-      Command.run("kill", "-" + name, Long.toString(process.pid()));
+      Command.signal(process, name);
     }
 
     @Override

@@ -74,6 +74,9 @@ class LockUnderFaultsTest {
 
   @AfterEach
   void stop() {
+    if (cluster == null) {
+      return; // skipped: this machine cannot partition etcd
+    }
     isStopping = true;
     threads.shutdownNow();
     clients.forEach(Etcd::close);

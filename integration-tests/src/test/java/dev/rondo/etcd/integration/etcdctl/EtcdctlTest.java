@@ -29,8 +29,10 @@ class EtcdctlTest {
 
   @AfterEach
   void close() {
-    companion.close();
-    etcd.close();
+    if (companion != null) { // there is none without etcdctl
+      companion.close();
+      etcd.close();
+    }
   }
 
   /** Runs commands, one per line, that must print the same on both clusters. */

@@ -57,6 +57,9 @@ class MinorityTest {
 
   @AfterEach
   void stop() {
+    if (cluster == null) {
+      return; // skipped: this machine cannot partition etcd
+    }
     minority.close();
     client.close();
     cluster.close();

@@ -70,6 +70,9 @@ class LinearizabilityTest {
 
   @AfterEach
   void stop() {
+    if (cluster == null) {
+      return; // skipped: this machine cannot partition etcd
+    }
     isStopping = true;
     threads.shutdownNow();
     connections.forEach(Connection::close);

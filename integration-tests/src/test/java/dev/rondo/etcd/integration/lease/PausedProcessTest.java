@@ -28,11 +28,11 @@ class PausedProcessTest {
           var input = holder.outputWriter()) {
         assertThat(output.readLine()).isEqualTo("held");
 
-        Command.run("kill", "-STOP", Long.toString(holder.pid()));
+        Command.signal(holder, "STOP");
         await().atMost(Duration.ofSeconds(60)).until(() -> etcd.leases().list().isEmpty());
         input.write("\n");
         input.flush();
-        Command.run("kill", "-CONT", Long.toString(holder.pid()));
+        Command.signal(holder, "CONT");
 
         assertThat(output.readLine())
             .isEqualTo("[" + "EXPIRED_UNCONFIRMED, ".repeat(3) + "false, ".repeat(5) + "false]");

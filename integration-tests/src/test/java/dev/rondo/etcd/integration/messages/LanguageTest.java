@@ -20,7 +20,8 @@ class LanguageTest {
 
   @Test
   void adviceDoesNotDependOnTheTextsOfTheOperatingSystem(@TempDir Path locales) throws Exception {
-    if (!Files.exists(Path.of("/usr/share/locale/de/LC_MESSAGES/libc.mo"))
+    if (Command.find("localedef").isEmpty()
+        || !Files.exists(Path.of("/usr/share/locale/de/LC_MESSAGES/libc.mo"))
         || !Files.exists(Path.of("/usr/share/i18n/locales/de_DE"))) {
       throw new MissingPrerequisite("German texts of the C library (Debian: locales libc-l10n)");
     }

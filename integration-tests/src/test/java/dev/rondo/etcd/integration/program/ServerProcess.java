@@ -72,7 +72,7 @@ final class ServerProcess implements AutoCloseable {
   }
 
   void signal(String name) {
-    Command.run("sh", "-c", "kill -" + name + " " + process.pid());
+    Command.signal(process, name);
   }
 
   /** Waits for the end of the process. */

@@ -75,6 +75,9 @@ class CacheUnderFaultsTest {
 
   @AfterEach
   void stop() {
+    if (cluster == null) {
+      return; // skipped: this machine cannot partition etcd
+    }
     isStopping = true;
     threads.shutdownNow();
     client.close();

@@ -113,6 +113,9 @@ class WatchUnderFaultsTest {
 
   @AfterEach
   void stop() {
+    if (cluster == null) {
+      return; // skipped: this machine cannot partition etcd
+    }
     writer.shutdownNow();
     watching.close();
     writing.close();

@@ -6,12 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.companion.CompanionCluster;
+import dev.rondo.etcd.companion.CompanionMember;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.Slow;
-import dev.rondo.etcd.testing.etcd.EtcdBackend;
-import dev.rondo.etcd.testing.etcd.EtcdCluster;
-import dev.rondo.etcd.testing.etcd.EtcdMember;
 import io.micrometer.common.KeyValue;
 import io.micrometer.common.KeyValues;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -39,22 +38,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Tests the spans and timers of calls to a real cluster. Micrometer's test registry throws if an
- * observation is misused, which the client would log.
+ * Tests the spans and timers of calls to a companion cluster. Micrometer's test registry throws if
+ * an observation is misused, which the client would log.
  */
 @Slow
 class EtcdObservationsTest {
   private static final Duration WAIT = Duration.ofSeconds(30);
 
-  private static EtcdCluster cluster;
+  @AutoClose
+  private static final CompanionCluster CLUSTER = CompanionCluster.builder().members(3).start();
 
   @RegisterExtension final CapturedLog log = new CapturedLog();
 
@@ -63,20 +62,10 @@ class EtcdObservationsTest {
   private final InMemorySpanExporter spans = InMemorySpanExporter.create();
   private final Etcd etcd =
       Etcd.builder()
-          .endpoints(cluster.endpoints())
+          .endpoints(CLUSTER.endpoints())
           .calls(call -> call.timeout(WAIT).exactlyOnce(true))
           .observer(new EtcdObservations(registry, KeyValues.of("cluster", "main")))
           .build();
-
-  @BeforeAll
-  static void start() {
-    cluster = EtcdBackend.real().get(0).cluster().members(3).start();
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
 
   @BeforeEach
   void addHandlers() {
@@ -127,7 +116,7 @@ class EtcdObservationsTest {
     etcd.kv().delete("opens a slot");
     spans.reset();
     await().until(() -> etcd.connection().endpoints().stream().anyMatch(EndpointStatus::isLeader));
-    EtcdMember leader = cluster.leader();
+    CompanionMember leader = CLUSTER.awaitLeader();
     leader.pause();
 
     try {
@@ -144,7 +133,7 @@ class EtcdObservationsTest {
               assertThat(span.getKind()).isEqualTo(SpanKind.CLIENT);
               assertThat(attribute(span, "etcd.failed_attempts")).contains(" at http://");
               assertThat(attribute(span, "etcd.endpoint"))
-                  .isIn(cluster.endpoints())
+                  .isIn(CLUSTER.endpoints())
                   .isNotEqualTo(leader.endpoint());
             });
     assertThat(

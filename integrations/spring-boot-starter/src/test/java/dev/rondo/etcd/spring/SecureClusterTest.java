@@ -9,12 +9,12 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.cluster.auth.AuthClient;
 import dev.rondo.etcd.cluster.auth.Permission;
+import dev.rondo.etcd.companion.CompanionCluster;
+import dev.rondo.etcd.companion.CompanionTls;
 import dev.rondo.etcd.spring.autoconfigure.EtcdHealthAutoConfiguration;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.Slow;
-import dev.rondo.etcd.testing.etcd.EtcdBackend;
-import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -44,13 +44,15 @@ class SecureClusterTest {
 
   @Test
   void aRoleNeedsOnlyItsFoldersAndMayLoseThemForAWhile(CapturedOutput log) throws IOException {
-    try (EtcdCluster real = startWithQuickLogins();
-        Etcd root = Etcd.builder().endpoints(real.endpoints()).user("root", "root").build()) {
+    try (CompanionCluster cluster = CompanionCluster.builder().start();
+        Etcd root = Etcd.builder().endpoints(cluster.endpoints()).user("root", "root").build()) {
       enableLogins(root.auth());
       Path password = Files.writeString(folder.resolve("password"), "secret\n");
       var application =
           Shop.importing(
-              real.endpoints(), "rondo.etcd.username=shop", "rondo.etcd.password-file=" + password);
+              cluster.endpoints(),
+              "rondo.etcd.username=shop",
+              "rondo.etcd.password-file=" + password);
 
       try (Shop shop = Shop.start(application.sources(WithHealth.class))) {
         assertThat(shop.context().getBean(HealthIndicator.class).health().getStatus())
@@ -67,7 +69,7 @@ class SecureClusterTest {
       assertThat(
               Shop.failureOf(
                   Shop.importing(
-                      real.endpoints(),
+                      cluster.endpoints(),
                       "rondo.etcd.username=shop",
                       "rondo.etcd.password=wrong-secret")))
           .contains("password")
@@ -79,22 +81,22 @@ class SecureClusterTest {
   void aDebugLogHasNoCredentialsUnlessTheirLoggerIsNamed(CapturedOutput log) {
     String frames = "io.grpc.netty.NettyClientHandler";
     String password = HexFormat.of().formatHex("secret".getBytes(StandardCharsets.UTF_8));
-    try (EtcdCluster real = startWithQuickLogins();
-        Etcd root = Etcd.builder().endpoints(real.endpoints()).user("root", "root").build()) {
+    try (CompanionCluster cluster = CompanionCluster.builder().start();
+        Etcd root = Etcd.builder().endpoints(cluster.endpoints()).user("root", "root").build()) {
       enableLogins(root.auth());
 
-      logIn(real, "io.grpc");
+      logIn(cluster, "io.grpc");
       assertThat(log).doesNotContain(password, "token: ");
 
-      logIn(real, frames);
+      logIn(cluster, frames);
       assertThat(log).contains(password, "token: ");
     }
   }
 
-  private static void logIn(EtcdCluster real, String debugLogger) {
+  private static void logIn(CompanionCluster cluster, String debugLogger) {
     var application =
         Shop.on(
-            real.endpoints(),
+            cluster.endpoints(),
             "rondo.etcd.username=shop",
             "rondo.etcd.password=secret",
             "logging.level." + debugLogger + "=debug");
@@ -103,10 +105,6 @@ class SecureClusterTest {
     } finally {
       LoggingSystem.get(Shop.class.getClassLoader()).setLogLevel(debugLogger, null);
     }
-  }
-
-  private static EtcdCluster startWithQuickLogins() {
-    return EtcdBackend.onPath().cluster().members(1).flag("--bcrypt-cost=4").start();
   }
 
   private static void enableLogins(AuthClient auth) {
@@ -126,17 +124,21 @@ class SecureClusterTest {
   @Test
   void theImportUsesTheBundle() {
     try (Certificates certificates = Certificates.create();
-        EtcdCluster real = startWithTls(certificates)) {
-      real.etcdctl("put", "config/shop/limits.max", "5");
+        CompanionCluster cluster = startWithTls(certificates)) {
+      try (Shop writer =
+          Shop.start(withBundle(cluster, certificates.ca(), certificates.client()))) {
+        writer.etcd().kv().put("config/shop/limits.max", "5");
+      }
 
       try (Shop shop =
           Shop.start(
-              withBundle(real, certificates.ca(), certificates.client()).properties(Shop.IMPORT))) {
+              withBundle(cluster, certificates.ca(), certificates.client())
+                  .properties(Shop.IMPORT))) {
         assertThat(shop.limits().max()).isEqualTo(5);
       }
       assertThat(
               Shop.failureOf(
-                  withBundle(real, certificates.ca(), certificates.client())
+                  withBundle(cluster, certificates.ca(), certificates.client())
                       .properties(BUNDLE + "options.enabled-protocols=TLSv1.3")))
           .contains("a bundle with options");
     }
@@ -147,11 +149,11 @@ class SecureClusterTest {
   void newFilesOfTheBundleReplaceAnExpiredCertificate(String imported) throws IOException {
     var files = new CertificateFiles(folder.resolve("client.pem"), folder.resolve("client.key"));
     try (Certificates certificates = Certificates.create();
-        EtcdCluster real = startWithTls(certificates)) {
+        CompanionCluster cluster = startWithTls(certificates)) {
       copy(certificates.expiredClient(), files);
       try (Shop shop =
           Shop.start(
-              withBundle(real, certificates.ca(), files)
+              withBundle(cluster, certificates.ca(), files)
                   .properties("spring.config.import=" + imported, "rondo.etcd.calls.timeout=1s"))) {
         assertThatThrownBy(() -> shop.etcd().kv().get("orders/17"))
             .isInstanceOf(EtcdException.class);
@@ -165,14 +167,21 @@ class SecureClusterTest {
     }
   }
 
-  private static EtcdCluster startWithTls(Certificates certificates) {
-    return EtcdBackend.onPath().cluster().members(1).tls(certificates).clientAuth().start();
+  private static CompanionCluster startWithTls(Certificates certificates) {
+    CertificateFiles own = certificates.member(0);
+    return CompanionCluster.builder()
+        .tls(
+            CompanionTls.builder()
+                .identity(own.certificate(), own.key())
+                .clientCa(certificates.ca())
+                .build())
+        .start();
   }
 
   private static SpringApplicationBuilder withBundle(
-      EtcdCluster real, Path ca, CertificateFiles client) {
+      CompanionCluster cluster, Path ca, CertificateFiles client) {
     return Shop.on(
-        real.endpoints(),
+        cluster.endpoints(),
         "rondo.etcd.ssl.bundle=etcd",
         "spring.ssl.bundle.watch.file.quiet-period=100ms",
         BUNDLE + "reload-on-update=true",
