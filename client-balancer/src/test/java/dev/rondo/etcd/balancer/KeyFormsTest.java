@@ -383,4 +383,14 @@ class KeyFormsTest {
     assertThatThrownBy(() -> Tls.builder().keyStore(cut, PASSWORD))
         .hasMessage(cut + " must be a PKCS#12 file, but is none or is damaged");
   }
+
+  @Test
+  void aCaWithoutANameIsToBeGivenASubject() {
+    Path key = openSsl.ecKey("prime256v1");
+    Path ca = openSsl.file("ca.pem", "req", "-x509", "-new", "-key", key.toString(), "-subj", "/");
+
+    assertThatThrownBy(() -> Tls.builder().trust(ca))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll(ca.toString(), "a CA without a name", "Give the CA a subject");
+  }
 }

@@ -23,12 +23,16 @@ import java.util.function.UnaryOperator;
  */
 public final class Certificates implements AutoCloseable {
   private final TemporaryFolder folder = TemporaryFolder.create("certificates");
-  private final X509Bundle authority = authority("Test CA");
-  private final Path ca = write("ca.pem", authority.getCertificatePEM());
+  private final X509Bundle authority;
+  private final Path ca;
+  private final KeyAlgorithm issuedKeys;
   private final boolean dnsNames;
   private final Map<String, CertificateFiles> made = new HashMap<>(); // guarded by this
 
-  private Certificates(boolean dnsNames) {
+  private Certificates(boolean dnsNames, KeyAlgorithm caKey, KeyAlgorithm issuedKeys) {
+    this.authority = authority("Test CA", caKey);
+    this.ca = write("ca.pem", authority.getCertificatePEM());
+    this.issuedKeys = issuedKeys;
     this.dnsNames = dnsNames;
   }
 
@@ -37,7 +41,12 @@ public final class Certificates implements AutoCloseable {
    * 127.0.0.2 for member 1.
    */
   public static Certificates create() {
-    return new Certificates(false);
+    return withKeys(KeyAlgorithm.P_256, KeyAlgorithm.P_256);
+  }
+
+  /** As {@link #create}, with these keys for the CA and for the certificates that it issues. */
+  public static Certificates withKeys(KeyAlgorithm ca, KeyAlgorithm issued) {
+    return new Certificates(false, ca, issued);
   }
 
   /**
@@ -49,7 +58,7 @@ public final class Certificates implements AutoCloseable {
    * For a name that can be resolved, use {@code localhost} with a certificate from {@link #dns}.
    */
   public static Certificates withDnsNames() {
-    return new Certificates(true);
+    return new Certificates(true, KeyAlgorithm.P_256, KeyAlgorithm.P_256);
   }
 
   /** Returns the certificate of the CA. */
@@ -144,7 +153,7 @@ public final class Certificates implements AutoCloseable {
     var path = folder.path().resolve("foreign-ca.pem");
     return Files.exists(path)
         ? path
-        : write("foreign-ca.pem", authority("Foreign CA").getCertificatePEM());
+        : write("foreign-ca.pem", authority("Foreign CA", KeyAlgorithm.P_256).getCertificatePEM());
   }
 
   private synchronized CertificateFiles files(
@@ -153,8 +162,8 @@ public final class Certificates implements AutoCloseable {
         name,
         absent -> {
           var builder =
-              new CertificateBuilder()
-                  .ecp256()
+              issuedKeys
+                  .newCertificate()
                   .addExtendedKeyUsageServerAuth()
                   .addExtendedKeyUsageClientAuth();
           var bundle = sign(subject.apply(builder));
@@ -172,10 +181,9 @@ public final class Certificates implements AutoCloseable {
     }
   }
 
-  private static X509Bundle authority(String name) {
+  private static X509Bundle authority(String name, KeyAlgorithm key) {
     try {
-      return new CertificateBuilder()
-          .ecp256()
+      return key.newCertificate()
           .subject("CN=" + name)
           .setIsCertificateAuthority(true)
           .buildSelfSigned();

@@ -15,6 +15,10 @@ public final class CertificateFile {
   private static final Set<String> LABELS =
       Set.of("CERTIFICATE", "X509 CERTIFICATE", "PKCS7", "CMS");
 
+  private static final String NAMELESS_CA =
+      "has one from a CA without a name, which Java refuses. Give the CA a subject, such as"
+          + " CN=etcd-ca, and issue its certificates again";
+
   private CertificateFile() {}
 
   /** Returns the certificates of all files. Each must have at least one. */
@@ -57,8 +61,13 @@ public final class CertificateFile {
       }
       return certificates.stream().map(X509Certificate.class::cast).toList();
     } catch (CertificateException e) {
-      throw refused(file, otherwise, e);
+      throw refused(file, hasEmptyIssuer(e) ? NAMELESS_CA : otherwise, e);
     }
+  }
+
+  /** The JDK has no type for this failure. If its text changes, the file counts as damaged. */
+  private static boolean hasEmptyIssuer(CertificateException failure) {
+    return String.valueOf(failure.getMessage()).contains("Empty issuer DN");
   }
 
   private static IllegalArgumentException refused(

@@ -16,9 +16,11 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.Security;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -125,7 +127,7 @@ public final class CredentialBundle {
   }
 
   private static SslContext context(List<X509Certificate> trusted, @Nullable Identity identity) {
-    SslContextBuilder tls = GrpcSslContexts.forClient();
+    SslContextBuilder tls = contextBuilder();
     try {
       tls.trustManager(UnderscoreTrustManager.trusting(trusted));
       if (identity != null) {
@@ -135,6 +137,17 @@ public final class CredentialBundle {
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalArgumentException("the tls settings cannot be used: " + e.getMessage(), e);
     }
+  }
+
+  /**
+   * Prefers the JDK's TLS, because Netty's BoringSSL accepts no signatures by P-521 or Ed25519
+   * keys, and has no setting for them. But the JDK cannot connect to etcd at all in a runtime image
+   * that lacks the module {@code jdk.crypto.ec}.
+   */
+  private static SslContextBuilder contextBuilder() {
+    return Security.getProviders("KeyAgreement.ECDH") == null
+        ? GrpcSslContexts.forClient()
+        : GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
   }
 
   /**

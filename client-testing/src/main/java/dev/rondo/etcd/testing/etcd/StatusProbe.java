@@ -17,6 +17,8 @@ import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.net.URI;
 import java.time.Duration;
@@ -64,7 +66,7 @@ final class StatusProbe {
   private static SslContext trustingAll(Certificates certificates) {
     var client = certificates.client();
     try {
-      return GrpcSslContexts.forClient()
+      return GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
           .trustManager(InsecureTrustManagerFactory.INSTANCE)
           .keyManager(client.certificate().toFile(), client.key().toFile())
           .build();

@@ -9,6 +9,7 @@ import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Closing;
 import dev.rondo.etcd.testing.DnsRecords;
 import dev.rondo.etcd.testing.DnsServer;
+import dev.rondo.etcd.testing.KeyAlgorithm;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.program.JavaProgram;
@@ -81,6 +82,8 @@ class ClassPathTest {
   private static DnsServer dns;
   private static EtcdCluster plain;
   private static EtcdCluster secure;
+  private static Certificates p521;
+  private static EtcdCluster secureWithP521; // which BoringSSL would refuse
 
   @BeforeAll
   static void start() {
@@ -94,6 +97,10 @@ class ClassPathTest {
     CLOSINGS.add(plain::close);
     secure = EtcdBackend.any().cluster().tls(certificates).start();
     CLOSINGS.add(secure::close);
+    p521 = Certificates.withKeys(KeyAlgorithm.ED25519, KeyAlgorithm.P_521);
+    CLOSINGS.add(p521::close);
+    secureWithP521 = EtcdBackend.any().cluster().tls(p521).start();
+    CLOSINGS.add(secureWithP521::close);
   }
 
   @AfterAll
@@ -142,8 +149,8 @@ class ClassPathTest {
         classPath,
         ClientProgram.class,
         plain.endpoints().get(0),
-        secure.endpoints().get(0),
-        certificates.ca().toString(),
+        secureWithP521.endpoints().get(0),
+        p521.ca().toString(),
         String.valueOf(dns.address().getPort()));
   }
 

@@ -1,0 +1,62 @@
+package dev.rondo.etcd.integration.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.balancer.Tls;
+import dev.rondo.etcd.testing.CertificateFiles;
+import dev.rondo.etcd.testing.Certificates;
+import dev.rondo.etcd.testing.KeyAlgorithm;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Connects with kinds of keys that etcd accepts, and that Netty's BoringSSL does not. */
+@ParameterizedClass(name = "{0}")
+@MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+class KeyAlgorithmsTest {
+  @Parameter EtcdBackend backend;
+
+  @Test
+  void theCertificateOfAutoTlsCanBeTrusted(@TempDir Path data) {
+    try (Certificates replaced = Certificates.create();
+        EtcdCluster cluster =
+            backend
+                .cluster()
+                .tls(replaced)
+                .flag("--cert-file=")
+                .flag("--key-file=")
+                .flag("--auto-tls")
+                .flag("--data-dir=" + data)
+                .start()) {
+      assertWorks(cluster, Tls.builder().trust(data.resolve("fixtures/client/cert.pem")));
+    }
+  }
+
+  @ParameterizedTest(name = "CA {0}, server and client {1}")
+  @CsvSource({"P_256, P_521", "P_521, ED25519", "ED25519, P_256"})
+  void mutualTlsWorks(KeyAlgorithm ca, KeyAlgorithm issued) {
+    try (Certificates certificates = Certificates.withKeys(ca, issued);
+        EtcdCluster cluster = backend.cluster().tls(certificates).clientAuth().start()) {
+      CertificateFiles own = certificates.client();
+
+      assertWorks(
+          cluster, Tls.builder().trust(certificates.ca()).identity(own.certificate(), own.key()));
+    }
+  }
+
+  private static void assertWorks(EtcdCluster cluster, Tls.Builder tls) {
+    try (Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).tls(tls.build()).build()) {
+      etcd.kv().put("key", "value");
+
+      assertThat(etcd.kv().get("key")).isPresent();
+    }
+  }
+}
