@@ -181,17 +181,21 @@ final class KeptLeaseHandle implements KeptLease {
 
   @Override
   public void close() {
-    end().limitedBy(renewer.revocationWait()).await(ttl());
+    endOnOwnThread().limitedBy(renewer.revocationWait()).await(ttl());
   }
 
   @Override
   public void close(Duration timeout) {
-    end().await(timeout);
+    endOnOwnThread().await(timeout);
   }
 
   @Override
   public CompletableFuture<Void> closeAsync() {
     return end().whenOver(executor);
+  }
+
+  private PendingRevocation endOnOwnThread() {
+    return renewer.tasks().scheduler().callOnOwnThread(this::end);
   }
 
   private PendingRevocation end() {

@@ -271,17 +271,21 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
 
   @Override
   public void close() {
-    revocation().limitedBy(leases.renewer().revocationWait()).await(ttl());
+    revocationOnOwnThread().limitedBy(leases.renewer().revocationWait()).await(ttl());
   }
 
   @Override
   public void close(Duration timeout) {
-    revocation().await(timeout);
+    revocationOnOwnThread().await(timeout);
   }
 
   @Override
   public CompletableFuture<Void> closeAsync() {
     return revocation().whenOver(calls.executor());
+  }
+
+  private PendingRevocation revocationOnOwnThread() {
+    return calls.scheduler().callOnOwnThread(this::revocation);
   }
 
   private PendingRevocation revocation() {

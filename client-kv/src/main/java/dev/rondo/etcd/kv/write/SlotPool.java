@@ -227,11 +227,7 @@ final class SlotPool implements BeforeClose {
   public void beforeClose() {
     isClosed = true;
     boolean wasInterrupted = Thread.interrupted();
-    CompletableFuture<?> revoked =
-        CompletableFuture.allOf(
-            leases(fate -> fate != LeaseFate.LEAVE).stream()
-                .map(lease -> lease.revoke(calls.followUp()))
-                .toArray(CompletableFuture<?>[]::new));
+    CompletableFuture<?> revoked = calls.scheduler().callOnOwnThread(this::revokeAll);
     try {
       calls.scheduler().await(revoked, CLOSE_TIMEOUT);
     } catch (InterruptedException e) {
@@ -244,5 +240,12 @@ final class SlotPool implements BeforeClose {
     if (wasInterrupted) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private CompletableFuture<?> revokeAll() {
+    return CompletableFuture.allOf(
+        leases(fate -> fate != LeaseFate.LEAVE).stream()
+            .map(lease -> lease.revoke(calls.followUp()))
+            .toArray(CompletableFuture<?>[]::new));
   }
 }

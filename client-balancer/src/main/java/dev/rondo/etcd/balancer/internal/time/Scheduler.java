@@ -14,6 +14,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -84,6 +85,17 @@ public abstract class Scheduler implements Executor {
 
   /** Runs a task that usually blocks, on a thread of its own. */
   public abstract void executeBlocking(Runnable task);
+
+  /**
+   * Runs a short task on a thread of the connection, and waits for its result even if interrupted.
+   *
+   * <p>For {@code close()} methods that start a call. Netty leaves a thread-local map in each
+   * thread that sends a request, and in the thread that undeploys a web application, that map keeps
+   * the class loader.
+   */
+  public <T> T callOnOwnThread(Supplier<T> task) {
+    return task.get(); // for a scheduler that has no threads
+  }
 
   /** Blocks until {@code future} is done in any way, but for no longer than {@code timeout}. */
   public abstract void await(Future<?> future, Duration timeout) throws InterruptedException;

@@ -21,6 +21,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -134,6 +135,17 @@ final class SystemScheduler extends Scheduler {
       unstarted.add(task);
       later(() -> retry(task));
     }
+  }
+
+  @Override
+  public <T> T callOnOwnThread(Supplier<T> task) {
+    CompletableFuture<T> result;
+    try {
+      result = CompletableFuture.supplyAsync(task, pool);
+    } catch (OutOfMemoryError e) { // no thread can be made
+      return task.get();
+    }
+    return result.join();
   }
 
   /** Prefers a timer, whose thread exists. That of the JDK may not start either. */
