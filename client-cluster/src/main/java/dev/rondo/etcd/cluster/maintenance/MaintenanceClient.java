@@ -86,6 +86,9 @@ public class MaintenanceClient {
    * after another. The call takes about as long as writing the file. Set a sufficient timeout with
    * {@link #with(Consumer)} and {@link CallSettings.Builder#timeout}. If the timeout expires, the
    * server still completes the operation.
+   *
+   * <p>A leader cannot renew leases meanwhile, so {@linkplain #moveLeader move the leadership} away
+   * first.
    */
   public void defragment(Endpoint endpoint) {
     Blocking.await(direct.defragment(endpoint));
