@@ -9,6 +9,7 @@ import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
+import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.Compare;
@@ -49,6 +50,7 @@ final class Contender<H extends HeldLock> {
   private final QueueRole role;
   private final ContenderTimer timer;
   private final ObservedCall observed;
+  private final Backoff joinBackoff;
   private final Function<QueueKey, H> hold;
 
   /** What became of the attempt; empty if others still hold when its wait is over. */
@@ -67,6 +69,7 @@ final class Contender<H extends HeldLock> {
     this.role = role;
     this.timer = timer;
     this.hold = hold;
+    this.joinBackoff = new Backoff(recipes.scheduler());
     this.observed = recipes.startObserved(role.operation());
   }
 
@@ -129,17 +132,15 @@ final class Contender<H extends HeldLock> {
                   if (opened != null) {
                     join(opened);
                   } else if (recipes.isRetryable(failure)) {
-                    openSessionLater();
+                    later(SESSION_RETRY_DELAY, this::openSession);
                   } else {
                     fail(failure);
                   }
                 });
   }
 
-  private void openSessionLater() {
-    recipes
-        .scheduler()
-        .afterOrAtClose(SESSION_RETRY_DELAY, () -> recipes.tasks().execute(this::openSession));
+  private void later(Duration pause, Runnable task) {
+    recipes.scheduler().afterOrAtClose(pause, () -> recipes.tasks().execute(task));
   }
 
   private void join(Session session) {
@@ -192,7 +193,7 @@ final class Contender<H extends HeldLock> {
       fail(failure);
     } else if (failure instanceof OutcomeUnknownException) {
       own.mayAppearLater();
-      join(own, onlyIfFree); // finds the key if it was put
+      later(joinBackoff.next(), () -> join(own, onlyIfFree)); // finds the key if it was put
     } else {
       if (failure instanceof EtcdException known && known.code() == Code.LEASE_NOT_FOUND) {
         own.session().end(); // earlier than its next renewal would

@@ -8,6 +8,7 @@ import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.api.ResultLostException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
+import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
@@ -202,6 +203,7 @@ public final class Counter {
 
   /** A block that was reserved by a call with an unknown outcome is never used. */
   private long reserve(int block) {
+    Backoff backoff = new Backoff(recipes.scheduler());
     while (true) {
       try {
         return add(block);
@@ -209,6 +211,9 @@ public final class Counter {
         if (!e.code().isTransient()) {
           throw e;
         }
+        CompletableFuture<Void> pause = new CompletableFuture<>();
+        recipes.scheduler().afterOrAtClose(backoff.next(), () -> pause.complete(null));
+        recipes.await(pause, OPERATION);
       }
     }
   }

@@ -11,6 +11,7 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.Compare;
@@ -34,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * so that a release wakes up one client and not all. Used in the tasks of the context only.
  */
 final class QueueWait {
-  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
+  private static final Duration INITIAL_BACKOFF = Duration.ofMillis(100);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(1);
 
   /** A call of {@code lock} or {@code campaign}. */
   record Caller<T>(CompletableFuture<T> future, Function<QueueHead, T> result) {
@@ -50,6 +52,7 @@ final class QueueWait {
   private final Bytes key;
   private final LeaseId lease;
   private final Revision newestHeld;
+  private final Backoff backoff;
   private final List<Caller<?>> callers = new ArrayList<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private CompletableFuture<Void> change =
@@ -86,6 +89,8 @@ final class QueueWait {
     this.queue = queue;
     this.key = key;
     this.lease = lease;
+    this.backoff =
+        new Backoff(context.calls().direct().scheduler(), INITIAL_BACKOFF, MAX_BACKOFF, 0.25);
   }
 
   /** Returns a transaction that changes the value of a key if it has this create revision. */
@@ -183,7 +188,7 @@ final class QueueWait {
     } else if (!context.isWaitForReady() || known instanceof MisconfigurationException) {
       failCallers(failure);
     }
-    context.after(RETRY_DELAY, this::start);
+    context.after(backoff.next(), this::start);
   }
 
   /** Handles what a put has left whose callers were told of a failure. */
