@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  * of the {@link BoundKeyWatcher} only.
  */
 final class BoundKeyStream implements StreamListener<WatchResponse> {
-  private static final Duration CREATION_TIMEOUT = Duration.ofSeconds(5);
 
   private final BoundKeyWatcher watcher;
+  private final Duration creationTimeout;
   private final RpcStream<WatchRequest> rpc;
   private final Set<Bytes> waiting = new LinkedHashSet<>(); // for a watch, until its response
   private final Map<Bytes, Long> idsByKey = new HashMap<>();
@@ -42,7 +42,8 @@ final class BoundKeyStream implements StreamListener<WatchResponse> {
   private @Nullable Timer timeout;
   private boolean isClosed;
 
-  BoundKeyStream(BoundKeyWatcher watcher, Calls calls) {
+  BoundKeyStream(BoundKeyWatcher watcher, Calls calls, Duration creationTimeout) {
+    this.creationTimeout = creationTimeout;
     this.watcher = watcher;
     this.rpc = calls.open(Rpcs.Watch.STREAM, watcher.tasks(), this);
     rpc.request(1);
@@ -76,7 +77,7 @@ final class BoundKeyStream implements StreamListener<WatchResponse> {
     }
     Bytes key = waiting.iterator().next();
     requested = key;
-    timeout = watcher.tasks().after(CREATION_TIMEOUT, () -> watcher.failed(this, null));
+    timeout = watcher.tasks().after(creationTimeout, () -> watcher.timedOut(this));
     rpc.send(
         WatchRequest.newBuilder()
             .setCreateRequest(WatchCreateRequest.newBuilder().setKey(Wire.bytes(key)))

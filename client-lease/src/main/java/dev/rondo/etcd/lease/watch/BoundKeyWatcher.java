@@ -15,6 +15,7 @@ import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,8 @@ public final class BoundKeyWatcher implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(BoundKeyWatcher.class);
 
   private static final Duration MAX_BACKOFF_AFTER_REFUSAL = Duration.ofMinutes(1);
+  private static final Duration MIN_CREATION_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration MAX_CREATION_TIMEOUT = Duration.ofSeconds(40);
 
   /** Is notified about one key, on the connection's scheduler. Must not block. */
   public interface KeyListener {
@@ -57,6 +60,7 @@ public final class BoundKeyWatcher implements AutoCloseable {
   private final Map<Bytes, WatchedKey> keys = new LinkedHashMap<>();
   private final StreamReopener reopener; // a created watch counts as a success
   private @Nullable BoundKeyStream stream; // null without keys, and during a backoff
+  private Duration creationTimeout = MIN_CREATION_TIMEOUT; // of the next stream
 
   private BoundKeyWatcher(Calls calls) {
     this.calls = calls;
@@ -121,7 +125,8 @@ public final class BoundKeyWatcher implements AutoCloseable {
 
   private void open() {
     closeStream();
-    BoundKeyStream opened = new BoundKeyStream(this, calls.avoiding(reopener.avoided()));
+    BoundKeyStream opened =
+        new BoundKeyStream(this, calls.avoiding(reopener.avoided()), creationTimeout);
     stream = opened;
     keys.keySet().forEach(opened::add);
   }
@@ -149,8 +154,23 @@ public final class BoundKeyWatcher implements AutoCloseable {
     }
   }
 
-  /** Replaces the current stream, which has ended or does not respond. */
+  /**
+   * Replaces a stream that does not respond. The next one gets longer, because etcd may only be
+   * slow.
+   */
+  void timedOut(BoundKeyStream silent) {
+    creationTimeout =
+        Collections.min(List.of(creationTimeout.multipliedBy(2), MAX_CREATION_TIMEOUT));
+    replace(silent, null);
+  }
+
+  /** Replaces a stream that has ended, or has lost a watch. */
   void failed(BoundKeyStream failed, @Nullable EtcdException reason) {
+    creationTimeout = MIN_CREATION_TIMEOUT;
+    replace(failed, reason);
+  }
+
+  private void replace(BoundKeyStream failed, @Nullable EtcdException reason) {
     log.debug("the stream that watches the bound keys has failed", reason);
     failed.endpoint().ifPresent(reopener::avoid);
     reopenLater();

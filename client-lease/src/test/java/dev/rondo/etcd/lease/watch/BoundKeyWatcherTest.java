@@ -1,0 +1,81 @@
+package dev.rondo.etcd.lease.watch;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.lease.LeaseClient;
+import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.SimulatedProcess;
+import dev.rondo.etcd.wire.DeleteRangeRequest;
+import dev.rondo.etcd.wire.WatchRequest;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+class BoundKeyWatcherTest {
+  private static final Bytes KEY = Bytes.utf8("key");
+
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
+  private final SimulatedProcess process = cluster.newProcess();
+
+  @Test
+  void aKeyIsPutAgainThoughEachWatchTakesSevenSecondsToCreate() {
+    GrpcTuning slow = GrpcTuning.builder().interceptor(delayingWatches(ofSeconds(7))).build();
+    LeaseClient leases =
+        LeaseClient.over(cluster.connect(process, Connection.builder().grpc(slow)));
+    var lease = leases.selfHealing(ofMinutes(1));
+    lease.bind(KEY, KEY);
+
+    var delete = DeleteRangeRequest.newBuilder().setKey(Wire.bytes(KEY)).build();
+    cluster.await(Calls.over(cluster.connect()).call(Rpcs.Kv.DELETE, delete, response -> response));
+    cluster.advance(ofSeconds(20));
+
+    assertThat(leases.timeToLiveWithKeys(lease.id()).orElseThrow().keys()).containsExactly(KEY);
+  }
+
+  private ClientInterceptor delayingWatches(Duration delay) {
+    return new ClientInterceptor() {
+      @Override
+      public <Q, R> ClientCall<Q, R> interceptCall(
+          MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+        return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+          private boolean isCancelled;
+
+          @Override
+          public void sendMessage(Q message) {
+            if (message instanceof WatchRequest) {
+              process.after(delay, () -> sendUnlessCancelled(message));
+            } else {
+              super.sendMessage(message);
+            }
+          }
+
+          private void sendUnlessCancelled(Q message) {
+            if (!isCancelled) {
+              super.sendMessage(message);
+            }
+          }
+
+          @Override
+          public void cancel(String message, Throwable cause) {
+            isCancelled = true;
+            super.cancel(message, cause);
+          }
+        };
+      }
+    };
+  }
+}
