@@ -292,12 +292,25 @@ public class AsyncLeaseClient {
                   kept.end(lease, failure);
                 });
     Duration timeout = calls.settings().timeout();
-    Runnable timedOut =
-        () -> lease.confirmation().completeExceptionally(unconfirmed(lease, timeout));
-    TaskLoop tasks = renewer.tasks();
-    tasks.execute(() -> kept.startDeadline(tasks, timeout, timedOut)); // before the wait can end
+    renewer.tasks().execute(() -> startDeadline(kept, lease, timeout)); // before the wait can end
     lease.start();
     return kept;
+  }
+
+  /** Giving up would let the lease expire, so the wait goes on while it makes progress. */
+  private void startDeadline(OperationFuture<?> kept, KeptLeaseHandle lease, Duration wait) {
+    kept.startDeadline(
+        renewer().tasks(),
+        wait,
+        () -> {
+          Duration timeout = calls.settings().timeout();
+          Duration stalled = lease.stalledFor();
+          if (stalled.compareTo(timeout) < 0) {
+            startDeadline(kept, lease, timeout.minus(stalled));
+          } else {
+            lease.confirmation().completeExceptionally(unconfirmed(lease, timeout));
+          }
+        });
   }
 
   private EtcdException unconfirmed(KeptLease lease, Duration timeout) {

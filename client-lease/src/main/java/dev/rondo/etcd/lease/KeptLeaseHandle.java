@@ -86,6 +86,11 @@ final class KeptLeaseHandle implements KeptLease {
     return lease.confirmation();
   }
 
+  /** See {@link LeaseRenewer#stalledFor}. To be called by a task. */
+  Duration stalledFor() {
+    return renewer.stalledFor(lease);
+  }
+
   /** Renews the lease now if no renewal is due yet. */
   void renewNow() {
     renewer.tasks().execute(lease::renewUnlessDue);

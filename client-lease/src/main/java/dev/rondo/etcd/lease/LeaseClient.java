@@ -146,6 +146,10 @@ public class LeaseClient {
    * Renews an existing lease, now and until the returned handle is closed or the lease is lost.
    * Closing the handle stops the renewals but does not revoke the lease.
    *
+   * <p>If this call fails, the lease is not renewed. So with {@code waitForReady}, its timeout
+   * starts again when the first renewal is sent, and with each response to an earlier call of this
+   * method.
+   *
    * @throws EtcdException with code {@code LEASE_NOT_FOUND} if there is no such lease
    */
   public KeptLease keep(LeaseId id) {

@@ -12,8 +12,10 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Renews all leases of one connection.
@@ -36,6 +38,10 @@ final class LeaseRenewer implements AutoCloseable {
   private final Set<LeaseId> separated = new HashSet<>(); // those that may end or block a stream
   private final RenewalStreams sharedStreams;
   private final RenewalStreams separateStreams;
+  private @Nullable FirstResponse lastFirstResponse;
+
+  /** When the wait for the first response of a lease began, and when it ended. */
+  private record FirstResponse(long requestedAt, long receivedAt) {}
 
   LeaseRenewer(Calls calls) {
     this.calls = calls;
@@ -177,6 +183,9 @@ final class LeaseRenewer implements AutoCloseable {
     LeaseGrant renewal = AsyncLeaseClient.toGrant(response.getHeader(), id, response.getTTL());
     for (RenewedLease lease : handles(id)) {
       streams(id).remove(lease);
+      if (!lease.isConfirmed()) {
+        lastFirstResponse = new FirstResponse(lease.known().confirmedAt(), now());
+      }
       if (response.getTTL() > 0) {
         lease.renewed(renewal, sentAt, endpoint);
       } else if (lease.lost(endpoint, sentAt)) {
@@ -189,6 +198,19 @@ final class LeaseRenewer implements AutoCloseable {
       sharedStreams.start();
       endUnused();
     }
+  }
+
+  /**
+   * Returns for how long a lease without a response has made no progress. It makes progress when
+   * its first renewal is sent, and when an earlier one is answered, because etcd answers in order.
+   */
+  Duration stalledFor(RenewedLease lease) {
+    long requestedAt = lease.known().confirmedAt();
+    long stalled = now() - Objects.requireNonNullElse(lease.firstSentAt(), requestedAt);
+    if (lastFirstResponse != null && requestedAt - lastFirstResponse.requestedAt() >= 0) {
+      stalled = Math.min(stalled, now() - lastFirstResponse.receivedAt());
+    }
+    return Duration.ofNanos(stalled);
   }
 
   /** Called when the connection closes. Revokes nothing: the leases expire by themselves. */

@@ -14,10 +14,13 @@ import org.jspecify.annotations.Nullable;
 record RenewalState(
     LeaseState state, @Nullable LeaseGrant grant, long expiry, @Nullable EtcdException reason) {
   /**
-   * The time to live of an existing lease until a server tells it. So no member is waited for
-   * longer than a second.
+   * The time to live of an existing lease until a server tells it. So the first members are waited
+   * for no longer than a second.
    */
   private static final Duration ASSUMED_TTL = Duration.ofSeconds(3);
+
+  /** Longer than the 7 s after which etcd gives up a request itself. */
+  private static final Duration MAX_FIRST_TIMEOUT = Duration.ofSeconds(8);
 
   /** Returns the state of a lease that no server has confirmed yet. */
   static RenewalState unconfirmed(long now) {
@@ -41,7 +44,10 @@ record RenewalState(
     return new RenewalState(state, renewal, sentAt + renewal.ttl().toNanos(), null);
   }
 
-  /** Returns when the last confirmed renewal was sent, or the lease was granted. */
+  /**
+   * Returns when the last confirmed renewal was sent, or the lease was granted. Before either,
+   * returns when the wait for the first response began.
+   */
   long confirmedAt() {
     return expiry - ttl().toNanos();
   }
@@ -80,9 +86,16 @@ record RenewalState(
    * Returns how long a response may take before the stream counts as unresponsive: a third of the
    * time to live at first, then half of the remaining time, so that several members are tried
    * before the lease expires.
+   *
+   * <p>While the time to live is unknown, the timeout is as long as the wait so far, so that a
+   * server or a process that is only slow does not get all renewals again each second.
    */
   Duration responseTimeout(long now) {
     long third = ttl().toNanos() / 3;
+    if (!isConfirmed()) {
+      long waited = now - confirmedAt();
+      return Duration.ofNanos(Math.max(third, Math.min(waited, MAX_FIRST_TIMEOUT.toNanos())));
+    }
     long half = remaining(now).toNanos() / 2;
     return Duration.ofNanos(half == 0 ? third : Math.min(third, Math.max(third / 4, half)));
   }

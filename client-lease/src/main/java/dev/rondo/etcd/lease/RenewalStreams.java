@@ -128,7 +128,7 @@ final class RenewalStreams {
         stream.send(next.id());
       }
       due.remove(next);
-      next.awaitResponse();
+      next.sent();
     }
   }
 
@@ -137,10 +137,12 @@ final class RenewalStreams {
     RenewalStream silent = stream;
     if (silent == null || silent.endpoint().isEmpty()) {
       // No endpoint is connected, so another stream would not help.
-      lease.unconfirmed(
-          calls
-              .outage(Rpcs.Lease.KEEP_ALIVE.operation(), lease.responseTimeout())
-              .orElseGet(() -> failure(Code.UNAVAILABLE, null, "no endpoint is connected")));
+      if (lease.isConfirmed()) { // else nobody can read the reason, which is costly to describe
+        lease.unconfirmed(
+            calls
+                .outage(Rpcs.Lease.KEEP_ALIVE.operation(), lease.responseTimeout())
+                .orElseGet(() -> failure(Code.UNAVAILABLE, null, "no endpoint is connected")));
+      }
       lease.awaitResponse();
     } else if (silent.hasSkipped(lease.id()) && renewer.separate(lease.id())) {
       log.debug("{} has not renewed lease {}, but later ones", silent.where(), lease.id());

@@ -52,7 +52,7 @@ final class RenewalTimer {
             : RenewalPace.afterRenewal(ttl());
     set(
         pace.isHurried()
-            ? renewer.spread(RenewalPace.afterAnswer(ttl()), latest - passed)
+            ? renewer.spread(RenewalPace.afterAnswer(ttl(), passed), latest - passed)
             : renewer.spread(usual, latest) - passed,
         this::renew);
   }

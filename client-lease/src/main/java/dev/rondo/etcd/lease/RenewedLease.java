@@ -37,6 +37,7 @@ final class RenewedLease implements LeaseRegistry.Keeper {
   private volatile boolean isReleased; // by the handle, before a task changes the state
   private volatile RenewalState renewalState;
   private @Nullable Timer nextCheck; // of the remaining time
+  private @Nullable Long firstSentAt;
 
   RenewedLease(LeaseRenewer renewer, LeaseId id, RenewalState known, Executor executor) {
     this.renewer = renewer;
@@ -141,6 +142,19 @@ final class RenewedLease implements LeaseRegistry.Keeper {
   /** Returns whether no server has confirmed that the lease has time left. */
   boolean mayHaveExpired() {
     return !isConfirmed() || renewalState.remaining(renewer.now()).isZero();
+  }
+
+  /** A renewal is on its way. */
+  void sent() {
+    if (firstSentAt == null) {
+      firstSentAt = renewer.now();
+    }
+    awaitResponse();
+  }
+
+  /** Returns when the first renewal was sent; null if none was. */
+  @Nullable Long firstSentAt() {
+    return firstSentAt;
   }
 
   /** Starts or restarts the response timeout. */

@@ -45,9 +45,12 @@ public final class RenewalPace {
     return answers == Answers.ONE_PROMPT || answers == Answers.LATE;
   }
 
-  /** Returns how long after the last answer the next renewal is due, if {@link #isHurried}. */
-  public static long afterAnswer(long ttl) {
-    return ttl / 4;
+  /**
+   * Returns how long after the last answer the next renewal is due, if {@link #isHurried}: at the
+   * latest when the lease is at risk.
+   */
+  public static long afterAnswer(long ttl, long latency) {
+    return Math.min(ttl / 4, Math.max(0, ttl / 3 * 2 - latency));
   }
 
   /**
