@@ -51,8 +51,7 @@ final class ProcessLauncher implements Launcher {
 
   /** Uses what {@code .ci/etcd-release} has built. */
   static ProcessLauncher ofRelease(String version) {
-    var cache =
-        System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache");
+    var cache = System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache");
     var etcd = Path.of(cache, "rondo", "etcd-v" + version, "etcd");
     if (!Files.isExecutable(etcd)) {
       throw new MissingPrerequisite("a release of etcd (.ci/etcd-release " + version + ")");
