@@ -15,6 +15,8 @@ import dev.rondo.etcd.spring.autoconfigure.EtcdHealthAutoConfiguration;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -81,22 +83,23 @@ class SecureClusterTest {
   void aDebugLogHasNoCredentialsUnlessTheirLoggerIsNamed(CapturedOutput log) {
     String frames = "io.grpc.netty.NettyClientHandler";
     String password = HexFormat.of().formatHex("secret".getBytes(StandardCharsets.UTF_8));
-    try (CompanionCluster cluster = CompanionCluster.builder().start();
-        Etcd root = Etcd.builder().endpoints(cluster.endpoints()).user("root", "root").build()) {
+    // Not the companion, whose server would write the credentials into the same log.
+    try (EtcdCluster real = EtcdBackend.onPath().cluster().flag("--bcrypt-cost=4").start();
+        Etcd root = Etcd.builder().endpoints(real.endpoints()).user("root", "root").build()) {
       enableLogins(root.auth());
 
-      logIn(cluster, "io.grpc");
+      logIn(real, "io.grpc");
       assertThat(log).doesNotContain(password, "token: ");
 
-      logIn(cluster, frames);
+      logIn(real, frames);
       assertThat(log).contains(password, "token: ");
     }
   }
 
-  private static void logIn(CompanionCluster cluster, String debugLogger) {
+  private static void logIn(EtcdCluster real, String debugLogger) {
     var application =
         Shop.on(
-            cluster.endpoints(),
+            real.endpoints(),
             "rondo.etcd.username=shop",
             "rondo.etcd.password=secret",
             "logging.level." + debugLogger + "=debug");
