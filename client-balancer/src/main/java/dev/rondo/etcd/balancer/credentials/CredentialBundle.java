@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.credentials;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Causes;
+import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.Status;
@@ -20,7 +21,6 @@ import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.Security;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -31,6 +31,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,10 @@ public final class CredentialBundle {
   private volatile @Nullable SslContext context; // null for plaintext
   private volatile @Nullable Identity identity;
 
+  // guarded by this
+  private @Nullable TrustManager trust; // null for plaintext and for a context of the user
+  private boolean hasFallenBack;
+
   private CredentialBundle(
       @Nullable SslContext context, boolean isIdentityKnown, @Nullable String authorityOverride) {
     this.context = context;
@@ -83,8 +88,8 @@ public final class CredentialBundle {
    */
   public static CredentialBundle tls(
       List<X509Certificate> trusted, @Nullable Identity identity, @Nullable String fixedName) {
-    CredentialBundle bundle = new CredentialBundle(context(trusted, identity), true, fixedName);
-    bundle.identity = identity;
+    CredentialBundle bundle = new CredentialBundle(null, true, fixedName);
+    bundle.reload(trusted, identity);
     return bundle;
   }
 
@@ -122,32 +127,51 @@ public final class CredentialBundle {
    *     changed then
    */
   void reload(List<X509Certificate> trusted, @Nullable Identity identity) {
-    context = context(trusted, identity);
-    this.identity = identity;
-  }
-
-  private static SslContext context(List<X509Certificate> trusted, @Nullable Identity identity) {
-    SslContextBuilder tls = contextBuilder();
+    boolean needsJdk =
+        trusted.stream().anyMatch(BoringSslLimits::exclude)
+            || (identity != null && BoringSslLimits.exclude(identity.certificate()));
     try {
-      tls.trustManager(UnderscoreTrustManager.trusting(trusted));
-      if (identity != null) {
-        tls.keyManager(identity.key(), identity.chain());
-      }
-      return tls.build();
+      use(UnderscoreTrustManager.trusting(trusted), identity, needsJdk);
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalArgumentException("the tls settings cannot be used: " + e.getMessage(), e);
     }
   }
 
+  private synchronized void use(TrustManager trust, @Nullable Identity identity, boolean needsJdk)
+      throws SSLException {
+    SslContextBuilder tls =
+        needsJdk || hasFallenBack
+            ? GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
+            : GrpcSslContexts.forClient();
+    tls.trustManager(trust);
+    if (identity != null) {
+      tls.keyManager(identity.key(), identity.chain());
+    }
+    this.context = tls.build();
+    this.trust = trust;
+    this.identity = identity;
+  }
+
   /**
-   * Prefers the JDK's TLS, because Netty's BoringSSL accepts no signatures by P-521 or Ed25519
-   * keys, and has no setting for them. But the JDK cannot connect to etcd at all in a runtime image
-   * that lacks the module {@code jdk.crypto.ec}.
+   * Uses the JDK's TLS from now on if a handshake may have failed because of the kind of the
+   * server's keys.
+   *
+   * @return whether another handshake may succeed
    */
-  private static SslContextBuilder contextBuilder() {
-    return Security.getProviders("KeyAgreement.ECDH") == null
-        ? GrpcSslContexts.forClient()
-        : GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
+  public boolean fallBackToJdk(Status failure) {
+    return BoringSslLimits.mayExplain(failure.getCause()) && fallBack();
+  }
+
+  private synchronized boolean fallBack() {
+    if (trust != null && !hasFallenBack) {
+      try {
+        use(trust, identity, true);
+        hasFallenBack = true;
+      } catch (SSLException | IllegalArgumentException e) {
+        ConnectionLog.get().debug("the JDK's TLS cannot be used either", e);
+      }
+    }
+    return hasFallenBack;
   }
 
   /**
