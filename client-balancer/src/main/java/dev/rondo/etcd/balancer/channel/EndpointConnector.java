@@ -80,6 +80,7 @@ final class EndpointConnector {
 
   private volatile ConnectorPhase phase = Resting.NEW;
   private @Nullable ConnectFailure lastFailure; // since the last successful attempt
+  private @Nullable CredentialBundle retriedWithJdk; // so that this happens once
   private long connectedUntil; // the last disconnect, or the beginning
   private volatile ConnectorStatus connectorStatus;
 
@@ -224,8 +225,13 @@ final class EndpointConnector {
 
   /** Handles a failed attempt. */
   void failed(ConnectFailure reason) {
-    context.admission().attemptEnded(endpoint);
     CredentialBundle credentials = context.channel().credentials().get();
+    if (credentials != retriedWithJdk && credentials.fallBackToJdk(reason.status())) {
+      retriedWithJdk = credentials;
+      connect();
+      return;
+    }
+    context.admission().attemptEnded(endpoint);
     ConnectFailure why =
         new ConnectFailure(
             reason.kind(), credentials.explain(reason.status(), context.scheduler().now()));

@@ -97,7 +97,7 @@ class ClassPathTest {
     CLOSINGS.add(plain::close);
     secure = EtcdBackend.any().cluster().tls(certificates).start();
     CLOSINGS.add(secure::close);
-    p521 = Certificates.withKeys(KeyAlgorithm.ED25519, KeyAlgorithm.P_521);
+    p521 = Certificates.withKeys(KeyAlgorithm.P_256, KeyAlgorithm.P_521);
     CLOSINGS.add(p521::close);
     secureWithP521 = EtcdBackend.any().cluster().tls(p521).start();
     CLOSINGS.add(secureWithP521::close);
