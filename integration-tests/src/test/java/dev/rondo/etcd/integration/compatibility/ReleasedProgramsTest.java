@@ -131,9 +131,14 @@ class ReleasedProgramsTest {
   }
 
   @Test
-  void metricsWhileAMemberIsRestarted() throws Exception {
-    assertThat(output("observability/target/lib", "observability.Observability"))
-        .contains("KV/Put OK: 100 attempts", "CONNECTED: 3");
+  void metricsWhileAMemberFails() throws Exception {
+    boolean usesMicrometer = Files.isDirectory(released.root().resolve("integrations/micrometer"));
+    List<String> meters =
+        usesMicrometer
+            ? List.of("etcd.client.calls put OK: 101,", "etcd.client.retries: ")
+            : List.of("KV/Put OK: 100 attempts", "CONNECTED: 3");
+
+    assertThat(output("observability/target/lib", "observability.Observability")).contains(meters);
   }
 
   @Test
