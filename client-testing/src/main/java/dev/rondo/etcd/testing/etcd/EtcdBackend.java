@@ -1,6 +1,7 @@
 package dev.rondo.etcd.testing.etcd;
 
 import dev.rondo.etcd.testing.MissingPrerequisite;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -141,6 +142,10 @@ public final class EtcdBackend {
   /** Returns the program that reads snapshots: {@code etcdctl}, or {@code etcdutl} since 3.6. */
   public Etcdctl snapshotTool() {
     return etcdctl().forSnapshots(version());
+  }
+
+  Path executable() {
+    return ((ProcessLauncher) launcher).etcd();
   }
 
   /** Returns a builder for a cluster of one member without TLS. */

@@ -138,6 +138,22 @@ public final class EtcdMember {
     start();
   }
 
+  /** As {@link #restart}, but with another version of etcd. Both must be local processes. */
+  public void restartAs(EtcdBackend version) {
+    ((EtcdProcess) runner).setExecutable(version.executable());
+    restart();
+  }
+
+  /** Returns the process of a member that runs as a local one. */
+  public ProcessHandle process() {
+    return ((EtcdProcess) runner).handle();
+  }
+
+  /** Requests the metrics of the member, in the format of Prometheus. */
+  public String metrics() {
+    return cluster.probe().metrics(this);
+  }
+
   void start() {
     runner.start();
     down = false;

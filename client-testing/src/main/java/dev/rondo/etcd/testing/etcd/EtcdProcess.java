@@ -5,7 +5,9 @@ import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +16,7 @@ final class EtcdProcess implements EtcdRunner {
   private static final long LIMIT_SECONDS = 20;
 
   private final String name;
-  private final List<String> command;
+  private final List<String> command; // guarded by this
   private final Path log;
   private final PeerPort peerPort;
   private @Nullable Process process; // guarded by this
@@ -26,7 +28,7 @@ final class EtcdProcess implements EtcdRunner {
 
   EtcdProcess(String name, List<String> command, Path log, PeerPort peerPort) {
     this.name = name;
-    this.command = List.copyOf(command);
+    this.command = new ArrayList<>(command);
     this.log = log;
     this.peerPort = peerPort;
   }
@@ -100,6 +102,15 @@ final class EtcdProcess implements EtcdRunner {
     }
     shell.send(signal, process.pid());
     return process;
+  }
+
+  synchronized ProcessHandle handle() {
+    return Objects.requireNonNull(process).toHandle();
+  }
+
+  /** Runs another executable from the next start on. Not for a member in a network namespace. */
+  synchronized void setExecutable(Path etcd) {
+    command.set(0, etcd.toString());
   }
 
   @Override

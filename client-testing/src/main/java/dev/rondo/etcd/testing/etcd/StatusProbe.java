@@ -16,11 +16,15 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +111,21 @@ final class StatusProbe {
     return answers;
   }
 
+  String metrics(EtcdMember member) {
+    try {
+      var page = URI.create(member.directEndpoint() + "/metrics").toURL().openConnection();
+      page.setReadTimeout((int) SINGLE_TIMEOUT.toMillis());
+      if (page instanceof HttpsURLConnection secure && tls instanceof JdkSslContext jdk) {
+        secure.setSSLSocketFactory(jdk.context().getSocketFactory());
+      }
+      try (var text = page.getInputStream()) {
+        return new String(text.readAllBytes(), StandardCharsets.UTF_8);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read the metrics of " + member, e);
+    }
+  }
+
   /** Returns whether a member responds to a linearizable read within a second. */
   boolean isServing(EtcdMember member) {
     return isServing(member.directEndpoint());
@@ -120,7 +140,8 @@ final class StatusProbe {
           .range(RangeRequest.newBuilder().setKey(ANY_KEY).build());
       return true;
     } catch (StatusRuntimeException e) {
-      return false;
+      Status.Code code = e.getStatus().getCode(); // etcd checks the user once it is up to date
+      return code == Status.Code.INVALID_ARGUMENT || code == Status.Code.PERMISSION_DENIED;
     } finally {
       channel.shutdownNow();
     }

@@ -1,0 +1,56 @@
+package dev.rondo.etcd.testing.etcd;
+
+import dev.rondo.etcd.testing.Command;
+import dev.rondo.etcd.testing.MissingPrerequisite;
+import dev.rondo.etcd.testing.Polling;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * Delays each {@code fdatasync} of a member with {@code strace}, until it is closed. Since 3.5, the
+ * cluster needs the flag {@code --unsafe-no-fsync=false}.
+ */
+public final class SlowDisk implements AutoCloseable {
+  private final Process strace;
+  private final Path trace;
+
+  /** Starts the fault. */
+  public SlowDisk(EtcdMember member, Duration delay) throws IOException {
+    Path program =
+        Command.find("strace")
+            .orElseThrow(() -> new MissingPrerequisite("strace (Debian: strace)"));
+    trace = member.log().resolveSibling(member.name() + ".strace");
+    strace =
+        new ProcessBuilder(
+                program.toString(),
+                "-f",
+                "-e",
+                "trace=fdatasync",
+                "-e",
+                "inject=fdatasync:delay_enter=" + delay.toNanos() / 1_000,
+                "-p",
+                Long.toString(member.process().pid()))
+            .redirectError(trace.toFile())
+            .start();
+    Polling.await(
+        "strace has attached",
+        Duration.ofSeconds(30),
+        () -> !strace.isAlive() || Files.readString(trace).contains("attached"));
+    if (!strace.isAlive()) {
+      throw new MissingPrerequisite("the permission to trace processes");
+    }
+  }
+
+  /** Returns the number of syncs that were delayed so far. */
+  public long delayedSyncs() throws IOException {
+    return Files.readString(trace).lines().filter(line -> line.contains("DELAYED")).count();
+  }
+
+  @Override
+  public void close() {
+    strace.destroy();
+    strace.onExit().join();
+  }
+}
