@@ -27,11 +27,10 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.CallsSource;
 import dev.rondo.etcd.balancer.internal.observed.CallObservers;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.login.TokenSource;
 import dev.rondo.etcd.balancer.login.UserCredentials;
 import dev.rondo.etcd.balancer.observer.CallObserver;
-import io.grpc.Metadata;
+import dev.rondo.etcd.balancer.probe.ProbeCredentials;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -116,7 +115,7 @@ final class GrpcConnection
                 new HostLookup(dns),
                 this::block,
                 scheduler,
-                this::identify,
+                new ProbeCredentials(this::tokens, () -> credentials.bundle().mayShowCertificate()),
                 source.allowsNewCluster()),
             source.fixed());
     this.reachability = new Reachability(channel, this::discoveryFailure);
@@ -150,12 +149,8 @@ final class GrpcConnection
     credentials.startReloading();
   }
 
-  /** Adds the current token, if there is one, to the headers of member probes. */
-  private void identify(Metadata headers) {
-    Token token = tokens == null ? null : tokens.current();
-    if (token != null) {
-      token.addTo(headers);
-    }
+  private @Nullable TokenSource tokens() {
+    return tokens;
   }
 
   private Optional<String> discoveryFailure() {

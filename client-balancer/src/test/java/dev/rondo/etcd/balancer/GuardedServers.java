@@ -1,5 +1,14 @@
 package dev.rondo.etcd.balancer;
 
+import static java.util.Objects.requireNonNull;
+import static org.awaitility.Awaitility.await;
+
+import dev.rondo.etcd.balancer.call.GrpcCalls;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.Blocking;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.testing.ScriptedCall;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.wire.AuthGrpc;
@@ -9,6 +18,7 @@ import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
 import dev.rondo.etcd.wire.PutResponse;
+import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -99,6 +109,17 @@ public final class GuardedServers implements AutoCloseable {
 
   static @Nullable String token(ScriptedCall<?, ?> call) {
     return call.headers().get(TOKEN);
+  }
+
+  /** Lets each server accept the token of a connection, and waits until it is no longer young. */
+  void settleToken(Connection connection) {
+    var calls = (GrpcCalls) Calls.over(connection);
+    for (String url : urls()) {
+      var at = calls.at(Endpoint.parse(url));
+      Blocking.await(at.call(Rpcs.Kv.GET, RangeRequest.getDefaultInstance(), response -> response));
+    }
+    Token token = requireNonNull(requireNonNull(calls.tokens()).current());
+    await().until(() -> !token.isYoung());
   }
 
   /** Invalidates all tokens that were issued so far. */

@@ -20,8 +20,7 @@ import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.PutResponse;
 import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.StatusResponse;
-import dev.rondo.etcd.wire.WatchGrpc;
-import dev.rondo.etcd.wire.WatchResponse;
+import dev.rondo.etcd.wire.TxnResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -77,14 +76,8 @@ class GuardedStatusTest {
     servers
         .get(index)
         .on(
-            WatchGrpc.getWatchMethod(),
-            (request, call) ->
-                call.send(
-                    WatchResponse.newBuilder()
-                        .setHeader(header)
-                        .setCreated(true)
-                        .setCanceled(true)
-                        .build()));
+            KVGrpc.getTxnMethod(),
+            (request, call) -> call.reply(TxnResponse.newBuilder().setHeader(header).build()));
   }
 
   private Connection connect(int endpoints) {

@@ -159,6 +159,7 @@ class LoggedInCallsTest {
   @Test
   void aWriteWhoseTokenIsRefusedIsDoneOnceAndBlamesNoEndpoint() {
     Blocking.await(put("a"));
+    servers.settleToken(connection);
     servers.expire();
 
     Blocking.await(put("b"));
@@ -174,8 +175,6 @@ class LoggedInCallsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "UNAUTHENTICATED, etcdserver: invalid auth token, INVALID_AUTH_TOKEN",
-    "UNKNOWN, auth: invalid auth token, INVALID_AUTH_TOKEN",
     "INVALID_ARGUMENT, etcdserver: revision of auth store is old, AUTH_OLD_REVISION",
     "UNKNOWN, auth: revision in header is old, AUTH_OLD_REVISION",
     "INVALID_ARGUMENT, etcdserver: user name is empty, USER_EMPTY"
@@ -195,6 +194,25 @@ class LoggedInCallsTest {
     assertThat(failure.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
     assertThat(failure.attempts()).isEqualTo(1 + TokenRefusal.MAX_TOKEN_RENEWALS);
     assertThat(servers.logins()).isEqualTo(1 + TokenRefusal.MAX_TOKEN_RENEWALS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "UNAUTHENTICATED, etcdserver: invalid auth token",
+    "UNKNOWN, auth: invalid auth token"
+  })
+  void tokensThatNoMemberKnowsCostOneLoginASecond(Status.Code grpc, String text) {
+    for (ScriptedServer server : servers.all()) {
+      server.on(
+          KVGrpc.getRangeMethod(),
+          (request, call) -> call.fail(grpc.toStatus().withDescription(text)));
+    }
+
+    EtcdException failure = failure(get(within(Calls.over(connection), Duration.ofSeconds(4))));
+
+    assertThat(failure.code()).isEqualTo(Code.INVALID_AUTH_TOKEN);
+    assertThat(failure).isExactlyInstanceOf(EtcdException.class).hasMessageContaining(text);
+    assertThat(servers.logins()).isBetween(1, 4);
   }
 
   @Test
@@ -371,7 +389,7 @@ class LoggedInCallsTest {
   @Test
   void aPinnedCallLogsInAnewToo() {
     Calls pinned = Calls.over(connection).at(Endpoint.parse(servers.urls().get(1)));
-    Blocking.await(get(pinned));
+    servers.settleToken(connection);
     servers.expire();
 
     Blocking.await(get(pinned));
@@ -379,7 +397,7 @@ class LoggedInCallsTest {
     assertThat(servers.get(1).calls(KVGrpc.getRangeMethod()))
         .extracting(GuardedServers::token)
         .containsExactly("token-1", "token-1", "token-2");
-    assertThat(servers.get(0).calls(KVGrpc.getRangeMethod())).isEmpty();
+    assertThat(servers.get(0).calls(KVGrpc.getRangeMethod())).as("before the expiry").hasSize(1);
   }
 
   @Test
@@ -410,8 +428,19 @@ class LoggedInCallsTest {
   }
 
   @Test
+  void closingInGoodOrderDoesNotAwaitALoginThatNobodyNeeds() {
+    holdLogins();
+    var waiting = get();
+    await().until(() -> servers.logins() == 1);
+
+    waiting.cancel(true);
+
+    assertThat(connection.close(Duration.ofSeconds(3))).isTrue();
+  }
+
+  @Test
   void closingInGoodOrderLetsACallLogInAnew() throws Exception {
-    Blocking.await(get());
+    servers.settleToken(connection);
     for (ScriptedServer server : servers.all()) {
       server.on(KVGrpc.getPutMethod(), (request, call) -> {});
     }
@@ -443,14 +472,18 @@ class LoggedInCallsTest {
   }
 
   @Test
-  void aTokenFromElsewhereIsShownAndNeverRenewed() {
+  void aTokenFromElsewhereIsShownToEachMemberAndNeverRenewed() {
     try (Connection fixed =
         Connection.builder().endpoints(servers.urls()).token("from-elsewhere").build()) {
+      await().until(() -> connected(fixed) == 2);
+
       EtcdException failure = failure(get(Calls.over(fixed)));
 
       assertThat(failure.code()).isEqualTo(Code.INVALID_AUTH_TOKEN);
-      assertThat(failure.attempts()).isEqualTo(1);
-      assertThat(gets()).extracting(GuardedServers::token).containsExactly("from-elsewhere");
+      assertThat(failure.attempts()).isEqualTo(2);
+      assertThat(gets())
+          .extracting(GuardedServers::token)
+          .containsExactly("from-elsewhere", "from-elsewhere");
       assertThat(servers.logins()).isZero();
     }
   }

@@ -174,6 +174,7 @@ class LoggedInStreamsTest {
   @Test
   void aStreamWhoseTokenIsRefusedEndsAndTheNextOneLogsInAnew() {
     working(new Heard());
+    servers.settleToken(connection);
     servers.expire();
     var refused = new Heard();
     open(refused).send(renewal(2));
@@ -194,9 +195,9 @@ class LoggedInStreamsTest {
   void aTokenThatIsRefusedInAMessageIsRenewedForTheNextStream() {
     var stream = working(heard);
 
-    stream.tokenRefused();
+    stream.tokenRefused(Code.AUTH_OLD_REVISION);
     working(new Heard());
-    stream.tokenRefused(); // too late: this is the old token
+    stream.tokenRefused(Code.AUTH_OLD_REVISION); // too late: this is the old token
     working(new Heard());
 
     assertThat(servers.logins()).isEqualTo(2);

@@ -210,12 +210,11 @@ class MemberIdentificationTest {
     leader.proxy().blackhole();
     CompletableFuture<PutResponse> inFlight = put(calls);
     Endpoint suspect = Endpoint.parse(leader.endpoint());
+    servers.forEach(
+        each -> get(calls, GET)); // one goes to the leader, and leaves once that is suspect
     await()
         .until(
-            () -> {
-              get(calls, GET); // leaves the leader once it is suspect
-              return events.contains(new ConnectionEvent.Rotated("get", suspect, Code.UNAVAILABLE));
-            });
+            () -> events.contains(new ConnectionEvent.Rotated("get", suspect, Code.UNAVAILABLE)));
 
     CompletableFuture<PutResponse> waiting = put(calls);
     member(1, CLUSTER, 8, 2, false);

@@ -78,7 +78,7 @@ class SecrecyTest {
       }
       get(connection, shown);
       shown.add(text(connection));
-      shown.add(text(new Token("token-0")));
+      shown.add(text(Token.supplied("token-0", Calls.over(connection).scheduler())));
       await().until(() -> log.text().contains("the login failed"));
     }
     ConnectionBuilder<Connection> fixed =

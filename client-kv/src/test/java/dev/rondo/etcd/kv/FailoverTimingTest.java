@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
@@ -132,7 +133,12 @@ class FailoverTimingTest {
 
   @Test
   void aWatchIsCreatedElsewhereWhereTheFirstMemberIsSilent() {
-    process.links().get(0).block();
+    Watch before = kv.watch(RANGE, batch -> {});
+    int used =
+        cluster.members().stream().map(member -> member.watchedKeys().size()).toList().indexOf(1);
+    before.close();
+    cluster.advance(ofSeconds(50)); // its stream ends
+    process.links().get((used + 1) % 3).block();
 
     Duration took = cluster.time(() -> kv.watch(RANGE, batch -> {}));
 

@@ -3,6 +3,7 @@ package dev.rondo.etcd.integration;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
+import dev.rondo.etcd.balancer.Tls;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.cluster.auth.Permission;
 import dev.rondo.etcd.testing.MissingPrerequisite;
@@ -10,14 +11,21 @@ import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
+import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.wire.AuthGrpc;
+import dev.rondo.etcd.wire.AuthenticateRequest;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
+import java.net.URI;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster with authentication. Its users are {@code root}, and {@code alice}, who may read and
@@ -31,7 +39,10 @@ public final class Guarded implements AutoCloseable {
 
   public final EtcdCluster cluster;
 
-  private Guarded(EtcdCluster cluster) {
+  private final @Nullable Tls tls;
+
+  private Guarded(EtcdCluster cluster, @Nullable Tls tls) {
+    this.tls = tls;
     this.cluster = cluster;
   }
 
@@ -47,6 +58,15 @@ public final class Guarded implements AutoCloseable {
         "an etcd outside a container");
   }
 
+  /** Returns one of {@link #processes} with the version 3.{@code minor}. */
+  public static EtcdBackend etcd(int minor) {
+    return processes().stream()
+        .filter(etcd -> etcd.version().minor() == minor)
+        .findFirst()
+        .orElseThrow(
+            () -> new MissingPrerequisite("a release of etcd (3." + minor + " in -Detcd.bin)"));
+  }
+
   public static Guarded start(EtcdBackend backend) {
     return start(backend.cluster());
   }
@@ -57,8 +77,13 @@ public final class Guarded implements AutoCloseable {
 
   /** Adds the users to a cluster, and turns its authentication on. */
   public static Guarded guard(EtcdCluster cluster) {
-    Guarded guarded = new Guarded(cluster);
-    try (Etcd etcd = Etcd.builder().endpoints(guarded.cluster.endpoints()).build()) {
+    return guard(cluster, null);
+  }
+
+  /** As {@link #guard(EtcdCluster)}, with these settings for all clients. */
+  public static Guarded guard(EtcdCluster cluster, @Nullable Tls tls) {
+    Guarded guarded = new Guarded(cluster, tls);
+    try (Etcd etcd = guarded.client().build()) {
       var auth = etcd.auth();
       auth.addUser(ROOT, ROOT_PASSWORD);
       auth.grantRole(ROOT, "root");
@@ -84,7 +109,24 @@ public final class Guarded implements AutoCloseable {
   }
 
   public ConnectionBuilder<Etcd> client() {
-    return Etcd.builder().endpoints(cluster.endpoints());
+    var builder = Etcd.builder().endpoints(cluster.endpoints());
+    return tls == null ? builder : builder.tls(tls);
+  }
+
+  /** Logs in at a member without TLS, and without the client. */
+  public static String aliceToken(EtcdMember member) {
+    URI endpoint = URI.create(member.endpoint());
+    ManagedChannel channel =
+        Grpc.newChannelBuilder(endpoint.getAuthority(), InsecureChannelCredentials.create())
+            .build();
+    try {
+      return AuthGrpc.newBlockingStub(channel)
+          .authenticate(
+              AuthenticateRequest.newBuilder().setName(ALICE).setPassword(ALICE_PASSWORD).build())
+          .getToken();
+    } finally {
+      channel.shutdownNow();
+    }
   }
 
   public Etcd root() {

@@ -32,6 +32,8 @@ final class AttemptFailure extends RuntimeException {
     QUEUE,
     /** It was not sent, or the server has refused its stream. */
     TRANSPORT,
+    /** The member does not know its token, which another attempt may use again. */
+    UNKNOWN_TOKEN,
     SERVER
   }
 
@@ -176,6 +178,15 @@ final class AttemptFailure extends RuntimeException {
       return Code.MALFORMED_RESPONSE;
     }
     return said.startsWith("RST_STREAM") ? Code.UNAVAILABLE : Code.CANCELLED;
+  }
+
+  /** Returns this refusal as that of a token which is still worth trying. */
+  AttemptFailure asUnknownToken() {
+    return new AttemptFailure(code, endpoint, Stage.UNKNOWN_TOKEN, detail, getCause());
+  }
+
+  boolean isUnknownToken() {
+    return stage == Stage.UNKNOWN_TOKEN;
   }
 
   Code code() {

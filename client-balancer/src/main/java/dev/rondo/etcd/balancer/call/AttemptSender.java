@@ -9,7 +9,6 @@ import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.Rpc;
-import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.liveness.PendingWrite;
 import dev.rondo.etcd.balancer.login.Token;
@@ -21,6 +20,7 @@ import io.grpc.ClientCall;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Future;
@@ -36,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * read and cancel.
  */
 final class AttemptSender<Q, R> {
+  private static final Duration LOGIN_PATIENCE = Duration.ofSeconds(4);
+
   private final GrpcCalls calls;
   private final Rpc<Q, R> rpc;
   private final Q request;
@@ -84,14 +86,16 @@ final class AttemptSender<Q, R> {
                 earlier,
                 avoided,
                 calls.pinned(),
-                calls.settings().isWaitForReady()),
+                calls.settings().isWaitForReady(),
+                endpoint -> GrpcCalls.isKnownAt(token, endpoint)),
             switch (rpc.kind()) {
               case READ, REPEATABLE -> CallAttempt.Kind.READ;
               case BLOCKING -> CallAttempt.Kind.BLOCKING;
+              case LOGIN -> CallAttempt.Kind.LOGIN;
               case WRITE -> CallAttempt.Kind.WRITE;
             },
             pendingWrite(),
-            calls.patience());
+            patience());
     attempts = earlier + 1;
     currentAttempt = attempt;
     if (isGivenUp()) { // the caller may have been told that nothing was sent
@@ -106,17 +110,19 @@ final class AttemptSender<Q, R> {
     }
   }
 
+  /** A login gets twice the time after each member that it has left, which may only be busy. */
+  private @Nullable Duration patience() {
+    return rpc.kind() == Rpc.Idempotency.LOGIN
+        ? LOGIN_PATIENCE.multipliedBy(1L << losses)
+        : calls.patience();
+  }
+
   private boolean mayHedge() {
     EndpointChannel channel = calls.context().channel();
     return rpc.kind() == Rpc.Idempotency.READ
         && calls.pinned() == null
         && channel.settings().policy() == PickPolicy.QUICKEST
-        && channel.endpoints().size() > 1
-        && (calls.areReadTxnsSafe() || !isTxn());
-  }
-
-  private boolean isTxn() {
-    return rpc.method().getFullMethodName().equals(Rpcs.Kv.TXN.method().getFullMethodName());
+        && channel.endpoints().size() > 1;
   }
 
   private HedgedRead<R> hedged(
@@ -127,12 +133,17 @@ final class AttemptSender<Q, R> {
   }
 
   /** Sends a copy of the read in flight to another endpoint. It does not count as an attempt. */
-  ClientCall<Q, R> sendCopy(Endpoint late, @Nullable Token token, AttemptCallback<R> callback) {
-    var anywhereElse = new PickRequest(requiredMember(), attempts, Set.of(late), null, true);
+  void sendCopy(Endpoint late, @Nullable Token token, AttemptCallback<R> callback) {
+    var anywhereElse =
+        new PickRequest(
+            requiredMember(),
+            attempts,
+            Set.of(late),
+            null,
+            true,
+            endpoint -> GrpcCalls.isKnownAt(token, endpoint));
     CallAttempt copy = new CallAttempt(anywhereElse, CallAttempt.Kind.READ);
-    ClientCall<Q, R> call = newCall(copy);
-    start(call, copy, token, callback);
-    return call;
+    start(newCall(copy), copy, token, callback);
   }
 
   /** Runs {@code task} in the context that observers have taken from the caller. */
@@ -159,7 +170,7 @@ final class AttemptSender<Q, R> {
             ? callback
             : report.reporting(attempt, /* isCopy= */ attempt != currentAttempt, callback);
     call.start(
-        new ResponseListener(attempt, ended, isStream ? call::halfClose : null),
+        new ResponseListener(attempt, token, ended, isStream ? call::halfClose : null),
         GrpcCalls.headers(rpc, token));
     call.request(2); // one response, and another one to detect a server that sends too many
     call.sendMessage(request);
@@ -169,7 +180,7 @@ final class AttemptSender<Q, R> {
   }
 
   private RequiredMember requiredMember() {
-    if (rpc.has(Rpc.Trait.LEADER)) {
+    if (rpc.has(Rpc.Trait.LEADER) && rpc.kind() != Rpc.Idempotency.LOGIN) {
       return rpc.kind() == Rpc.Idempotency.READ ? RequiredMember.QUORUM : RequiredMember.LEADER;
     }
     return rpc.has(Rpc.Trait.LEARNERS) ? RequiredMember.ANY : RequiredMember.VOTERS;
@@ -181,7 +192,7 @@ final class AttemptSender<Q, R> {
       return null;
     }
     return switch (rpc.kind()) {
-      case READ, BLOCKING -> null;
+      case READ, BLOCKING, LOGIN -> null;
       case REPEATABLE ->
           rpc.has(Rpc.Trait.OVERLAPPING_ATTEMPTS)
               ? PendingWrite.lostAtAnyTime(losses)
@@ -330,13 +341,18 @@ final class AttemptSender<Q, R> {
   /** Receives the single response of an attempt. */
   private final class ResponseListener extends ClientCall.Listener<R> {
     private final CallAttempt attempt;
+    private final @Nullable Token token;
     private final AttemptCallback<R> callback;
     private final @Nullable Runnable endOfStream; // null if the request was the only message
     private @Nullable R response;
 
     ResponseListener(
-        CallAttempt attempt, AttemptCallback<R> callback, @Nullable Runnable endOfStream) {
+        CallAttempt attempt,
+        @Nullable Token token,
+        AttemptCallback<R> callback,
+        @Nullable Runnable endOfStream) {
       this.attempt = attempt;
+      this.token = token;
       this.callback = callback;
       this.endOfStream = endOfStream;
     }
@@ -362,6 +378,10 @@ final class AttemptSender<Q, R> {
             Status.INTERNAL.withDescription("the server ended the call without an answer");
         callback.ended(null, AttemptFailure.of(empty, attempt));
       } else {
+        Endpoint endpoint = attempt.endpoint();
+        if (token != null && endpoint != null) {
+          token.acceptedBy(endpoint);
+        }
         callback.ended(response, null);
       }
     }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the attempts of one unary call with a token. It waits for the token, and repeats an attempt
  * with a new one if the server refuses it. That is no retry in the sense of the rules: the endpoint
- * has not failed, and nothing was applied.
+ * has not failed, and nothing was applied. If the token is {@linkplain SentToken kept}, the call is
+ * retried as usual.
  */
 final class AuthenticatedSender<R> {
   private final GrpcCalls calls;
@@ -68,29 +69,33 @@ final class AuthenticatedSender<R> {
     if (renewals.wasNewTokenRefused()) {
       sender.recordTimeLeft();
     }
+    SentToken sent = new SentToken(calls, token);
     sender.send(
         avoided,
         token,
         (response, failure) -> {
-          if (failure != null && needsNewToken(token, failure)) {
-            sender.ended(failure, WriteOutcome.NOT_APPLIED);
-            if (renewals.wasNewTokenRefused()) { // a reason to report if the time runs out
-              sender.update(failures -> failures.withRetryAfter(failure));
-            }
-            sender.announceRetry(failure);
-            send(avoided, callback);
-          } else {
+          if (failure == null || !TokenRefusal.isTokenRefused(failure.code())) {
             callback.ended(response, failure);
+          } else if (sent.refused(failure.endpoint(), failure.code(), /* backsOff= */ true)) {
+            callback.ended(null, failure.asUnknownToken());
+          } else {
+            repeatWithNewToken(failure, avoided, callback);
           }
         });
   }
 
-  private boolean needsNewToken(Token token, AttemptFailure failure) {
-    if (!TokenRefusal.isTokenRefused(failure.code())) {
-      return false;
+  private void repeatWithNewToken(
+      AttemptFailure refusal, Set<Endpoint> avoided, AttemptCallback<R> callback) {
+    if (!sender.mayContinue() || !renewals.tryAnother(refusal.code(), tokens.maxRenewals())) {
+      callback.ended(null, refusal);
+      return;
     }
-    tokens.refused(token);
-    return sender.mayContinue() && renewals.tryAnother(failure.code(), tokens.maxRenewals());
+    sender.ended(refusal, WriteOutcome.NOT_APPLIED);
+    if (renewals.wasNewTokenRefused()) { // a reason to report if the time runs out
+      sender.update(failures -> failures.withRetryAfter(refusal));
+    }
+    sender.announceRetry(refusal);
+    send(avoided, callback);
   }
 
   /** Returns the failure of a call that has waited for a token until its deadline. */

@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
@@ -13,6 +14,7 @@ import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
+import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.internal.WriteSettings;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
@@ -154,7 +156,23 @@ public record GrpcCalls(
 
   @Override
   public Optional<Endpoint> leader() {
-    return context.channel().leader();
+    return context.channel().leader().filter(endpoint -> isKnownAt(currentToken(), endpoint));
+  }
+
+  @Override
+  public Optional<Endpoint> endpointOf(long memberId) {
+    return context.channel().statuses().stream()
+        .filter(status -> status.member().filter(id -> id.value() == memberId).isPresent())
+        .map(EndpointStatus::endpoint)
+        .findFirst();
+  }
+
+  private @Nullable Token currentToken() {
+    return tokens == null ? null : tokens.current();
+  }
+
+  static boolean isKnownAt(@Nullable Token token, Endpoint endpoint) {
+    return token == null || token.isKnownAt(endpoint);
   }
 
   @Override
@@ -202,7 +220,9 @@ public record GrpcCalls(
 
   @Override
   public int maxTokenRenewals() {
-    return tokens == null ? 0 : tokens.maxRenewals();
+    Token token = currentToken();
+    int least = token != null && token.isYoung() ? TokenRefusal.MAX_TOKEN_RENEWALS : 0;
+    return tokens == null ? 0 : Math.max(tokens.maxRenewals(), least);
   }
 
   @Override

@@ -42,7 +42,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R> implements RpcStream
   private final CallAttempt attempt;
   private final Object sending = new Object(); // gRPC does not allow concurrent sends
   private volatile @Nullable CompletableFuture<Token> pendingToken;
-  private volatile @Nullable Token token;
+  private volatile @Nullable SentToken token;
   private volatile @Nullable ClientCall<Q, R> call; // null until there is a token
   private volatile String cancelled = InFlightCalls.CLOSED;
   private volatile boolean isOver;
@@ -58,12 +58,20 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R> implements RpcStream
     this.startPosition = calls.history().latest();
     this.attempt =
         new CallAttempt(
-            new PickRequest(requiredMember(), 0, calls.avoided(), calls.pinned(), true),
-            rpc.method().getType() == MethodType.SERVER_STREAMING
-                ? CallAttempt.Kind.DOWNLOAD
-                : CallAttempt.Kind.STREAM,
+            new PickRequest(
+                requiredMember(), 0, calls.avoided(), calls.pinned(), true, this::knowsToken),
+            isDownload() ? CallAttempt.Kind.DOWNLOAD : CallAttempt.Kind.STREAM,
             null,
             calls.patience());
+  }
+
+  private boolean isDownload() {
+    return rpc.method().getType() == MethodType.SERVER_STREAMING;
+  }
+
+  private boolean knowsToken(Endpoint endpoint) {
+    SentToken sent = token;
+    return sent == null || sent.isKnownAt(endpoint);
   }
 
   /**
@@ -108,7 +116,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R> implements RpcStream
   }
 
   private void open(@Nullable Token found) {
-    token = found;
+    token = found == null ? null : new SentToken(calls, found);
     CallOptions options = attempt.addTo(calls.options(rpc).withExecutor(executor));
     ClientCall<Q, R> opened = calls.context().channel().newCall(rpc.method(), options);
     call = opened; // before the listener can be called
@@ -181,11 +189,10 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R> implements RpcStream
   }
 
   @Override
-  public void tokenRefused() {
-    TokenSource tokens = calls.tokens();
-    Token refused = token;
-    if (tokens != null && refused != null) {
-      tokens.refused(refused);
+  public void tokenRefused(Code code) {
+    SentToken sent = token;
+    if (sent != null) {
+      sent.refused(attempt.endpoint(), code, /* backsOff= */ !isDownload());
     }
   }
 
@@ -213,7 +220,8 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R> implements RpcStream
 
   private EtcdException exception(AttemptFailure failure) {
     if (TokenRefusal.isTokenRefused(failure.code())) {
-      tokenRefused(); // before the listener is notified, because it may open another stream
+      tokenRefused(
+          failure.code()); // before the listener is notified, because it may open another stream
     }
     Endpoint endpoint = failure.endpoint();
     if (endpoint != null && failure.code() == Code.NO_LEADER) {

@@ -4,21 +4,20 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.transport.Hedge;
 import dev.rondo.etcd.wire.RangeRequest;
-import io.grpc.ClientCall;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An attempt at a read, and the copy that may go to a second member if it is late. The first
- * response wins, and the other request is cancelled. Only the attempt itself can fail the read: a
- * copy that is refused changes nothing. Safe for use by many threads.
+ * response wins. The other request is left to finish: etcd does its work anyway, and 3.5 would
+ * count it as failed if it were cancelled. Only the attempt itself can fail the read: a copy that
+ * is refused changes nothing. Safe for use by many threads.
  */
 final class HedgedRead<R> implements Hedge, AttemptCallback<R> {
   private final AttemptSender<?, R> sender;
   private final @Nullable Token token;
   private final AttemptCallback<R> callback;
   private final AtomicBoolean isOver = new AtomicBoolean();
-  private volatile @Nullable ClientCall<?, R> copy;
 
   HedgedRead(AttemptSender<?, R> sender, @Nullable Token token, AttemptCallback<R> callback) {
     this.sender = sender;
@@ -33,35 +32,28 @@ final class HedgedRead<R> implements Hedge, AttemptCallback<R> {
 
   @Override
   public void send(Endpoint late) {
-    if (isOver.get()) {
-      return;
+    if (!isOver()) {
+      sender.runInContext(() -> sender.sendCopy(late, token, this::copyEnded));
     }
-    sender.runInContext(() -> copy = sender.sendCopy(late, token, this::copyEnded));
-    if (isOver.get()) { // meanwhile
-      cancelCopy();
-    }
+  }
+
+  @Override
+  public boolean isOver() {
+    return isOver.get();
   }
 
   /** Handles the end of the attempt itself. */
   @Override
   public void ended(@Nullable R response, @Nullable AttemptFailure failure) {
     if (isOver.compareAndSet(false, true)) {
-      cancelCopy();
       callback.ended(response, failure);
     }
   }
 
   private void copyEnded(@Nullable R response, @Nullable AttemptFailure failure) {
     if (failure == null && isOver.compareAndSet(false, true)) {
-      sender.cancel("another member has answered");
-      callback.ended(response, null);
-    }
-  }
 
-  private void cancelCopy() {
-    ClientCall<?, R> call = copy;
-    if (call != null) {
-      call.cancel("the read has ended", null);
+      callback.ended(response, null);
     }
   }
 }

@@ -37,8 +37,7 @@ public final class InFlightCalls {
 
   /**
    * Counts a unary call as in flight. Returns false if the connection accepts no more calls. A
-   * follow-up, such as a login, is accepted until the connection is closed, because earlier calls
-   * may wait for it.
+   * follow-up is accepted until the connection is closed, because earlier calls may wait for it.
    */
   boolean enter(boolean isFollowUp) {
     unary.incrementAndGet();

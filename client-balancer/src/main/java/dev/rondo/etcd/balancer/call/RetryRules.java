@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.login.Login;
 import java.time.Duration;
 
 /**
@@ -25,8 +26,11 @@ final class RetryRules {
     if (failure.code() == Code.NOT_ETCD) {
       return rpc.kind() == Rpc.Idempotency.READ; // reads only: this server may have done anything
     }
+    if (rpc.kind() == Rpc.Idempotency.LOGIN && Login.isTimeout(failure.code())) {
+      return false; // the next login follows after a longer pause
+    }
     if (failure.isUnprocessed()) {
-      return failure.code().isTransient();
+      return failure.code().isTransient() || failure.isUnknownToken();
     }
     if (!failure.code().isTransient()) {
       return false;

@@ -50,11 +50,17 @@ final class UnaryCall<Q, R, T> extends OperationFuture<T> implements AttemptCall
   }
 
   void start() {
-    if (calls.context().inFlight().enter(calls.isFollowUp())) {
+    InFlightCalls inFlight = calls.context().inFlight();
+    if (delaysClose() ? inFlight.enter(calls.isFollowUp()) : !inFlight.isClosed()) {
       attempt(Set.of(), this);
     } else {
       end(null, InFlightCalls.closed(rpc.operation()));
     }
+  }
+
+  /** A login may outlast the calls that wait for it, which are counted themselves. */
+  private boolean delaysClose() {
+    return rpc.kind() != Rpc.Idempotency.LOGIN;
   }
 
   private void attempt(Set<Endpoint> avoided, AttemptCallback<R> callback) {
@@ -104,7 +110,9 @@ final class UnaryCall<Q, R, T> extends OperationFuture<T> implements AttemptCall
     } catch (Throwable e) {
       end(null, e);
     } finally {
-      calls.context().inFlight().leave();
+      if (delaysClose()) {
+        calls.context().inFlight().leave();
+      }
     }
   }
 

@@ -26,15 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class AddressAttempt {
   /**
-   * The timeout of the attempt, including the first probe, and of each later status probe. A peer
-   * that exceeds it accepts connections but does not respond.
+   * The initial timeout of the attempt, including the first probe. A peer that exceeds it accepts
+   * connections but does not respond.
    */
   static final Duration TIMEOUT = Duration.ofSeconds(3);
-
-  private static final ConnectFailure NOT_ANSWERED =
-      ConnectFailure.of(
-          FailureKind.UNRESPONSIVE,
-          "no response from the server within " + TIMEOUT.toSeconds() + " s");
 
   private enum Phase {
     CONNECTING,
@@ -50,6 +45,7 @@ final class AddressAttempt {
   private final BalancerContext context;
   private final ConnectAttempt owner;
   private final EndpointConnection connection;
+  private final Duration limit;
   private final ConnectTimeout timeout;
   private Phase phase = Phase.CONNECTING;
 
@@ -69,7 +65,8 @@ final class AddressAttempt {
             .livenessMonitor()
             .newConnection(
                 endpoint, subchannel, netty, connector::unresponsive, connector::streamFreed);
-    this.timeout = new ConnectTimeout(context.timers(), netty, TIMEOUT, () -> fail(NOT_ANSWERED));
+    this.limit = connector.connectTimeout().current();
+    this.timeout = new ConnectTimeout(context.timers(), netty, limit, this::timedOut);
     subchannel.start(this::onStateChange);
   }
 
@@ -139,7 +136,7 @@ final class AddressAttempt {
           .probes()
           .status(
               connection,
-              TIMEOUT,
+              limit,
               (said, status) ->
                   context.synchronization().execute(() -> memberIdentified(said, status, start)));
     }
@@ -166,8 +163,8 @@ final class AddressAttempt {
               });
     } else if (FailureReason.isForeign(status)) {
       fail(ConnectFailure.of(status));
-    } else if (took.compareTo(TIMEOUT) >= 0) {
-      fail(NOT_ANSWERED); // the probe's own deadline, which counts all time, came first
+    } else if (took.compareTo(limit) >= 0) {
+      timedOut(); // the probe's own deadline, which counts all time, came first
     } else {
       succeed(null, took); // a gRPC server that does not report its identity, such as a proxy
     }
@@ -176,9 +173,19 @@ final class AddressAttempt {
   private void succeed(@Nullable MemberReport said, Duration probeTime) {
     if (!isOver()) {
       end(Phase.IN_PLACE);
+      connector.connectTimeout().requestEnded(/* hasExpired= */ false);
       connection.becomeReady(probeTime);
       owner.connected(this, said);
     }
+  }
+
+  /** More time helps only if the server has accepted the connection. */
+  private void timedOut() {
+    connector.connectTimeout().requestEnded(/* hasExpired= */ phase == Phase.IDENTIFYING);
+    fail(
+        ConnectFailure.of(
+            FailureKind.UNRESPONSIVE,
+            "no response from the server within " + limit.toSeconds() + " s"));
   }
 
   private void fail(ConnectFailure why) {

@@ -5,9 +5,8 @@ import dev.rondo.etcd.balancer.dns.HostLookup;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import io.grpc.Metadata;
+import dev.rondo.etcd.balancer.probe.ProbeCredentials;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -20,7 +19,7 @@ import java.util.function.Supplier;
  * @param hosts resolves host names
  * @param blockingExecutor runs tasks that block, such as host lookups
  * @param scheduler sends probes to members and runs timers
- * @param addToken adds the token of the connection's user to headers, if there is one; never blocks
+ * @param probeCredentials the user's token, for probes
  * @param allowsNewCluster whether a single endpoint may change to another cluster
  */
 public record ChannelContext(
@@ -31,7 +30,7 @@ public record ChannelContext(
     HostLookup hosts,
     Executor blockingExecutor,
     Scheduler scheduler,
-    Consumer<Metadata> addToken,
+    ProbeCredentials probeCredentials,
     boolean allowsNewCluster) {
   public ChannelContext {
     Executor given = blockingExecutor;

@@ -117,7 +117,7 @@ final class ChannelKeeper {
   }
 
   private Generation open(boolean needsOwnLoops, Duration replaceableAfter) {
-    MemberProbes probes = new MemberProbes(scheduler, context.addToken());
+    MemberProbes probes = new MemberProbes(scheduler, context.probeCredentials());
     BalancerProvider balancer =
         new BalancerProvider(context, transport, probes, cluster, this::over);
     Transport.ChannelSetup setup = transport.setUp("rondo:///etcd", this::configure, needsOwnLoops);

@@ -51,6 +51,10 @@ final class ConnectedMember {
     return report;
   }
 
+  boolean hasLeaderInfo() {
+    return report != null && report.hasLeaderInfo();
+  }
+
   /** Returns whether the member has lately said that it sees no leader. */
   boolean isLeaderless() {
     return context.scheduler().nanoTime() - leaderlessUntil < 0;
@@ -82,8 +86,11 @@ final class ConnectedMember {
         connection,
         context,
         said -> {
-          reported(said);
-          probeWithToken();
+          if (said != null && said.hasLeaderInfo()) {
+            onReport.accept(this, said);
+          } else if (said != null) {
+            complete(said);
+          }
         });
   }
 
@@ -120,7 +127,14 @@ final class ConnectedMember {
 
   /** Probes with the user's token if the member does not report its leader without one. */
   void probeWithToken() {
-    if (report == null || report.hasLeaderInfo() || isProbedWithToken || connection.isEnded()) {
+    if (report != null && !report.hasLeaderInfo()) {
+      complete(report);
+    }
+  }
+
+  /** Reports the whole status if the user's token gets it, and otherwise only the identity. */
+  private void complete(MemberReport identity) {
+    if (isProbedWithToken || connection.isEnded()) {
       return;
     }
     isProbedWithToken = true;
@@ -135,14 +149,8 @@ final class ConnectedMember {
                     .execute(
                         () -> {
                           isProbedWithToken = false;
-                          reported(said);
+                          onReport.accept(this, said == null ? identity : said);
                         }));
-  }
-
-  private void reported(@Nullable MemberReport said) {
-    if (said != null) {
-      onReport.accept(this, said);
-    }
   }
 
   /**

@@ -54,6 +54,7 @@ final class EndpointBalancer extends LoadBalancer {
   private final LatencyMonitor latencyMonitor;
   private final BalancerContext context;
   private final LeaderProber leaderProber;
+  private final OutageRecovery recovery;
   private final Map<RequiredMember, PickStrategy> strategies = new EnumMap<>(RequiredMember.class);
   private final LeaderTracker leaderTracker;
   private final Runnable onOver;
@@ -90,6 +91,7 @@ final class EndpointBalancer extends LoadBalancer {
     this.timers = new ContextTimers(synchronization, channel.scheduler());
     leaderProber =
         new LeaderProber(timers, probes, leaderTracker, () -> connectors.values(), this::publish);
+    recovery = new OutageRecovery(timers, this::publish);
     DropInSettings dropIn = channel.settings().dropIn();
     Duration usual = LivenessMonitor.KEEP_WARM_INTERVAL;
     Duration keepWarm = dropIn == null ? usual : Collections.min(List.of(usual, dropIn.keepWarm()));
@@ -120,7 +122,7 @@ final class EndpointBalancer extends LoadBalancer {
     return switch (policy) {
       case LEAST_BUSY -> PickStrategy.leastBusyOfTwo(scheduler);
       case ROUND_ROBIN, LEADER_FIRST, LEADER_FOR_WRITES, QUICKEST ->
-          PickStrategy.roundRobin(); // see pickTargets for the leader
+          PickStrategy.roundRobin(scheduler); // see pickTargets for the leader
     };
   }
 
@@ -161,6 +163,8 @@ final class EndpointBalancer extends LoadBalancer {
     }
     connectors = after;
     context.admission().endpointsChanged(after);
+    // the first stream takes the first connection, which should differ from client to client
+    Collections.rotate(made, channel.scheduler().random().nextInt());
     made.forEach(EndpointConnector::connect);
     changed();
     before.values().stream()
@@ -178,13 +182,14 @@ final class EndpointBalancer extends LoadBalancer {
   }
 
   private void publish() {
+    recovery.update(connectors.values());
     List<EndpointConnector> connected =
         connectors.values().stream().filter(EndpointConnector::isConnected).toList();
     List<EndpointConnector> voters = connected.stream().filter(EndpointConnector::isVoter).toList();
     if (channel.settings().policy() == PickPolicy.QUICKEST && !isShutDown) {
       latencyMonitor.update(connections(connected), connections(voters));
     }
-    PickTargets targets = pickTargets(connected, voters);
+    PickTargets targets = recovery.isWaiting() ? PickTargets.NONE : pickTargets(connected, voters);
     leaderProber.update(
         targets.leader().isEmpty() && !targets.voters().isEmpty()); // then calls wait for a leader
     Map<Endpoint, Status> failures = failures();
@@ -317,6 +322,17 @@ final class EndpointBalancer extends LoadBalancer {
     }
   }
 
+  /**
+   * Forgets the leader once no member says anything about it, as after the token has expired.
+   * Writes would otherwise wait for news that needs a login, which only their refusal brings about.
+   */
+  void forgetLeaderUnlessReported() {
+    if (leaderTracker.term() != 0 && members().noneMatch(ConnectedMember::hasLeaderInfo)) {
+      leaderTracker.reset();
+      publish();
+    }
+  }
+
   /** Handles the disconnect of a member, with its last report; null if it had not reported. */
   void memberDisconnected(@Nullable MemberReport member) {
     leaderTracker.memberDisconnected(member);
@@ -364,8 +380,13 @@ final class EndpointBalancer extends LoadBalancer {
   /** Handles a refusal by a member that is a learner or sees no leader. */
   void refused(Endpoint endpoint, Code code) {
     EndpointConnector connector = connectors.get(endpoint);
-    if (connector != null) {
-      connector.member().ifPresent(member -> member.refused(code));
+    ConnectedMember member = connector == null ? null : connector.member().orElse(null);
+    if (member == null) {
+      return;
+    }
+    member.refused(code);
+    if (!member.hasLeaderInfo() && leader().equals(Optional.of(endpoint))) {
+      probeAll(); // only the others have said that it leads
     }
   }
 
@@ -454,6 +475,7 @@ final class EndpointBalancer extends LoadBalancer {
     livenessMonitor.stop();
     latencyMonitor.stop();
     leaderProber.stop();
+    recovery.stop();
     context.admission().stop();
     onOver.run();
   }
@@ -463,7 +485,7 @@ final class EndpointBalancer extends LoadBalancer {
     @Override
     public void measure(EndpointConnection connection, ReadPath path) {
       switch (path) {
-        case LOCAL -> context.probes().roundTrip(connection, LeaderProber.TIMEOUT);
+        case LOCAL -> context.probes().roundTrip(connection);
         case QUORUM -> probeQuorum(connection);
       }
     }
@@ -479,6 +501,16 @@ final class EndpointBalancer extends LoadBalancer {
       if (connector != null) {
         connector.probe(connection);
       }
+    }
+
+    @Override
+    public void checkHealth(EndpointConnection connection) {
+      context
+          .probes()
+          .health(
+              connection,
+              channel.settings().liveness().maxProbeTimeout(),
+              () -> synchronization.execute(connection.liveness()::healthConfirmed));
     }
 
     @Override

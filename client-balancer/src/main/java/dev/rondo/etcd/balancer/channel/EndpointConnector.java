@@ -15,6 +15,7 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.GrowingTimeout;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.probe.MemberReport;
@@ -77,6 +78,8 @@ final class EndpointConnector {
   private final EndpointBalancer balancer;
   private final SchemeProbe schemeProbe;
   private final Backoff backoff;
+  private final GrowingTimeout connectTimeout =
+      new GrowingTimeout(AddressAttempt.TIMEOUT, AddressAttempt.TIMEOUT.multipliedBy(4));
 
   private volatile ConnectorPhase phase = Resting.NEW;
   private @Nullable ConnectFailure lastFailure; // since the last successful attempt
@@ -101,6 +104,11 @@ final class EndpointConnector {
 
   Endpoint endpoint() {
     return endpoint;
+  }
+
+  /** Returns the timeout of the next attempt, which grows while the member is there, but slow. */
+  GrowingTimeout connectTimeout() {
+    return connectTimeout;
   }
 
   ConnectorStatus connectorStatus() {
@@ -368,10 +376,12 @@ final class EndpointConnector {
       member.connection().drain(ConnectFailure.CONNECTION_LOST.status());
       return;
     }
+    context.cluster().reached(endpoint, said.version()); // it may have needed a token
     boolean isNews = !said.equals(member.report());
     member.accept(said);
     publishStatus();
     balancer.reportReceived(said);
+    balancer.forgetLeaderUnlessReported();
     if (isNews) {
       balancer.changed();
     }

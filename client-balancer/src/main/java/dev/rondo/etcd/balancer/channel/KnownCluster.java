@@ -72,7 +72,7 @@ public final class KnownCluster {
     wasReached = true;
     if (FRAGILE_VERSION.matcher(version).matches()) {
       fragile.add(endpoint);
-    } else {
+    } else if (!version.isEmpty()) {
       fragile.remove(endpoint);
     }
     areReadTxnsSafe = fragile.isEmpty();

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.channel;
 
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
 import dev.rondo.etcd.balancer.liveness.ContextTimers;
@@ -11,14 +12,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Probes members for the leader while none of them reports one: every second, or every 50 ms while
- * calls wait for a leader. While calls wait because the leader was disconnected, it also checks
- * whether a quorum responds through another member. Runs in gRPC's synchronization context.
+ * Probes members for the leader while none of them reports one: every second, or every 50 to 500 ms
+ * while calls wait for a leader. While calls wait because the leader was disconnected, it also
+ * checks whether a quorum responds through another member. Runs in gRPC's synchronization context.
  */
 final class LeaderProber {
   private static final Duration RELAXED_INTERVAL = Duration.ofSeconds(1);
   private static final Duration URGENT_INTERVAL = Duration.ofMillis(50);
-  static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration MAX_URGENT_INTERVAL = Duration.ofMillis(500);
+
+  /** Once the wait outlasts an election, the interval is this fraction of it. */
+  private static final int WAIT_DIVISOR = 50;
 
   private final ContextTimers timers;
   private final MemberProbes probes;
@@ -26,6 +30,7 @@ final class LeaderProber {
   private final Supplier<Collection<EndpointConnector>> connectors;
   private final Runnable onFound;
   private boolean isUrgent; // calls wait for a leader
+  private long urgentSince;
   private boolean isStopped;
   private @Nullable Timer next;
 
@@ -58,10 +63,22 @@ final class LeaderProber {
       return;
     }
     cancelNext();
+    if (isUrgent && !this.isUrgent) {
+      urgentSince = timers.scheduler().nanoTime();
+    }
     this.isUrgent = isUrgent;
     if (isUrgent || leaderTracker.isUnknown()) {
-      next = timers.schedule(this::probeAll, isUrgent ? URGENT_INTERVAL : RELAXED_INTERVAL);
+      next = timers.schedule(this::probeAll, isUrgent ? urgentInterval() : RELAXED_INTERVAL);
     }
+  }
+
+  private Duration urgentInterval() {
+    Scheduler scheduler = timers.scheduler();
+    long nanos =
+        Math.min(
+            scheduler.since(urgentSince).toNanos() / WAIT_DIVISOR, MAX_URGENT_INTERVAL.toNanos());
+    long jittered = nanos - scheduler.random().nextLong(nanos / 4 + 1);
+    return Duration.ofNanos(Math.max(URGENT_INTERVAL.toNanos(), jittered));
   }
 
   /** Stops permanently, because the channel is closed. */
@@ -97,7 +114,6 @@ final class LeaderProber {
     long term = leaderTracker.term();
     probes.quorum(
         connection,
-        TIMEOUT,
         result ->
             timers
                 .context()

@@ -100,7 +100,7 @@ final class LeaderTracker {
     probedTerm = 0;
   }
 
-  /** Forgets the term and the leader, because the cluster has changed. */
+  /** Forgets the term and the leader, because the cluster has changed or no longer reports them. */
   void reset() {
     probedTerm = 0;
     term = 0;

@@ -194,6 +194,11 @@ public final class CredentialBundle {
             + (ours == null ? "we showed no certificate" : ours.describe(now)));
   }
 
+  /** Returns whether handshakes may include a client certificate. */
+  public boolean mayShowCertificate() {
+    return context != null && (!isIdentityKnown || identity != null);
+  }
+
   /** Returns whether a server has refused the client certificate, or that there was none. */
   public static boolean isAboutOurCertificate(@Nullable Throwable failure) {
     return hasCause(failure, SSLException.class, CERTIFICATE_ALERT);

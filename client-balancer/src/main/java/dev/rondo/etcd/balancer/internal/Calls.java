@@ -78,6 +78,11 @@ public interface Calls {
   /** Returns the endpoint of the leader, if that is connected and the policy prefers it. */
   Optional<Endpoint> leader();
 
+  /** Returns an endpoint that is connected to this member. */
+  default Optional<Endpoint> endpointOf(long memberId) {
+    return Optional.empty();
+  }
+
   /**
    * Calls {@code rpc}.
    *

@@ -41,6 +41,11 @@ public record Rpc<Q, R>(
      */
     BLOCKING,
     /**
+     * Like {@link #REPEATABLE}, but any voter serves it, and spends much processor time on it even
+     * if the client has given up.
+     */
+    LOGIN,
+    /**
      * Changes something, and is retried only if it was certainly not applied, or if the caller
      * allows it.
      */

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.internal;
 
+import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import java.util.Optional;
 
@@ -30,7 +31,7 @@ public interface RpcStream<Q> {
    * of a watch, so that the next stream uses a new token. This is not necessary if the server ended
    * the stream for that reason.
    */
-  default void tokenRefused() {}
+  default void tokenRefused(Code code) {}
 
   /** Returns the endpoint; empty while the stream waits for a connected one. */
   Optional<Endpoint> endpoint();

@@ -380,7 +380,7 @@ public final class Rpcs {
             "login",
             AuthGrpc.getAuthenticateMethod(),
             AuthenticateResponse::getHeader,
-            REPEATABLE,
+            Rpc.Idempotency.LOGIN,
             LEADER);
 
     public static final Rpc<AuthEnableRequest, AuthEnableResponse> ENABLE =

@@ -28,7 +28,7 @@ public record LivenessSettings(Duration quietThreshold, Duration probeTimeout) {
   private static final Duration STREAM_PROBE_INTERVAL = Duration.ofSeconds(2);
 
   /**
-   * A healthy member responds to a status request from memory, so it misses the timeout only if it
+   * A healthy member responds to a health check from memory, so it misses the timeout only if it
    * has no CPU time for all of it.
    */
   public static final LivenessSettings DEFAULT =

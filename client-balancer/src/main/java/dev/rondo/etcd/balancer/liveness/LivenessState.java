@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Time is counted in ticks in which this process was running, so an overloaded client machine
  * does not make endpoints look unresponsive.
+ *
+ * <p>etcd's response to a probe waits for its disk. So a member is <em>silent</em> only while it
+ * does not respond to health checks either.
  */
 public final class LivenessState {
   /** The action that a tick requires. */
@@ -30,6 +33,7 @@ public final class LivenessState {
   private int quietTicks; // ticks with calls in flight and no data
   private int quietStreamTicks; // ticks with calls or streams in flight and no data
   private int ticksSinceProbe = -1; // -1 while no probe is in flight
+  private int silentFrom; // in ticks since the probe; each health check that succeeds puts it off
   private boolean areOthersResponsive; // since the probe, and under the same conditions
   private int othersRespondedAt = -1; // in ticks since the probe; -1 until one has
   private int stalledTicks; // since the probe; the event loop did not keep up in them
@@ -90,7 +94,7 @@ public final class LivenessState {
       maxSendTicks = Math.max(maxSendTicks, sendTicks);
       int limit = limits.loneProbeTimeoutTicks();
       if (areOthersResponsive) {
-        limit = Math.min(limit, within(limits.probeTimeout(), 2) + stalledTicks);
+        limit = Math.min(limit, silentFrom + within(limits.probeTimeout(), 2) + stalledTicks);
       }
       if (ticksSinceProbe >= limit + maxSendTicks) {
         return LivenessAction.DISCONNECT;
@@ -121,21 +125,32 @@ public final class LivenessState {
    * <p>Another event loop is somewhere else too, if that of this connection no longer runs.
    */
   public boolean isOvertaken() {
-    int late = Math.max(0, othersRespondedAt - within(SUSPICION, 3));
+    int late = Math.max(silentFrom, othersRespondedAt - within(SUSPICION, 3));
     return isProbing()
         && (stalledTicksInARow >= limits.loneProbeTimeoutTicks()
             || (othersRespondedAt >= 0 && ticksSinceProbe >= late + limits.probeTimeoutTicks()));
   }
 
-  /** Returns whether a probe has waited for this long. */
+  /** Returns whether the member has been silent for this long. */
   public boolean isSilentFor(Duration time) {
-    return ticksSinceProbe >= LivenessSettings.ticks(time);
+    return ticksSinceProbe - silentFrom >= LivenessSettings.ticks(time);
+  }
+
+  /** Returns whether a quarter of the time that the member may be silent ends with this tick. */
+  public boolean isHealthCheckDue() {
+    return ticksSinceProbe - silentFrom == Math.max(1, limits.probeTimeoutTicks() / 4);
+  }
+
+  /** Records a health check that has succeeded. It counts for the timeout of a probe. */
+  public void healthConfirmed() {
+    silentFrom = ticksSinceProbe + limits.probeTimeoutTicks();
   }
 
   /** Records that a probe was sent. */
   public void probeStarted() {
     if (!isProbing()) {
       ticksSinceProbe = 0;
+      silentFrom = 0;
       areOthersResponsive = false;
       othersRespondedAt = -1;
       stalledTicks = 0;

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.liveness;
 
+import dev.rondo.etcd.balancer.internal.time.GrowingTimeout;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
 import java.time.Duration;
 
@@ -11,6 +12,8 @@ public final class QuorumState {
   private static final int PROBE_TICKS = LivenessSettings.ticks(Duration.ofMillis(100));
 
   private final TickClock clock;
+  private final GrowingTimeout probeTimeout =
+      new GrowingTimeout(Duration.ofSeconds(1), Duration.ofSeconds(8));
   private volatile int confirmedAt = -1;
   private int probedSince = -1; // the tick of the first probe after confirmedAt
   private int probeStart; // the tick in which the latest probe began
@@ -35,9 +38,15 @@ public final class QuorumState {
     return may;
   }
 
+  /** Returns how long the next probe may take. */
+  public Duration probeTimeout() {
+    return probeTimeout.current();
+  }
+
   /** Records the end of a probe. A refusal ends a doubt too: the member will refuse writes. */
   public void probeCompleted(ProbeResult result) {
     isProbeInFlight = false;
+    probeTimeout.requestEnded(result == ProbeResult.TIMED_OUT);
     if (result != ProbeResult.TIMED_OUT) {
       doubtedAt = -1;
     }

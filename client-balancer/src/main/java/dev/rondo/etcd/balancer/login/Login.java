@@ -3,6 +3,8 @@ package dev.rondo.etcd.balancer.login;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
+import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.GrowingTimeout;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -23,19 +25,19 @@ import org.slf4j.LoggerFactory;
  *
  * <p>At most one login is in flight, and all waiting calls share it. It has a timeout of its own,
  * so that a call with a short deadline does not end it for the others. Each login costs etcd a slow
- * password hash and a log entry. So logins start at least 100 ms apart, and after the server has
- * refused one, further logins fail immediately for 500 ms.
+ * password hash and a log entry. So logins start at least 100 ms apart, and one that is refused or
+ * times out is followed by a pause, which grows. After a refusal, further logins fail immediately
+ * during that pause.
  *
  * <p>Credentials that rotate change at their source and on the server at different moments. If they
- * are refused or cannot be read, calls go on waiting, and the login is repeated after those 500 ms.
+ * are refused or cannot be read, calls go on waiting, and the login is repeated after the pause.
  */
 public final class Login implements TokenSource {
-  /** The timeout of a login, independent of the calls that wait for it. */
-  static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private static final Logger log = LoggerFactory.getLogger(Login.class);
 
-  private static final long REFUSAL_DELAY = Duration.ofMillis(500).toNanos();
+  private static final Duration MIN_PAUSE = Duration.ofMillis(500);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(8);
 
   private final Authenticator authenticator;
   private final LoginRules rules;
@@ -47,10 +49,13 @@ public final class Login implements TokenSource {
 
   // All of this is guarded by the lock.
   private final Set<CompletableFuture<Token>> waiting = new LinkedHashSet<>();
+  private final Backoff backoff;
+  private final GrowingTimeout timeout =
+      new GrowingTimeout(Duration.ofSeconds(30), Duration.ofMinutes(4));
   private boolean isInFlight; // or scheduled
-  private @Nullable Long startedAt; // when the last login began
+  private long nextLoginAt; // at the earliest
   private @Nullable EtcdException refusal; // of the last login
-  private long refusedAt;
+
   private boolean isClosed;
 
   Login(Authenticator authenticator, LoginRules rules, Scheduler scheduler, Runnable onToken) {
@@ -58,12 +63,14 @@ public final class Login implements TokenSource {
     this.rules = rules;
     this.scheduler = scheduler;
     this.onToken = onToken;
+    this.backoff = new Backoff(scheduler, MIN_PAUSE, MAX_PAUSE, 0.5);
+    this.nextLoginAt = scheduler.nanoTime();
   }
 
   /** Sends login requests. */
   interface Authenticator {
     /** Requests a token; fails with an {@link EtcdException}. */
-    CompletableFuture<String> authenticate();
+    CompletableFuture<Token> authenticate(Duration timeout);
 
     /** See {@link TokenSource#user}. */
     default Optional<String> user() {
@@ -89,9 +96,7 @@ public final class Login implements TokenSource {
       if (isClosed) {
         return CompletableFuture.failedFuture(new CancellationException("the client was closed"));
       }
-      if (refusal != null
-          && !rules.waitsAfter(refusal.code())
-          && scheduler.nanoTime() - refusedAt < REFUSAL_DELAY) {
+      if (refusal != null && !rules.waitsAfter(refusal.code()) && nanosUntilNextLogin() > 0) {
         return CompletableFuture.failedFuture(refusal);
       }
       waiting.add(token);
@@ -153,29 +158,48 @@ public final class Login implements TokenSource {
   }
 
   private long nanosUntilNextLogin() {
-    if (refusal != null) {
-      return refusedAt + REFUSAL_DELAY - scheduler.nanoTime();
+    return nextLoginAt - scheduler.nanoTime();
+  }
+
+  /** The pause grows if etcd may have hashed the password in vain. Called with the lock held. */
+  private void pauseAfter(Code code) {
+    timeout.requestEnded(/* hasExpired= */ isTimeout(code));
+    long grown = code == Code.AUTH_FAILED || isTimeout(code) ? backoff.next().toNanos() : 0;
+    if (grown > 0 || isPermanent(code)) {
+      nextLoginAt = scheduler.nanoTime() + Math.max(grown, MIN_PAUSE.toNanos());
     }
-    return startedAt == null ? 0 : startedAt + rules.interval().toNanos() - scheduler.nanoTime();
+  }
+
+  /** Returns whether a login has taken too long for etcd or for this client. */
+  public static boolean isTimeout(Code code) {
+    return switch (code) {
+      case DEADLINE_EXCEEDED,
+          SERVER_DEADLINE_EXCEEDED,
+          TIMEOUT,
+          TIMEOUT_DUE_TO_LEADER_FAIL,
+          TIMEOUT_DUE_TO_CONNECTION_LOST ->
+          true;
+      default -> false;
+    };
   }
 
   private void authenticate() {
     synchronized (lock) {
-      startedAt = scheduler.nanoTime();
+      nextLoginAt = scheduler.nanoTime() + rules.interval().toNanos();
     }
-    var unused = authenticator.authenticate().whenComplete(this::end);
+    var unused = authenticator.authenticate(timeout.current()).whenComplete(this::end);
   }
 
-  private void end(@Nullable String text, @Nullable Throwable failure) {
+  private void end(@Nullable Token token, @Nullable Throwable failure) {
     if (failure == null) {
-      succeed(Objects.requireNonNull(text));
+      succeed(Objects.requireNonNull(token));
       return;
     }
     EtcdException known = failure(failure).orElse(null);
     if (known == null) {
       fail(failure);
     } else if (known.code() == Code.AUTH_NOT_ENABLED) {
-      succeed(""); // until a server requires a user
+      succeed(Token.none(scheduler)); // until a server requires a user
     } else if (rules.waitsAfter(known.code())) {
       retry(known);
     } else {
@@ -183,14 +207,15 @@ public final class Login implements TokenSource {
     }
   }
 
-  private void succeed(String text) {
-    Token token = new Token(text);
+  private void succeed(Token token) {
     List<CompletableFuture<Token>> served;
     synchronized (lock) {
       if (isClosed) {
         return; // close() has already failed the waiting calls
       }
       refusal = null;
+      backoff.reset();
+      timeout.requestEnded(/* hasExpired= */ false);
       current = token;
       served = finish();
     }
@@ -206,7 +231,7 @@ public final class Login implements TokenSource {
       }
       isNews = refusal == null || refusal.code() != failure.code();
       refusal = failure;
-      refusedAt = scheduler.nanoTime();
+      pauseAfter(failure.code());
       isInFlight = false;
     }
     if (isNews) {
@@ -222,7 +247,9 @@ public final class Login implements TokenSource {
         return;
       }
       refusal = failure instanceof EtcdException known && isPermanent(known.code()) ? known : null;
-      refusedAt = scheduler.nanoTime();
+      if (failure instanceof EtcdException known) {
+        pauseAfter(known.code());
+      }
       failed = finish();
     }
     log.debug("the login failed", failure);

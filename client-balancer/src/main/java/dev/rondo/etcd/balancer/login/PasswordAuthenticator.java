@@ -2,9 +2,11 @@ package dev.rondo.etcd.balancer.login;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.wire.AuthenticateResponse;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -29,14 +31,14 @@ final class PasswordAuthenticator implements Login.Authenticator {
    * @param builderMethod the method that was given the account, which a refusal names
    */
   PasswordAuthenticator(Calls calls, Account account, String builderMethod) {
-    this.calls = calls.with(calls.settings().with(call -> call.timeout(Login.TIMEOUT)));
+    this.calls = calls;
     this.account = account;
     this.builderMethod = builderMethod;
   }
 
   @Override
-  public CompletableFuture<String> authenticate() {
-    return sendEachReading()
+  public CompletableFuture<Token> authenticate(Duration timeout) {
+    return sendEachReading(timeout)
         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withAdvice(failure)));
   }
 
@@ -50,17 +52,17 @@ final class PasswordAuthenticator implements Login.Authenticator {
         refusal.code(), refusal.outcome(), refusal.operation(), reason, refusal);
   }
 
-  private CompletableFuture<String> sendEachReading() {
+  private CompletableFuture<Token> sendEachReading(Duration timeout) {
     Account trimmed = account.trimmed();
     if (trimmed == null) {
-      return send(account);
+      return send(account, timeout);
     }
     boolean isTrimmedFirst = prefersTrimmed;
-    return send(isTrimmedFirst ? trimmed : account)
+    return send(isTrimmedFirst ? trimmed : account, timeout)
         .exceptionallyCompose(
             failure ->
                 isRefusal(failure)
-                    ? switchTo(isTrimmedFirst ? account : trimmed)
+                    ? switchTo(isTrimmedFirst ? account : trimmed, timeout)
                     : CompletableFuture.failedFuture(failure));
   }
 
@@ -68,8 +70,8 @@ final class PasswordAuthenticator implements Login.Authenticator {
     return Login.failure(failure).filter(known -> known.code() == Code.AUTH_FAILED).isPresent();
   }
 
-  private CompletableFuture<String> switchTo(Account reading) {
-    return send(reading)
+  private CompletableFuture<Token> switchTo(Account reading, Duration timeout) {
+    return send(reading, timeout)
         .thenApply(
             token -> {
               prefersTrimmed = !reading.equals(account);
@@ -77,8 +79,15 @@ final class PasswordAuthenticator implements Login.Authenticator {
             });
   }
 
-  private CompletableFuture<String> send(Account reading) {
-    return calls.call(Rpcs.Auth.LOGIN, reading.toRequest(), AuthenticateResponse::getToken);
+  private CompletableFuture<Token> send(Account reading, Duration timeout) {
+    return calls
+        .with(calls.settings().with(call -> call.timeout(timeout)))
+        .call(Rpcs.Auth.LOGIN, reading.toRequest(), this::token);
+  }
+
+  private Token token(AuthenticateResponse response) {
+    Endpoint issuer = calls.endpointOf(response.getHeader().getMemberId()).orElse(null);
+    return Token.issued(response.getToken(), issuer, calls.scheduler());
   }
 
   @Override

@@ -1,19 +1,22 @@
 package dev.rondo.etcd.balancer.login;
 
 import dev.rondo.etcd.balancer.internal.Calls;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** Reads the credentials anew for each login. */
 final class RotatingAuthenticator<T> implements Login.Authenticator {
   private final CredentialsReader<T> reader;
-  private final Function<T, CompletableFuture<String>> toToken;
+  private final BiFunction<T, Duration, CompletableFuture<Token>> toToken;
   private volatile Optional<String> user = Optional.empty();
 
   private RotatingAuthenticator(
-      Calls calls, Supplier<T> supplier, Function<T, CompletableFuture<String>> toToken) {
+      Calls calls,
+      Supplier<T> supplier,
+      BiFunction<T, Duration, CompletableFuture<Token>> toToken) {
     // not the application's executor, whose threads may all wait for this login
     this.reader =
         new CredentialsReader<>(supplier, calls.background().executor(), calls.scheduler());
@@ -26,27 +29,31 @@ final class RotatingAuthenticator<T> implements Login.Authenticator {
     return new RotatingAuthenticator<>(
         calls,
         accounts,
-        account -> {
+        (account, timeout) -> {
           var once = new PasswordAuthenticator(calls, account, builderMethod);
-          return once.authenticate().whenComplete((token, failure) -> once.close());
+          return once.authenticate(timeout).whenComplete((token, failure) -> once.close());
         });
   }
 
   /** Returns an authenticator that needs no server, because its tokens are issued elsewhere. */
   static Login.Authenticator ofTokens(Calls calls, Supplier<String> tokens) {
-    return new RotatingAuthenticator<>(calls, tokens, CompletableFuture::completedFuture);
+    return new RotatingAuthenticator<>(
+        calls,
+        tokens,
+        (text, timeout) ->
+            CompletableFuture.completedFuture(Token.supplied(text, calls.scheduler())));
   }
 
   @Override
-  public CompletableFuture<String> authenticate() {
-    return reader.read().thenCompose(this::logIn);
+  public CompletableFuture<Token> authenticate(Duration timeout) {
+    return reader.read().thenCompose(credentials -> logIn(credentials, timeout));
   }
 
-  private CompletableFuture<String> logIn(T credentials) {
+  private CompletableFuture<Token> logIn(T credentials, Duration timeout) {
     if (credentials instanceof Account account) {
       user = Optional.of(account.user());
     }
-    return toToken.apply(credentials);
+    return toToken.apply(credentials, timeout);
   }
 
   @Override

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 final class StaticTokenSource implements TokenSource {
   private final Token token;
 
-  StaticTokenSource(String text) {
-    this.token = new Token(text);
+  StaticTokenSource(Token token) {
+    this.token = token;
   }
 
   @Override

@@ -70,7 +70,9 @@ public record UserCredentials(
   public static UserCredentials token(String text) {
     String token = validToken("token", text);
     return new UserCredentials(
-        TOKEN, "token(...)", (login, onToken) -> new StaticTokenSource(token));
+        TOKEN,
+        "token(...)",
+        (login, onToken) -> new StaticTokenSource(Token.supplied(token, login.scheduler())));
   }
 
   /** Returns credentials with a token that is checked now, and read whenever one is needed. */

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,7 +75,27 @@ public final class EndpointPicker extends SubchannelPicker {
     if (outageStatus != null && !request.waitsForReady()) {
       return PickResult.withDrop(outageStatus);
     }
-    return pick(attempt, unblocked(request.requiredMember()));
+    List<EndpointConnection> suitable = unblocked(request.requiredMember());
+    for (EndpointConnection connection : suitable) {
+      if (!request.knowsToken().test(connection.endpoint())) {
+        return pick(attempt, knowingToken(suitable, request));
+      }
+    }
+    return pick(attempt, suitable);
+  }
+
+  /** Prefers members that know the token, even if they have to forward a write to the leader. */
+  private List<EndpointConnection> knowingToken(
+      List<EndpointConnection> suitable, PickRequest request) {
+    Predicate<EndpointConnection> isPreferred =
+        connection ->
+            request.knowsToken().test(connection.endpoint())
+                && !request.avoided().contains(connection.endpoint());
+    return Stream.of(suitable, unblocked(RequiredMember.VOTERS))
+        .map(connections -> connections.stream().filter(isPreferred).toList())
+        .filter(preferred -> !preferred.isEmpty())
+        .findFirst()
+        .orElse(suitable);
   }
 
   /** Picks for a call that an interceptor has made, or a probe whose options it has dropped. */

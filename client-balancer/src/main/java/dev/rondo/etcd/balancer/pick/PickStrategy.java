@@ -14,10 +14,11 @@ public interface PickStrategy {
 
   /**
    * Returns a round-robin strategy. All pickers of a channel share its cursor, so that a new picker
-   * does not favour the first connection.
+   * does not favour the first connection. It starts at random, so that the copies of a service do
+   * not all watch the same member.
    */
-  static PickStrategy roundRobin() {
-    AtomicInteger cursor = new AtomicInteger();
+  static PickStrategy roundRobin(Scheduler scheduler) {
+    AtomicInteger cursor = new AtomicInteger(scheduler.random().nextInt());
     return connections ->
         connections.get(Math.floorMod(cursor.getAndIncrement(), connections.size()));
   }

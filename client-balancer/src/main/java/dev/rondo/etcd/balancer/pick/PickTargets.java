@@ -17,6 +17,10 @@ public record PickTargets(
     List<EndpointConnection> quorum,
     List<EndpointConnection> voters,
     List<EndpointConnection> all) {
+  /** The targets while all calls wait. */
+  public static final PickTargets NONE =
+      new PickTargets(List.of(), List.of(), List.of(), List.of());
+
   public PickTargets {
     leader = List.copyOf(leader);
     quorum = List.copyOf(quorum);

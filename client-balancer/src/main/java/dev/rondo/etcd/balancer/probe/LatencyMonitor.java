@@ -151,7 +151,7 @@ public final class LatencyMonitor implements ReadObserver {
     }
     stream.markHedged();
     detector.budget().spend(1);
-    late.monitorResponse(); // the read may be cancelled before a frozen member is found
+
     timers.scheduler().execute(() -> hedge.send(late.endpoint()));
   }
 

@@ -8,6 +8,9 @@ public interface LivenessActions {
   /** Requests the status of a member. */
   void probe(EndpointConnection connection);
 
+  /** Checks whether the process of a member responds, although its status is late. */
+  void checkHealth(EndpointConnection connection);
+
   /** Checks whether a member has a quorum. */
   void probeQuorum(EndpointConnection connection);
 

@@ -163,6 +163,9 @@ public final class LivenessMonitor {
             connections.stream().filter(EndpointConnection::isFree).forEach(this::probe);
         case DISCONNECT -> unresponsive.add(connection);
       }
+      if (connection.isOpen() && connection.liveness().isHealthCheckDue()) {
+        actions.checkHealth(connection);
+      }
       isolation.check(connection, tick);
       lostWrites.check(connection, tick);
     }

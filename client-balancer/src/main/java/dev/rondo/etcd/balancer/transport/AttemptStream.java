@@ -143,6 +143,14 @@ public final class AttemptStream extends ClientStreamTracer {
   /** Ends the attempt without gRPC. */
   void end(Status why) {
     attempt.end(why);
+    remove();
+  }
+
+  /**
+   * Stops counting the attempt as in flight. If a call is cancelled just as it leaves gRPC's queue,
+   * gRPC creates its stream and never closes it.
+   */
+  void remove() {
     connection.remove(this, Status.CANCELLED);
   }
 

@@ -20,6 +20,8 @@ public final class CallAttempt {
     READ,
     /** Expects a response; has an unknown outcome if it is disconnected. */
     WRITE,
+    /** Expects a response; is moved only from a member that stays silent while others respond. */
+    LOGIN,
     /** Blocks its member, which responds to no other request meanwhile; is never evicted. */
     BLOCKING,
     /** Receives a response in many messages; completes on the endpoint where it began. */
@@ -90,9 +92,9 @@ public final class CallAttempt {
     hedge = given;
   }
 
-  /** Returns how to copy this attempt; null if that is not allowed. */
+  /** Returns how to copy this attempt; null if that is not allowed, or if a copy has won. */
   public @Nullable Hedge hedge() {
-    return hedge;
+    return hedge == null || hedge.isOver() ? null : hedge;
   }
 
   /** Returns options that carry this attempt to the balancer. */
@@ -151,7 +153,7 @@ public final class CallAttempt {
   boolean acquireStream(EndpointConnection connection) {
     streamSource = connection;
     boolean isAcquired = connection.permits().acquire(this);
-    if (call != null && call.isOver()) { // meanwhile, or an interceptor makes the call again
+    if (isOver()) { // meanwhile, or an interceptor makes the call again
       connection.releaseStream(this);
       return true;
     }
@@ -167,8 +169,16 @@ public final class CallAttempt {
     }
   }
 
+  boolean isOver() {
+    return call != null && call.isOver();
+  }
+
   /** Handles the end of the call, which may never have started. */
   void callEnded() {
+    AttemptStream last = stream;
+    if (last != null) {
+      last.remove();
+    }
     EndpointConnection source = streamSource;
     if (source != null) {
       source.releaseStream(this);
@@ -186,7 +196,7 @@ public final class CallAttempt {
 
   /** Returns whether the attempt was evicted because the cluster seems to have lost it. */
   public boolean isLost() {
-    return write != null && write.isLost();
+    return kind == Kind.LOGIN ? evictionReason != null : write != null && write.isLost();
   }
 
   public @Nullable PendingWrite write() {
@@ -197,9 +207,10 @@ public final class CallAttempt {
     return kind;
   }
 
-  /** Returns whether the attempt outlasts a disconnect, because no retry can take its place. */
+  /** Returns whether the attempt outlasts a disconnect, because a retry is impossible or costly. */
   boolean waitsForResponse() {
     return kind == Kind.WRITE
+        || kind == Kind.LOGIN
         || kind == Kind.DOWNLOAD
         || (kind == Kind.READ && patience != null && request.pinned() != null);
   }

@@ -248,6 +248,9 @@ public final class EndpointConnection {
     if (attempt.kind() == CallAttempt.Kind.BLOCKING) {
       blocking.incrementAndGet();
     }
+    if (attempt.isOver()) {
+      stream.remove();
+    }
     context.clock().start();
     ReadObserver observer = readObserver;
     if (observer != null && attempt.hedge() != null) {
@@ -454,7 +457,11 @@ public final class EndpointConnection {
       return false;
     }
     Duration patience = attempt.patience();
-    return patience == null ? !liveness.isOvertaken() : !liveness.isSilentFor(patience);
+    if (patience == null) {
+      return !liveness.isOvertaken();
+    }
+    return !liveness.isSilentFor(patience)
+        || (attempt.kind() == CallAttempt.Kind.LOGIN && !liveness.isOvertaken());
   }
 
   /** Ends all attempts without gRPC. */

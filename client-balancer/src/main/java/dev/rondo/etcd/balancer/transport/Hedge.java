@@ -7,6 +7,9 @@ public interface Hedge {
   /** Returns whether the read is for one key, so that it cannot be much work for a member. */
   boolean isSmall();
 
+  /** Returns whether the read has ended, so that nobody waits for its requests. */
+  boolean isOver();
+
   /** Sends the copy to another endpoint than {@code late}. Runs the application's interceptors. */
   void send(Endpoint late);
 }

@@ -12,25 +12,27 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request from the balancer itself to the member of one connection. Any response means that the
- * member is alive.
+ * A request from the balancer itself to the member of one connection. Any response from a service
+ * of etcd means that the member is responsive.
  */
 public final class MemberProbe<R> extends ClientCall.Listener<R> {
   private static final CallOptions.Key<MemberProbe<?>> KEY =
       CallOptions.Key.create("dev.rondo.etcd.question");
 
   private final EndpointConnection connection;
+  private final boolean isForEtcd; // and not for the gRPC server around it
   private final BiConsumer<@Nullable R, Status> callback;
   private @Nullable R response;
-  private Runnable onResponse = () -> {};
 
-  private MemberProbe(EndpointConnection connection, BiConsumer<@Nullable R, Status> callback) {
+  private MemberProbe(
+      EndpointConnection connection, boolean isForEtcd, BiConsumer<@Nullable R, Status> callback) {
+    this.isForEtcd = isForEtcd;
     this.connection = connection;
     this.callback = callback;
   }
 
   /**
-   * Sends a probe. If the method is streaming, its first message is the response.
+   * Sends a probe.
    *
    * @param then receives the response, or null if there is none, and the status of the call; called
    *     on a gRPC thread
@@ -43,7 +45,8 @@ public final class MemberProbe<R> extends ClientCall.Listener<R> {
       Metadata headers,
       Deadline deadline,
       BiConsumer<@Nullable R, Status> then) {
-    MemberProbe<R> probe = new MemberProbe<>(connection, then);
+    boolean isForEtcd = method.getFullMethodName().startsWith("etcdserverpb.");
+    MemberProbe<R> probe = new MemberProbe<>(connection, isForEtcd, then);
     ClientCall<Q, R> call =
         channel.newCall(
             method,
@@ -51,11 +54,7 @@ public final class MemberProbe<R> extends ClientCall.Listener<R> {
     call.start(probe, headers);
     call.request(2); // one response, and the end of the call
     call.sendMessage(request);
-    if (method.getType().serverSendsOneMessage()) {
-      call.halfClose();
-    } else {
-      probe.onResponse = () -> call.cancel("answered", null);
-    }
+    call.halfClose();
   }
 
   public static @Nullable MemberProbe<?> of(CallOptions options) {
@@ -69,7 +68,6 @@ public final class MemberProbe<R> extends ClientCall.Listener<R> {
   @Override
   public void onMessage(R message) {
     response = message;
-    onResponse.run();
   }
 
   @Override
@@ -79,6 +77,9 @@ public final class MemberProbe<R> extends ClientCall.Listener<R> {
 
   /** Returns a tracer that records on the connection that data has arrived. */
   ClientStreamTracer tracer() {
+    if (!isForEtcd) {
+      return new ClientStreamTracer() {};
+    }
     return new ClientStreamTracer() {
       @Override
       public void inboundHeaders() {

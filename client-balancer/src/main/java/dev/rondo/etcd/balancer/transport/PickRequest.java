@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.transport;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,10 +14,22 @@ import org.jspecify.annotations.Nullable;
  * @param avoided endpoints to skip as long as another one is connected; must not be modified
  * @param pinned the only endpoint that may be used, or null for any
  * @param waitsForReady whether the attempt waits while no endpoint can be reached
+ * @param knowsToken whether an endpoint is expected to accept the token of the attempt
  */
 public record PickRequest(
     RequiredMember requiredMember,
     int previousAttempts,
     Set<Endpoint> avoided,
     @Nullable Endpoint pinned,
-    boolean waitsForReady) {}
+    boolean waitsForReady,
+    Predicate<Endpoint> knowsToken) {
+  /** Creates the request of an attempt without a token. */
+  public PickRequest(
+      RequiredMember requiredMember,
+      int previousAttempts,
+      Set<Endpoint> avoided,
+      @Nullable Endpoint pinned,
+      boolean waitsForReady) {
+    this(requiredMember, previousAttempts, avoided, pinned, waitsForReady, endpoint -> true);
+  }
+}

@@ -18,6 +18,7 @@ import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.WriteSettings;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.liveness.LivenessSettings;
+import dev.rondo.etcd.balancer.probe.ProbeCredentials;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.wire.KVGrpc;
@@ -73,7 +74,7 @@ class EndpointChannelTest {
               new HostLookup(dns),
               scheduler::executeBlocking,
               scheduler,
-              headers -> {},
+              new ProbeCredentials(() -> null, () -> false),
               false),
           List.of(Endpoint.parse(server.endpoint())));
 

@@ -20,6 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests logins with fake time, and with responses from the test. */
 @ExtendWith(CapturedLog.class)
@@ -139,13 +141,44 @@ class LoginTest {
       var waiting = login.next();
       fakeAuthenticator.fail(failure(code));
       assertThat(waiting).isCompletedExceptionally();
-      time.advance(Duration.ofMillis(100));
+      time.advance(Duration.ofMillis(code == Code.UNAVAILABLE ? 100 : 500));
     }
 
     var waiting = login.next();
 
     assertThat(fakeAuthenticator.asked).hasSize(3);
     assertThat(waiting).isNotDone();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"AUTH_FAILED", "TIMEOUT", "DEADLINE_EXCEEDED"})
+  void pausesGrowWhileEtcdHashesInVain(Code code) {
+    var rotating = new Login(fakeAuthenticator, LoginRules.ROTATING_PASSWORD, scheduler, () -> {});
+    var unused = rotating.next();
+
+    for (int millis : List.of(500, 1_000, 2_000, 4_000, 8_000, 8_000)) {
+      int logins = fakeAuthenticator.asked.size();
+      fakeAuthenticator.fail(failure(code));
+      unused = rotating.next();
+
+      time.advance(Duration.ofMillis(millis - 1));
+      assertThat(fakeAuthenticator.asked).hasSize(logins);
+      time.advance(Duration.ofMillis(1));
+      assertThat(fakeAuthenticator.asked).hasSize(logins + 1);
+    }
+  }
+
+  @Test
+  void eachLoginThatTimesOutGivesTheNextOneMoreTime() {
+    for (int i = 0; i < 5; i++) {
+      var unused = login.next();
+      fakeAuthenticator.fail(failure(Code.DEADLINE_EXCEEDED));
+      time.advance(Duration.ofSeconds(8));
+    }
+
+    assertThat(fakeAuthenticator.timeouts)
+        .map(Duration::toSeconds)
+        .containsExactly(30L, 60L, 120L, 240L, 240L);
   }
 
   @Test
@@ -180,7 +213,7 @@ class LoginTest {
   }
 
   @Test
-  void aPasswordThatRotatesIsTriedEveryHalfSecondWhileSomebodyWaits() {
+  void aPasswordThatRotatesIsTriedAgainWhileSomebodyWaits() {
     var rotating = new Login(fakeAuthenticator, LoginRules.ROTATING_PASSWORD, scheduler, () -> {});
     var waiting = rotating.next();
 
@@ -213,19 +246,21 @@ class LoginTest {
   }
 
   /** Keeps login requests until the test responds. */
-  private static final class FakeAuthenticator implements Login.Authenticator {
-    private final List<CompletableFuture<String>> asked = new ArrayList<>();
+  private final class FakeAuthenticator implements Login.Authenticator {
+    private final List<CompletableFuture<Token>> asked = new ArrayList<>();
+    private final List<Duration> timeouts = new ArrayList<>();
     private boolean isClosed;
 
     @Override
-    public CompletableFuture<String> authenticate() {
-      CompletableFuture<String> answer = new CompletableFuture<>();
+    public CompletableFuture<Token> authenticate(Duration timeout) {
+      timeouts.add(timeout);
+      CompletableFuture<Token> answer = new CompletableFuture<>();
       asked.add(answer);
       return answer;
     }
 
     void answer(String token) {
-      asked.get(asked.size() - 1).complete(token);
+      asked.get(asked.size() - 1).complete(Token.issued(token, null, scheduler));
     }
 
     void fail(EtcdException failure) {

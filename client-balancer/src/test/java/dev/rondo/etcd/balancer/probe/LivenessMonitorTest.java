@@ -40,6 +40,9 @@ class LivenessMonitorTest {
     }
 
     @Override
+    public void checkHealth(EndpointConnection connection) {}
+
+    @Override
     public void probeQuorum(EndpointConnection connection) {}
 
     @Override

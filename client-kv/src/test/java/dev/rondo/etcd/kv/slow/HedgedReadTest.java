@@ -68,6 +68,22 @@ class HedgedReadTest {
   }
 
   @Test
+  void theLoserIsLeftToFinish() {
+    Connection connection = cluster.connect();
+    KvClient kv = KvClient.over(connection);
+    IntStream.range(0, 600).forEach(i -> kv.get("key"));
+    holdNext(1);
+
+    kv.get("key");
+    Duration rest =
+        cluster.runUntil(
+            "no request is in flight",
+            () -> connection.endpoints().stream().allMatch(status -> status.inFlight() == 0));
+
+    assertThat(rest).isBetween(STUCK.minusMillis(20), STUCK);
+  }
+
+  @Test
   void theFirstMemberMayStillWinAndNoThirdIsAsked() {
     KvClient kv = warm(PickPolicy.QUICKEST);
     int before = received();

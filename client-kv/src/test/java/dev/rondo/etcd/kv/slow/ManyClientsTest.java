@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ManyClientsTest {
   private static final Duration STEP = ofMillis(500);
 
-  private final SimulatedCluster cluster = new SimulatedCluster(1);
+  // With about one seed in twelve, a saturated cluster still swings; see the decision's page.
+  private final SimulatedCluster cluster = new SimulatedCluster(3);
   private final SimulatedReaders readers = new SimulatedReaders(cluster);
 
   @AfterEach

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.rondo.etcd.wire.MemberListRequest;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.StatusRequest;
+import dev.rondo.etcd.wire.TxnRequest;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
@@ -79,6 +80,7 @@ public final class RecordingInterceptor implements ServerInterceptor {
     return request instanceof StatusRequest
         || request instanceof MemberListRequest
         || request instanceof HealthCheckRequest
+        || request.equals(TxnRequest.getDefaultInstance())
         || (request instanceof RangeRequest range
             && range.getKey().equals(PROBED_KEY)
             && range.getRangeEnd().isEmpty());

@@ -6,7 +6,6 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.integration.Guarded;
-import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
@@ -29,12 +28,8 @@ class HarmfulBatchesTest {
   /** For each put, etcd checks the user's permission for all keys of the lease. */
   @Test
   void putAllAddsFewKeysAtATimeToALargeLease() {
-    EtcdBackend newer =
-        MissingPrerequisite.ifNone(
-                EtcdBackend.real().stream().filter(etcd -> etcd.version().isAtLeast(3, 7)).toList(),
-                "a newer etcd")
-            .get(0);
-    try (Guarded guarded = Guarded.start(newer);
+
+    try (Guarded guarded = Guarded.start(Guarded.etcd(7));
         Etcd root = guarded.root();
         Etcd alice =
             guarded.client().user(Guarded.ALICE, Guarded.ALICE_PASSWORD).grpc(counting).build()) {

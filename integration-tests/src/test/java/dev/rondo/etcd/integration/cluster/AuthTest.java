@@ -18,11 +18,11 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
-import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.cluster.auth.Permission;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.Guarded;
@@ -35,6 +35,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -365,23 +366,28 @@ class AuthTest {
   void twoHundredCallsShareOneLoginAfterAMemberThatKnewTheTokenWasRestarted(EtcdBackend backend) {
     var logins = new Guarded.Logins();
     try (var guarded = Guarded.start(backend.cluster().members(3));
-        var applied = new AppliedLogins(guarded);
         Etcd alice =
             guarded
                 .client()
                 .user(ALICE, ALICE_PASSWORD)
                 .policy(PickPolicy.ROUND_ROBIN) // so that writes go to the restarted member as well
-                .grpc(GrpcTuning.builder().interceptor(logins).interceptor(applied).build())
+                .grpc(logins.tuning())
                 .build()) {
       alice.kv().put("a/1", "x");
       assertThat(logins.count()).isEqualTo(1);
+      var accepting = new HashSet<MemberId>();
+      await()
+          .until(
+              () -> {
+                accepting.add(alice.kv().get(KeyRange.prefix("a/")).header().memberId());
+                return accepting.size() == 3;
+              });
       var member = guarded.cluster.followers().get(0);
       // a clean stop, so that the member does not find the login in its log after the restart
       member.stop();
       member.restart();
       member.awaitReady();
       await().until(() -> isConnectedToAll(alice));
-      applied.readAtAllMembers().join(); // so that the calls do not wait for a reader to reconnect
 
       var calls =
           IntStream.range(0, 200).mapToObj(i -> alice.kv().async().put("a/" + i, "y")).toList();

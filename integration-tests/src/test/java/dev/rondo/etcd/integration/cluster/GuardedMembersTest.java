@@ -13,6 +13,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
+import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
 import dev.rondo.etcd.cluster.maintenance.MemberStatus;
 import dev.rondo.etcd.integration.AllConnected;
@@ -90,6 +91,11 @@ class GuardedMembersTest {
     return connection.endpoints().stream().filter(EndpointStatus::isLeader).toList();
   }
 
+  /** A new token stays at the member that issued it for a moment. */
+  private static void awaitWritableLeader(Etcd client) {
+    await().until(() -> Calls.over(client.connection()).leader().isPresent());
+  }
+
   private long served(Etcd client, EtcdMember member) {
     return Stream.generate(() -> client.kv().put("a/key", "value").header().memberId())
         .limit(WRITES)
@@ -101,7 +107,7 @@ class GuardedMembersTest {
   void writesOfAnAdministratorGoToTheLeader() {
     try (Etcd root = rootWithLeaderFirst()) {
       root.kv().put("a/key", "value"); // logs in
-      await().until(() -> leaders(root.connection()).size() == 1);
+      awaitWritableLeader(root);
 
       assertThat(served(root, cluster.leader())).isEqualTo(WRITES);
     }
@@ -113,10 +119,10 @@ class GuardedMembersTest {
       await().until(() -> AllConnected.of(alice.connection()));
       alice.kv().put("a/key", "value");
       if (isSecretive(backend.version())) {
-        assertThat(served(alice, cluster.leader())).isEqualTo(WRITES / 3);
+        await().until(() -> served(alice, cluster.leader()) == WRITES / 3);
         return;
       }
-      await().until(() -> leaders(alice.connection()).size() == 1);
+      awaitWritableLeader(alice);
 
       assertThat(served(alice, cluster.leader())).isEqualTo(WRITES);
     }

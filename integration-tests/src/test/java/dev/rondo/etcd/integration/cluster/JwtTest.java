@@ -20,13 +20,7 @@ import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
-import dev.rondo.etcd.wire.AuthGrpc;
-import dev.rondo.etcd.wire.AuthenticateRequest;
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.ManagedChannel;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -146,20 +140,8 @@ class JwtTest {
     }
   }
 
-  /** Logs in without the client. */
   private static String token(Guarded guarded) {
-    URI endpoint = URI.create(guarded.cluster.endpoints().get(0));
-    ManagedChannel channel =
-        Grpc.newChannelBuilder(endpoint.getAuthority(), InsecureChannelCredentials.create())
-            .build();
-    try {
-      return AuthGrpc.newBlockingStub(channel)
-          .authenticate(
-              AuthenticateRequest.newBuilder().setName(ALICE).setPassword(ALICE_PASSWORD).build())
-          .getToken();
-    } finally {
-      channel.shutdownNow();
-    }
+    return Guarded.aliceToken(guarded.cluster.member(0));
   }
 
   private static boolean isRefused(Etcd etcd) {

@@ -338,9 +338,9 @@ final class ResumableWatch {
   void refused(WatchStream by, EtcdException failure) {
     Code code = failure.code();
     if (attempts.tryAnotherToken(code)) {
-      by.tokenRefused();
+      by.tokenRefused(code);
       failed(failure);
-    } else if (code == Code.PERMISSION_DENIED && !attempts.isDenialChecked()) {
+    } else if (code == Code.PERMISSION_DENIED && attempts.tryCheckDenial()) {
       disconnected(failure);
       checkDenial(by);
     } else if (code.text() == null || code.isTransient() || code == Code.DUPLICATE_WATCH_ID) {
@@ -353,7 +353,8 @@ final class ResumableWatch {
   /**
    * Reads from the range to verify that permission is denied. Before 3.5, etcd also denies
    * permission when a token has expired. A read is refused with the real reason, and then gets a
-   * new token. So if the range can be read, it can also be watched, on a stream with the new token.
+   * new token. So if the range can be read, it can also be watched, with the new token or at
+   * another member.
    */
   private void checkDenial(WatchStream by) {
     CompletableFuture<?> read = reader.readAnyKey(range);
@@ -375,8 +376,7 @@ final class ResumableWatch {
       return;
     }
     if (failure == null) {
-      attempts.denialChecked();
-      by.becomeStale();
+      by.tokenRefused(Code.INVALID_AUTH_TOKEN);
     }
     manager.retryLater(this);
   }

@@ -34,7 +34,6 @@ final class WatchAttempts {
   // Since a server last created the watch.
   private final TokenRenewals tokenRenewals = new TokenRenewals();
   private Duration timeout = TIMEOUT;
-  private boolean isDenialChecked; // permission was denied, but the range can be read
 
   WatchAttempts(Calls calls, OperationFuture<Watch> caller, Watch handle) {
     this.calls = calls;
@@ -90,7 +89,7 @@ final class WatchAttempts {
   void succeeded() {
     timeout = TIMEOUT;
     tokenRenewals.reset();
-    isDenialChecked = false;
+
     handOut();
   }
 
@@ -128,11 +127,8 @@ final class WatchAttempts {
     return tokenRenewals.tryAnother(code, Math.max(calls.maxTokenRenewals(), least));
   }
 
-  boolean isDenialChecked() {
-    return isDenialChecked;
-  }
-
-  void denialChecked() {
-    isDenialChecked = true;
+  /** A denial may be the refusal of a token, and counts as one. */
+  boolean tryCheckDenial() {
+    return tokenRenewals.tryAnother(Code.INVALID_AUTH_TOKEN, TokenRefusal.MAX_TOKEN_RENEWALS);
   }
 }

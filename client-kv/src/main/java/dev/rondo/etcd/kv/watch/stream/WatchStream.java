@@ -170,18 +170,13 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     }
   }
 
-  /** Stops accepting watches, because the server refuses watches with the stream's token. */
-  void becomeStale() {
+  /** Stops accepting watches, because the server refuses the token of this stream. */
+  void tokenRefused(Code code) {
+    rpc.tokenRefused(code);
     if (state != State.OVER) {
       state = State.STALE;
       releaseWaiting();
     }
-  }
-
-  /** Called when the server refuses the token of this stream. */
-  void tokenRefused() {
-    rpc.tokenRefused();
-    becomeStale();
   }
 
   /** Detaches all watches from a stream that is over, and returns them. */

@@ -356,7 +356,7 @@ public final class FakeWatchServer extends FakeCalls {
     }
 
     @Override
-    public void tokenRefused() {
+    public void tokenRefused(Code code) {
       isTokenRefused = true;
     }
 

@@ -1,0 +1,48 @@
+package dev.rondo.etcd.balancer.call;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.login.Token;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The token of one attempt or stream. If a server refuses it, this decides whether it is kept. */
+final class SentToken {
+  private final GrpcCalls calls;
+  private final Token token;
+  private final Set<Endpoint> avoided; // used only if no other endpoint can take the attempt
+
+  SentToken(GrpcCalls calls, Token token) {
+    this.calls = calls;
+    this.token = token;
+    this.avoided = token.avoided();
+  }
+
+  boolean isKnownAt(Endpoint endpoint) {
+    return token.isKnownAt(endpoint);
+  }
+
+  /**
+   * Handles a refusal, and discards the token unless it is worth another attempt.
+   *
+   * @param backsOff whether the caller waits before it tries the same endpoint again
+   * @return whether the token is kept
+   */
+  boolean refused(@Nullable Endpoint endpoint, Code code, boolean backsOff) {
+    if (endpoint != null && code == Code.INVALID_AUTH_TOKEN) {
+      boolean mayBeValidElsewhere = token.refusedBy(endpoint);
+      if ((mayBeValidElsewhere && hasAlternativeTo(endpoint)) || (backsOff && token.isYoung())) {
+        return true;
+      }
+    }
+    Objects.requireNonNull(calls.tokens()).refused(token);
+    return false;
+  }
+
+  private boolean hasAlternativeTo(Endpoint endpoint) {
+    return calls.pinned() == null
+        && !avoided.contains(endpoint)
+        && calls.context().reachability().isConnectedBeyond(token.avoided());
+  }
+}

@@ -1,0 +1,51 @@
+package dev.rondo.etcd.balancer.probe;
+
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.login.Token;
+import dev.rondo.etcd.balancer.login.TokenSource;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lends the token of the connection's user to probes. They never cause a login, and do not repeat a
+ * token to a member that has refused it, because etcd logs each refusal. Thread-safe.
+ */
+public final class ProbeCredentials {
+  private final Supplier<@Nullable TokenSource> tokens;
+  private final BooleanSupplier mayShowCertificate;
+
+  /**
+   * Creates the credentials.
+   *
+   * @param tokens returns null if the connection has neither a password nor a token
+   */
+  public ProbeCredentials(
+      Supplier<@Nullable TokenSource> tokens, BooleanSupplier mayShowCertificate) {
+    this.tokens = tokens;
+    this.mayShowCertificate = mayShowCertificate;
+  }
+
+  /**
+   * Returns whether etcd may take a request without a token for that of a user who does not exist,
+   * by the name in the client certificate. It logs that as an error.
+   */
+  boolean mayNameUnknownUser() {
+    return tokens.get() != null && mayShowCertificate.getAsBoolean();
+  }
+
+  /** Returns the token for a probe of this endpoint; null if there is none. */
+  @Nullable Token tokenFor(Endpoint endpoint) {
+    TokenSource source = tokens.get();
+    Token token = source == null ? null : source.current();
+    return token == null || token.wasRefusedBy(endpoint) ? null : token;
+  }
+
+  /** Handles a refusal. If the token has ended, the next call logs in without trying it. */
+  void refused(Token token, Endpoint endpoint) {
+    TokenSource source = tokens.get();
+    if (source != null && !token.refusedBy(endpoint) && !token.isYoung()) {
+      source.refused(token);
+    }
+  }
+}

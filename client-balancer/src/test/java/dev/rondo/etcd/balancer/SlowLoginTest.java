@@ -1,0 +1,71 @@
+package dev.rondo.etcd.balancer;
+
+import static dev.rondo.etcd.balancer.internal.Rpcs.Auth.LOGIN;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.wire.RangeRequest;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests when a login leaves a member that does not respond to it. */
+@Timeout(60)
+@Slow
+class SlowLoginTest {
+  @AutoClose private final GuardedServers servers = new GuardedServers(2);
+
+  @AutoClose
+  private final Connection connection =
+      Connection.builder()
+          .endpoints(servers.urls())
+          .user(GuardedServers.USER, GuardedServers.PASSWORD)
+          .calls(call -> call.timeout(PATIENCE))
+          .build();
+
+  /** Starts a read, and returns once a member holds its login. */
+  private CompletableFuture<?> read() {
+    servers.all().forEach(server -> server.on(LOGIN.method(), (request, call) -> {}));
+    var read =
+        Calls.over(connection)
+            .call(Rpcs.Kv.GET, RangeRequest.getDefaultInstance(), response -> response);
+    await().until(() -> servers.logins() == 1);
+    servers.all().forEach(server -> server.on(LOGIN.method(), servers::logIn));
+    return read;
+  }
+
+  private ScriptedServer hashing() {
+    return servers.get(servers.get(0).calls(LOGIN.method()).isEmpty() ? 1 : 0);
+  }
+
+  @Test
+  void itOutlastsADisconnectAndSeveralSeconds() {
+    var read = read();
+    ScriptedServer busy = hashing();
+    var login = busy.calls(LOGIN.method()).get(0);
+
+    busy.proxy().delay(Duration.ofMillis(600));
+    await().during(Duration.ofSeconds(6)).until(() -> !login.isCancelled());
+    servers.logIn(login.requests().get(0), login);
+
+    assertThat(read).succeedsWithin(PATIENCE);
+    assertThat(servers.logins()).isOne();
+  }
+
+  @Test
+  void itLeavesAMemberThatStaysSilent() {
+    var read = read();
+
+    hashing().proxy().blackhole();
+
+    assertThat(read).succeedsWithin(PATIENCE);
+    assertThat(servers.logins()).isEqualTo(2);
+  }
+}

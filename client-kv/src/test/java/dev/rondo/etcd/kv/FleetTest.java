@@ -1,0 +1,81 @@
+package dev.rondo.etcd.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.SimulatedProcess;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests on simulated time what must hold because many clients do the same. */
+class FleetTest {
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theCopiesOfAServiceWatchDifferentMembers(boolean isConnectedFirst) {
+    for (int i = 0; i < 90; i++) {
+      Connection connection =
+          isConnectedFirst ? cluster.connect() : cluster.newProcess().connect(Connection.builder());
+      KvClient.over(connection).watch(KeyRange.prefix("config/"), batch -> {});
+    }
+
+    assertThat(cluster.members())
+        .allSatisfy(member -> assertThat(member.watchedKeys()).hasSizeBetween(15, 45));
+  }
+
+  @Test
+  void readsThatHaveWaitedInAnOutageGoToAllMembers() {
+    SimulatedProcess process = cluster.newProcess();
+    AsyncKvClient kv = KvClient.over(cluster.connect(process, Connection.builder())).async();
+    cluster.members().forEach(SimulatedMember::kill);
+    cluster.advance(Duration.ofSeconds(5));
+    var reads =
+        IntStream.range(0, 90).mapToObj(i -> kv.get("key", get -> get.serializable())).toList();
+
+    cluster.members().forEach(SimulatedMember::heal);
+    reads.forEach(cluster::await);
+
+    assertThat(cluster.members()).map(member -> member.load().reads()).containsOnly(30);
+  }
+
+  @Test
+  void probesForALeaderSlowDownInALongOutage() {
+    cluster.connect();
+    List<SimulatedMember> followers = cluster.followers();
+    cluster.leader().kill();
+    followers.get(0).kill();
+    cluster.advance(Duration.ofSeconds(30));
+    int before = followers.get(1).load().probes();
+
+    cluster.advance(Duration.ofSeconds(10));
+
+    assertThat(followers.get(1).load().probes() - before).isBetween(20, 27);
+  }
+
+  @Test
+  void writesGoThroughFollowersThatNeedLongToConfirmAQuorum() {
+    SimulatedProcess process = cluster.newProcess();
+    KvClient kv = KvClient.over(cluster.connect(process, Connection.builder()));
+    cluster.followers().forEach(member -> member.delayPeers(Duration.ofMillis(1_500)));
+    process.link(cluster.leader()).block();
+    cluster.advance(Duration.ofSeconds(61)); // until a probe has found that
+
+    assertThat(cluster.time(() -> kv.put("key", "value"))).isLessThan(Duration.ofSeconds(3));
+  }
+
+  @Test
+  void aClientConnectsToMembersWhoseFirstResponseTakesLong() {
+    cluster.members().forEach(member -> member.delayClients(Duration.ofSeconds(4)));
+
+    assertThat(cluster.time(cluster::connect)).isLessThan(Duration.ofSeconds(8));
+  }
+}

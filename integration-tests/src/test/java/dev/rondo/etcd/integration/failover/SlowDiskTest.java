@@ -1,0 +1,64 @@
+package dev.rondo.etcd.integration.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.integration.AllConnected;
+import dev.rondo.etcd.integration.BackgroundLoad;
+import dev.rondo.etcd.integration.Guarded;
+import dev.rondo.etcd.integration.Lengths;
+import dev.rondo.etcd.testing.CiOnly;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
+import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.etcd.SlowDisk;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests that writes wait for a leader whose disk is slow. */
+@CiOnly
+@Timeout(180)
+class SlowDiskTest {
+  static Stream<Arguments> disks() {
+    List<EtcdBackend> etcds = Guarded.processes();
+    return Lengths.areFull()
+        ? etcds.stream()
+            .flatMap(etcd -> Stream.of(Arguments.of(etcd, 450), Arguments.of(etcd, 800)))
+        : Stream.of(Arguments.of(etcds.get(etcds.size() - 1), 800));
+  }
+
+  @ParameterizedTest
+  @MethodSource("disks")
+  void noWriteHasAnUnknownOutcome(EtcdBackend backend, int syncMillis) throws IOException {
+    EtcdClusterBuilder builder =
+        backend.cluster().members(3).electionTimeout(Duration.ofSeconds(4));
+    if (backend.version().isAtLeast(3, 5)) {
+      builder.flag("--unsafe-no-fsync=false");
+    }
+    try (EtcdCluster cluster = builder.start();
+        Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
+      EtcdMember leader = cluster.leader();
+      long term = leader.status().getRaftTerm();
+      await().until(() -> AllConnected.of(etcd.connection()));
+
+      List<BackgroundLoad.LoadCall> puts;
+      try (SlowDisk disk = new SlowDisk(leader, Duration.ofMillis(syncMillis));
+          BackgroundLoad load = BackgroundLoad.start(etcd.kv(), "slow/", 0, 4)) {
+        await().until(() -> disk.delayedSyncs() >= Lengths.of(16, 32));
+        puts = load.stop();
+      }
+
+      System.out.printf("%s, syncs of %d ms: %d puts%n", backend, syncMillis, puts.size());
+      assertThat(leader.status().getRaftTerm()).isEqualTo(term);
+      assertThat(puts).isNotEmpty().allMatch(BackgroundLoad.LoadCall::hasSucceeded);
+    }
+  }
+}
