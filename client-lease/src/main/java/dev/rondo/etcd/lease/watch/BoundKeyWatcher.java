@@ -10,12 +10,12 @@ import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamReopener;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.GrowingTimeout;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +60,8 @@ public final class BoundKeyWatcher implements AutoCloseable {
   private final Map<Bytes, WatchedKey> keys = new LinkedHashMap<>();
   private final StreamReopener reopener; // a created watch counts as a success
   private @Nullable BoundKeyStream stream; // null without keys, and during a backoff
-  private Duration creationTimeout = MIN_CREATION_TIMEOUT; // of the next stream
+  private final GrowingTimeout creationTimeout =
+      new GrowingTimeout(MIN_CREATION_TIMEOUT, MAX_CREATION_TIMEOUT);
 
   private BoundKeyWatcher(Calls calls) {
     this.calls = calls;
@@ -126,7 +127,7 @@ public final class BoundKeyWatcher implements AutoCloseable {
   private void open() {
     closeStream();
     BoundKeyStream opened =
-        new BoundKeyStream(this, calls.avoiding(reopener.avoided()), creationTimeout);
+        new BoundKeyStream(this, calls.avoiding(reopener.avoided()), creationTimeout.current());
     stream = opened;
     keys.keySet().forEach(opened::add);
   }
@@ -159,14 +160,13 @@ public final class BoundKeyWatcher implements AutoCloseable {
    * slow.
    */
   void timedOut(BoundKeyStream silent) {
-    creationTimeout =
-        Collections.min(List.of(creationTimeout.multipliedBy(2), MAX_CREATION_TIMEOUT));
+    creationTimeout.requestEnded(/* hasExpired= */ true);
     replace(silent, null);
   }
 
   /** Replaces a stream that has ended, or has lost a watch. */
   void failed(BoundKeyStream failed, @Nullable EtcdException reason) {
-    creationTimeout = MIN_CREATION_TIMEOUT;
+    creationTimeout.requestEnded(/* hasExpired= */ false);
     replace(failed, reason);
   }
 

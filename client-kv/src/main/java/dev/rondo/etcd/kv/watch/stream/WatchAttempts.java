@@ -8,6 +8,7 @@ import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.internal.TokenRenewals;
+import dev.rondo.etcd.balancer.internal.time.GrowingTimeout;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
@@ -33,7 +34,7 @@ final class WatchAttempts {
 
   // Since a server last created the watch.
   private final TokenRenewals tokenRenewals = new TokenRenewals();
-  private Duration timeout = TIMEOUT;
+  private final GrowingTimeout timeout = new GrowingTimeout(TIMEOUT, MAX_TIMEOUT);
 
   WatchAttempts(Calls calls, OperationFuture<Watch> caller, Watch handle) {
     this.calls = calls;
@@ -87,9 +88,8 @@ final class WatchAttempts {
 
   /** Called when a server has created the watch. */
   void succeeded() {
-    timeout = TIMEOUT;
+    timeout.requestEnded(/* hasExpired= */ false);
     tokenRenewals.reset();
-
     handOut();
   }
 
@@ -99,13 +99,12 @@ final class WatchAttempts {
 
   /** Returns how long a stream waits for a member to create the watch. */
   Duration timeout() {
-    return timeout;
+    return timeout.current();
   }
 
   /** Gives the next member twice the time. */
   void extendTimeout() {
-    Duration twice = timeout.multipliedBy(2);
-    timeout = twice.compareTo(MAX_TIMEOUT) < 0 ? twice : MAX_TIMEOUT;
+    timeout.requestEnded(/* hasExpired= */ true);
   }
 
   /** Returns whether this error ends the wait of the caller. */
