@@ -7,7 +7,9 @@ import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.wire.LeaseGrantRequest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -70,6 +72,33 @@ class FleetTest {
     cluster.advance(Duration.ofSeconds(61)); // until a probe has found that
 
     assertThat(cluster.time(() -> kv.put("key", "value"))).isLessThan(Duration.ofSeconds(3));
+  }
+
+  @Test
+  void aReadFinishesWhileAllMembersStallInTurn() {
+    KvClient kv = KvClient.over(cluster.connect());
+    for (SimulatedMember member : cluster.members()) {
+      member.load().setWork(key -> Duration.ofMillis(1_500));
+      member.throttle(Duration.ofMillis(500), Duration.ofMillis(900));
+      cluster.advance(Duration.ofMillis(300));
+    }
+
+    assertThat(cluster.time(() -> kv.get("key"))).isLessThan(Duration.ofSeconds(3));
+  }
+
+  @Test
+  void theFirstExactlyOnceWritesShareOneGrant() {
+    var builder = Connection.builder().exactlyOnce();
+    AsyncKvClient kv = KvClient.over(cluster.connect(cluster.newProcess(), builder)).async();
+    List<Object> requests = new ArrayList<>();
+    cluster.leader().load().onRequest(requests::add);
+
+    IntStream.range(0, 20)
+        .mapToObj(i -> kv.put("key" + i, "value"))
+        .toList()
+        .forEach(cluster::await);
+
+    assertThat(requests).filteredOn(LeaseGrantRequest.class::isInstance).hasSize(1);
   }
 
   @Test

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * read and cancel.
  */
 final class AttemptSender<Q, R> {
+  private static final int MAX_DOUBLINGS = 6;
   private static final Duration LOGIN_PATIENCE = Duration.ofSeconds(4);
 
   private final GrpcCalls calls;
@@ -48,6 +49,7 @@ final class AttemptSender<Q, R> {
   private volatile @Nullable ObservedAttempt observed; // the latest; null without observers
   private volatile int attempts;
   private volatile int losses; // attempts that were taken for lost
+  private volatile int evictions; // counted up to MAX_DOUBLINGS
   private volatile FailedAttempts failures = FailedAttempts.NONE;
   private volatile @Nullable Predicate<Code> retryLimit; // null until a failure has counted
   private volatile boolean isRetryLimitReached;
@@ -96,6 +98,7 @@ final class AttemptSender<Q, R> {
             },
             pendingWrite(),
             patience());
+    attempt.setEarlierEvictions(evictions);
     attempts = earlier + 1;
     currentAttempt = attempt;
     if (isGivenUp()) { // the caller may have been told that nothing was sent
@@ -113,7 +116,7 @@ final class AttemptSender<Q, R> {
   /** A login gets twice the time after each member that it has left, which may only be busy. */
   private @Nullable Duration patience() {
     return rpc.kind() == Rpc.Idempotency.LOGIN
-        ? LOGIN_PATIENCE.multipliedBy(1L << losses)
+        ? LOGIN_PATIENCE.multipliedBy(1L << evictions)
         : calls.patience();
   }
 
@@ -367,6 +370,9 @@ final class AttemptSender<Q, R> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
+      if (attempt == currentAttempt && attempt.evictionReason() != null) {
+        evictions = Math.min(attempt.earlierEvictions() + 1, MAX_DOUBLINGS);
+      }
       if (attempt.isLost()) {
         int before = losses;
         losses = before + 1;

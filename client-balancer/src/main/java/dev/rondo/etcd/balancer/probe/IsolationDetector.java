@@ -101,7 +101,8 @@ final class IsolationDetector {
   /** A write that cannot be retried is stuck only once the other members have a new leader. */
   private int ticksUntilStuck(AttemptStream stream, int tick) {
     if (stream.mayMove(tick)) {
-      return context.slowReads().ticks() + context.throughput().ticksInFlight() - stream.age(tick);
+      int limit = context.slowReads().ticks() << stream.attempt().earlierEvictions();
+      return limit + context.throughput().ticksInFlight() - stream.age(tick);
     }
     PendingWrite write = stream.attempt().write();
     if (stream.kind() != CallAttempt.Kind.WRITE || write == null) {

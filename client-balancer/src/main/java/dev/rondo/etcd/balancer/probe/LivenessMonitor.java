@@ -232,10 +232,15 @@ public final class LivenessMonitor {
         .forEach(suspect -> retryReadsElsewhere(suspect, tick));
   }
 
-  /** Moves reads away from a suspect member, if another one can serve them. */
+  /**
+   * Moves reads away from a suspect member, if another one can serve them. A read moves only once
+   * for a suspicion, or it would never finish while all members stall in turn.
+   */
   private void retryReadsElsewhere(EndpointConnection suspect, int tick) {
     for (AttemptStream stream : suspect.attempts()) {
-      if (stream.mayMove(tick) && actions.canServe(stream.attempt().request().requiredMember())) {
+      if (stream.mayMove(tick)
+          && stream.attempt().earlierEvictions() == 0
+          && actions.canServe(stream.attempt().request().requiredMember())) {
         stream.evict(
             Status.UNAVAILABLE.withDescription(
                 "the member has not responded to a probe yet, but another endpoint has"));

@@ -50,6 +50,7 @@ public final class CallAttempt {
   private final AtomicReference<Pick> pick = new AtomicReference<>(Pick.NEW);
   private @Nullable GuardedCall<?, ?> call; // set before the attempt starts
   private Runnable onEventLoopEnded = () -> {}; // set with the call
+  private int earlierEvictions; // set before the attempt starts
   private @Nullable Hedge hedge; // set before the attempt starts
   private volatile @Nullable EndpointConnection streamSource;
   private volatile @Nullable AttemptStream stream; // the last one; null until a transport has it
@@ -85,6 +86,16 @@ public final class CallAttempt {
   public void setCall(GuardedCall<?, ?> call, Runnable onEventLoopEnded) {
     this.call = call;
     this.onEventLoopEnded = onEventLoopEnded;
+  }
+
+  /** Sets how often the balancer has taken this call away from a member. */
+  public void setEarlierEvictions(int count) {
+    earlierEvictions = count;
+  }
+
+  /** Each eviction earns the next attempt more time, because all members may be slow. */
+  public int earlierEvictions() {
+    return earlierEvictions;
   }
 
   /** Makes this a read whose time is measured, and that may be copied. */
@@ -196,7 +207,7 @@ public final class CallAttempt {
 
   /** Returns whether the attempt was evicted because the cluster seems to have lost it. */
   public boolean isLost() {
-    return kind == Kind.LOGIN ? evictionReason != null : write != null && write.isLost();
+    return write != null && write.isLost();
   }
 
   public @Nullable PendingWrite write() {

@@ -108,7 +108,7 @@ final class ExactlyOnceWrite {
   /** The write itself must not create the slot: its retry would take a lost slot for a new one. */
   private void create(WriteSlot slot) {
     caller.then(
-        slot.lease().grant(caller.calls()).thenCompose(granted -> sendCreation(slot)),
+        slot.lease().grant(caller::calls).thenCompose(granted -> sendCreation(slot)),
         created -> prepare(created.orElseGet(() -> pool.replaceLost(slot))),
         failure -> createFailed(slot, failure));
   }

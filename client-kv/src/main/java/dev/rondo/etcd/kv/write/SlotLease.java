@@ -5,11 +5,14 @@ import static dev.rondo.etcd.balancer.internal.FailureCodes.hasCode;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseRevokeRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /**
  * A lease with which some slots of a connection end. Safe for use by many threads.
@@ -23,6 +26,8 @@ final class SlotLease {
 
   private final long id;
   private final int epoch; // of the store for which it was made
+  private final AtomicBoolean isRequested = new AtomicBoolean();
+  private final CompletableFuture<Void> firstGrantEnded = new CompletableFuture<>();
   private volatile boolean isGranted;
 
   SlotLease(long id, int epoch) {
@@ -35,11 +40,24 @@ final class SlotLease {
   }
 
   /**
-   * Grants the lease unless that was done. Concurrent first writes each send the grant, so that
-   * none depends on the timeout of another. If a copy of this process has the same lease, the marks
-   * in its slots show that.
+   * Grants the lease unless that was done. etcd logs a second grant as a failure, so a write waits
+   * for one in flight for up to half of its time. If a copy of this process has the same lease, the
+   * marks in its slots show that.
+   *
+   * @param calls returns calls with the time that the write has left
    */
-  CompletableFuture<?> grant(Calls calls) {
+  CompletableFuture<?> grant(Supplier<Calls> calls) {
+    Calls now = calls.get();
+    if (isRequested.compareAndSet(false, true)) {
+      return sendGrant(now).whenComplete((granted, failure) -> firstGrantEnded.complete(null));
+    }
+    CompletableFuture<Void> wait = firstGrantEnded.copy();
+    now.scheduler()
+        .unlessDone(wait, Timer.nanos(now.settings().timeout()) / 2, () -> wait.complete(null));
+    return wait.thenCompose(ended -> sendGrant(calls.get()));
+  }
+
+  private CompletableFuture<Void> sendGrant(Calls calls) {
     if (isGranted) {
       return CompletableFuture.completedFuture(null);
     }
