@@ -135,6 +135,13 @@ class UnresponsiveEndpointTest {
     }
   }
 
+  /** Writes take turns of their own. */
+  private void untilTheNextWriteGoesToTheFirst(Calls calls) {
+    while (second.received(KVGrpc.getPutMethod()).isEmpty()) {
+      Blocking.await(put(calls));
+    }
+  }
+
   /** Heals the first endpoint, and makes calls until it receives one. */
   private void healTheFirstAndAwaitARead(Calls calls) {
     long old = reads(first) + 1; // the read in the black hole may still arrive
@@ -192,7 +199,7 @@ class UnresponsiveEndpointTest {
   @Test
   void aWriteInABlackHoleEndsAsUnknownLongBeforeItsDeadline() {
     Calls calls = connect(first, second);
-    untilTheNextGoesToTheFirst(calls);
+    untilTheNextWriteGoesToTheFirst(calls);
     first.proxy().blackhole();
 
     long start = System.nanoTime();
@@ -231,9 +238,7 @@ class UnresponsiveEndpointTest {
   void aCallThatTakesLongDoesNotMakeItsEndpointSilent() {
     first.on(KVGrpc.getPutMethod(), (request, call) -> {});
     Calls calls = connect(first, second);
-    untilTheNextGoesToTheFirst(calls);
-
-    CompletableFuture<PutResponse> slow = put(calls);
+    CompletableFuture<PutResponse> slow = put(calls.at(Endpoint.parse(first.endpoint())));
     int asked = first.received(MaintenanceGrpc.getStatusMethod()).size();
     first.awaitReceived(MaintenanceGrpc.getStatusMethod(), asked + 4); // about two seconds
 
