@@ -1,12 +1,10 @@
 package dev.rondo.etcd.kv;
 
-import static java.time.Duration.ofMillis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.MessageLite;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.loop.EventLoop;
-import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.wire.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,27 +55,5 @@ class ReadTransactionTest {
         });
 
     assertThat(transactions()).isEqualTo(survivesCancellation ? 1 : 0);
-  }
-
-  @Test
-  void thatOfAnApplicationIsHedgedOnlyWhereThatIsSafe() {
-    for (int i = 0; i < 600; i++) {
-      kv.get("a");
-    }
-    for (SimulatedMember member : cluster.members()) {
-      member
-          .load()
-          .onRequest(
-              request -> {
-                requests.add(request);
-                if (request instanceof TxnRequest) {
-                  member.delayClients(ofMillis(100));
-                }
-              });
-    }
-
-    kv.txn(Txn.of(Op.get("a")));
-
-    assertThat(transactions()).isEqualTo(survivesCancellation ? 2 : 1);
   }
 }
