@@ -81,7 +81,7 @@ public final class GuardedServers implements AutoCloseable {
     }
   }
 
-  void logIn(AuthenticateRequest request, ScriptedCall<?, AuthenticateResponse> call) {
+  public void logIn(AuthenticateRequest request, ScriptedCall<?, AuthenticateResponse> call) {
     if (request.getName().equals(USER) && request.getPassword().equals(PASSWORD)) {
       call.reply(AuthenticateResponse.newBuilder().setToken(newToken()).build());
     } else {
@@ -127,11 +127,11 @@ public final class GuardedServers implements AutoCloseable {
     valid.clear();
   }
 
-  List<ScriptedServer> all() {
+  public List<ScriptedServer> all() {
     return servers;
   }
 
-  ScriptedServer get(int number) {
+  public ScriptedServer get(int number) {
     return servers.get(number);
   }
 
@@ -139,7 +139,7 @@ public final class GuardedServers implements AutoCloseable {
     return servers.stream().map(ScriptedServer::endpoint).toList();
   }
 
-  int logins() {
+  public int logins() {
     return servers.stream()
         .mapToInt(server -> server.received(AuthGrpc.getAuthenticateMethod()).size())
         .sum();

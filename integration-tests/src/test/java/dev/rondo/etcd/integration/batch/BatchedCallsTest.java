@@ -37,7 +37,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class BatchedCallsTest extends BatchingClient {
   @Test
   void aCallThatFindsNothingToWaitForGoesAsItself() {
-    RequestCounter transactions = RequestCounter.ofMessages(TxnRequest.class::isInstance);
+    RequestCounter transactions =
+        RequestCounter.ofMessages(
+            sent -> sent instanceof TxnRequest txn && txn.getSerializedSize() > 0); // not probes
     GrpcTuning counted = GrpcTuning.builder().interceptor(transactions).build();
     try (Etcd lone = server.client().batching().grpc(counted).build()) {
       for (int i = 0; i < 5; i++) {

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.integration.batch;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
+
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
@@ -8,8 +10,10 @@ import dev.rondo.etcd.balancer.internal.Environment;
 import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.transport.MemberProbe;
 import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
+import io.etcd.jetcd.Watch.Listener;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -55,11 +59,14 @@ final class Gathering implements Environment, ClientInterceptor {
   private Long stoppedAt; // likewise; null while the clock runs
 
   Etcd connect(ConnectionBuilder<Etcd> builder) {
-    return builder
-        .batching()
-        .environment(this)
-        .grpc(GrpcTuning.builder().interceptor(this).build())
-        .build();
+    Etcd etcd =
+        builder
+            .batching()
+            .environment(this)
+            .grpc(GrpcTuning.builder().interceptor(this).build())
+            .build();
+    etcd.awaitReady(PATIENCE); // until then, gets go alone
+    return etcd;
   }
 
   /** Makes {@code count} calls at one moment. The first few find nothing to wait for. */
@@ -187,7 +194,7 @@ final class Gathering implements Environment, ClientInterceptor {
   @Override
   public <Q, R> ClientCall<Q, R> interceptCall(
       MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-    return "etcdserverpb.KV".equals(method.getServiceName())
+    return "etcdserverpb.KV".equals(method.getServiceName()) && MemberProbe.of(options) == null
         ? new GatheredCall<>(next.newCall(method, options))
         : next.newCall(method, options);
   }

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.kv;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -70,6 +71,7 @@ class TransactTest {
             .slotPrefix(prefix + "slots/")
             .grpc(GrpcTuning.builder().interceptor(calls).build())
             .build();
+    etcd.awaitReady(PATIENCE); // until then, prefetch reads keys one by one
     kv = etcd.kv().namespace(prefix);
   }
 

@@ -1,10 +1,12 @@
-package dev.rondo.etcd.balancer;
+package dev.rondo.etcd.balancer.login;
 
 import static dev.rondo.etcd.balancer.internal.Rpcs.Auth.LOGIN;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.GuardedServers;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.testing.ScriptedServer;
