@@ -8,6 +8,7 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.BackgroundLoad;
@@ -72,7 +73,7 @@ class DefragmentTest {
     }
   }
 
-  /** The other client cannot distinguish a defragmentation from a frozen member. */
+  /** The other client cannot distinguish a defragmentation from a slow disk. */
   @Test
   void anotherClientLeavesADefragmentingMemberAndReturns() {
     RecordedEvents heard = new RecordedEvents();
@@ -117,8 +118,10 @@ class DefragmentTest {
   /** A member may not respond to any call for minutes while it defragments. */
   @Test
   void aLongDefragmentationDoesNotMakeAMemberUnresponsive() {
+    // The default policy compares new members, which may find this one silent before the request.
+    var builder = Etcd.builder().policy(PickPolicy.LEADER_FOR_WRITES);
     try (EtcdCluster cluster = backend.cluster().members(3).start();
-        Etcd client = Etcd.builder().endpoints(cluster.endpoints()).build()) {
+        Etcd client = builder.endpoints(cluster.endpoints()).build()) {
       await().until(() -> AllConnected.of(client.connection()));
       EtcdMember member = cluster.followers().get(0);
       Endpoint endpoint = Endpoint.parse(member.endpoint());
