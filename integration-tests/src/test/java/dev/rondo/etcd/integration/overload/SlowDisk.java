@@ -1,8 +1,9 @@
-package dev.rondo.etcd.testing.etcd;
+package dev.rondo.etcd.integration.overload;
 
 import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.Polling;
+import dev.rondo.etcd.testing.etcd.EtcdMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,12 +13,12 @@ import java.time.Duration;
  * Delays each {@code fdatasync} of a member with {@code strace}, until it is closed. Since 3.5, the
  * cluster needs the flag {@code --unsafe-no-fsync=false}.
  */
-public final class SlowDisk implements AutoCloseable {
+final class SlowDisk implements AutoCloseable {
   private final Process strace;
   private final Path trace;
 
   /** Starts the fault. */
-  public SlowDisk(EtcdMember member, Duration delay) throws IOException {
+  SlowDisk(EtcdMember member, Duration delay) throws IOException {
     Path program =
         Command.find("strace")
             .orElseThrow(() -> new MissingPrerequisite("strace (Debian: strace)"));
@@ -44,7 +45,7 @@ public final class SlowDisk implements AutoCloseable {
   }
 
   /** Returns the number of syncs that were delayed so far. */
-  public long delayedSyncs() throws IOException {
+  long delayedSyncs() throws IOException {
     return Files.readString(trace).lines().filter(line -> line.contains("DELAYED")).count();
   }
 

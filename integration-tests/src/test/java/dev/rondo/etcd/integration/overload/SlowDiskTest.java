@@ -1,4 +1,4 @@
-package dev.rondo.etcd.integration.failover;
+package dev.rondo.etcd.integration.overload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -13,7 +13,6 @@ import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
-import dev.rondo.etcd.testing.etcd.SlowDisk;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
