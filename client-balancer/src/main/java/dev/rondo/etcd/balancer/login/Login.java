@@ -96,7 +96,8 @@ public final class Login implements TokenSource {
       if (isClosed) {
         return CompletableFuture.failedFuture(new CancellationException("the client was closed"));
       }
-      if (refusal != null && !rules.waitsAfter(refusal.code()) && nanosUntilNextLogin() > 0) {
+      boolean isPausing = !isInFlight && nanosUntilNextLogin() > 0;
+      if (isPausing && refusal != null && !rules.waitsAfter(refusal.code())) {
         return CompletableFuture.failedFuture(refusal);
       }
       waiting.add(token);

@@ -136,6 +136,19 @@ class LoginTest {
   }
 
   @Test
+  void callsShareTheLoginThatFollowsARefusal() {
+    var unused = login.next();
+    fakeAuthenticator.fail(failure(Code.AUTH_FAILED));
+    time.advance(Duration.ofMillis(500));
+
+    var first = login.next();
+    var second = login.next();
+    fakeAuthenticator.answer("t1");
+
+    assertThat(second).isCompletedWithValue(first.join());
+  }
+
+  @Test
   void aLoginThatNobodyAnsweredIsRepeatedByTheNextWhoComes() {
     for (Code code : List.of(Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED)) {
       var waiting = login.next();
