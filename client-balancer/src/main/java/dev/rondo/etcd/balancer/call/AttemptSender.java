@@ -89,7 +89,7 @@ final class AttemptSender<Q, R> {
                 avoided,
                 calls.pinned(),
                 calls.settings().isWaitForReady(),
-                endpoint -> GrpcCalls.isKnownAt(token, endpoint)),
+                GrpcCalls.knowing(token)),
             switch (rpc.kind()) {
               case READ, REPEATABLE -> CallAttempt.Kind.READ;
               case BLOCKING -> CallAttempt.Kind.BLOCKING;
@@ -139,12 +139,7 @@ final class AttemptSender<Q, R> {
   void sendCopy(Endpoint late, @Nullable Token token, AttemptCallback<R> callback) {
     var anywhereElse =
         new PickRequest(
-            requiredMember(),
-            attempts,
-            Set.of(late),
-            null,
-            true,
-            endpoint -> GrpcCalls.isKnownAt(token, endpoint));
+            requiredMember(), attempts, Set.of(late), null, true, GrpcCalls.knowing(token));
     CallAttempt copy = new CallAttempt(anywhereElse, CallAttempt.Kind.READ);
     start(newCall(copy), copy, token, callback);
   }

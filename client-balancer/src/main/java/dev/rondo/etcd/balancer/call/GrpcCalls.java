@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -156,7 +157,7 @@ public record GrpcCalls(
 
   @Override
   public Optional<Endpoint> leader() {
-    return context.channel().leader().filter(endpoint -> isKnownAt(currentToken(), endpoint));
+    return context.channel().leader().filter(knowing(currentToken()));
   }
 
   @Override
@@ -171,8 +172,9 @@ public record GrpcCalls(
     return tokens == null ? null : tokens.current();
   }
 
-  static boolean isKnownAt(@Nullable Token token, Endpoint endpoint) {
-    return token == null || token.isKnownAt(endpoint);
+  /** Selects the endpoints that are expected to accept a token: all, if there is none. */
+  static Predicate<Endpoint> knowing(@Nullable Token token) {
+    return token == null ? endpoint -> true : token::isKnownAt;
   }
 
   @Override

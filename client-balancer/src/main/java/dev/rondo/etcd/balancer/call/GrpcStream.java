@@ -220,8 +220,8 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R> implements RpcStream
 
   private EtcdException exception(AttemptFailure failure) {
     if (TokenRefusal.isTokenRefused(failure.code())) {
-      tokenRefused(
-          failure.code()); // before the listener is notified, because it may open another stream
+      // Before the listener is notified, because it may open another stream.
+      tokenRefused(failure.code());
     }
     Endpoint endpoint = failure.endpoint();
     if (endpoint != null && failure.code() == Code.NO_LEADER) {

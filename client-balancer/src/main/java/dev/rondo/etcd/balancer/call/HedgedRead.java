@@ -52,7 +52,6 @@ final class HedgedRead<R> implements Hedge, AttemptCallback<R> {
 
   private void copyEnded(@Nullable R response, @Nullable AttemptFailure failure) {
     if (failure == null && isOver.compareAndSet(false, true)) {
-
       callback.ended(response, null);
     }
   }

@@ -376,8 +376,10 @@ final class EndpointConnector {
       member.connection().drain(ConnectFailure.CONNECTION_LOST.status());
       return;
     }
-    context.cluster().reached(endpoint, said.version()); // it may have needed a token
     boolean isNews = !said.equals(member.report());
+    if (isNews) {
+      context.cluster().reached(endpoint, said.version()); // it may have needed a token
+    }
     member.accept(said);
     publishStatus();
     balancer.reportReceived(said);

@@ -42,7 +42,8 @@ public record Rpc<Q, R>(
     BLOCKING,
     /**
      * Like {@link #REPEATABLE}, but any voter serves it, and spends much processor time on it even
-     * if the client has given up.
+     * if the client has given up. So it waits seconds at a member that may only be busy, is not
+     * retried after a timeout, and is never taken for lost.
      */
     LOGIN,
     /**

@@ -22,14 +22,4 @@ public record PickRequest(
     Set<Endpoint> avoided,
     @Nullable Endpoint pinned,
     boolean waitsForReady,
-    Predicate<Endpoint> knowsToken) {
-  /** Creates the request of an attempt without a token. */
-  public PickRequest(
-      RequiredMember requiredMember,
-      int previousAttempts,
-      Set<Endpoint> avoided,
-      @Nullable Endpoint pinned,
-      boolean waitsForReady) {
-    this(requiredMember, previousAttempts, avoided, pinned, waitsForReady, endpoint -> true);
-  }
-}
+    Predicate<Endpoint> knowsToken) {}
