@@ -19,9 +19,10 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
 
-    <!-- How many JVMs start clusters side by side: in general, and for tests with @QuietMachine, which only the profile "ci" runs. -->
-    <cluster.forks>6</cluster.forks>
-    <quiet.forks>1</quiet.forks>
+    <!-- All tests here are slow, without saying so. They mostly wait for elections and timeouts. -->
+    <quick.phase>none</quick.phase>
+    <slow.tags>any() | none()</slow.tags>
+    <slow.forks>4</slow.forks>
   </properties>
 
   <dependencies>
@@ -134,38 +135,6 @@
         </configuration>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-test</id>
-            <phase>none</phase>
-          </execution>
-          <execution>
-            <!-- All tests here are slow, without saying so. -->
-            <id>slow</id>
-            <configuration>
-              <groups>!quiet</groups>
-              <forkCount>${cluster.forks}</forkCount>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- What measures times or loads the machine: @QuietMachine. -->
-            <id>quiet</id>
-            <phase>${slow.phase}</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <groups>quiet</groups>
-              <forkCount>${quiet.forks}</forkCount>
-              <!-- Or the report would replace that of the other tests of its class. -->
-              <reportNameSuffix>quiet</reportNameSuffix>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
@@ -193,13 +162,10 @@
       <id>ci</id>
       <activation>
         <property>
-          <name>rondo.ci</name>
+          <name>rondo.tags</name>
         </property>
       </activation>
-      <properties>
-        <quiet.forks>3</quiet.forks>
-      </properties>
-      <!-- Only for the order of the build: tests here read the shaded jar and the starters, and those of the examples measure times. -->
+      <!-- Only for the order of the build: tests here read the shaded jar, the starters and the examples. -->
       <dependencies>
         <dependency>
           <groupId>dev.rondo</groupId>

@@ -78,14 +78,15 @@
     <!-- "package" in released modules without an API of their own: Maven Central wants a Javadoc jar for each. -->
     <javadoc-placeholder.phase>none</javadoc-placeholder.phase>
 
-    <!-- Set by .ci/lint, which needs no jars with their libraries inside. -->
-    <shade.skip>false</shade.skip>
-
     <!-- When tests run that start clusters or wait for real time: after packaging, so not in mvn test. -->
     <slow.phase>integration-test</slow.phase>
 
-    <!-- Whether tests run that look at jars, load the machine or measure times; see the profile "ci". -->
-    <rondo.ci>false</rondo.ci>
+    <!-- Which tests run, as a tag expression of JUnit: not those that are marked with @FullRun or @CiOnly. -->
+    <rondo.tags>!full &amp; !ci</rondo.tags>
+
+    <!-- With "none" and "any() | none()", the quick tests share the JVMs of the slow ones. -->
+    <quick.phase>test</quick.phase>
+    <slow.tags>slow</slow.tags>
 
     <!-- How many JVMs run the tests of a module, and its slow tests. Each takes seconds to warm up, so only large modules set more. -->
     <test.forks>1</test.forks>
@@ -431,9 +432,6 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.2</version>
-          <configuration>
-            <skip>${shade.skip}</skip>
-          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -499,8 +497,6 @@
             </configurationParameters>
           </properties>
           <systemPropertyVariables>
-            <!-- Under another name, or Surefire would warn of -Drondo.ci. -->
-            <rondo.isCi>${rondo.ci}</rondo.isCi>
             <rondo.long>${rondo.long}</rondo.long>
             <!-- Netty passes each private key through a key store in memory, which the JDK encrypts with 10,000 rounds. -->
             <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
@@ -517,8 +513,9 @@
         <executions>
           <execution>
             <id>default-test</id>
+            <phase>${quick.phase}</phase>
             <configuration>
-              <excludedGroups>slow</excludedGroups>
+              <groups>!slow &amp; (${rondo.tags})</groups>
               <forkCount>${test.forks}</forkCount>
             </configuration>
           </execution>
@@ -529,7 +526,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <groups>slow</groups>
+              <groups>(${slow.tags}) &amp; (${rondo.tags})</groups>
               <forkCount>${slow.forks}</forkCount>
             </configuration>
           </execution>
@@ -583,10 +580,13 @@
 
   <profiles>
     <profile>
-      <!-- mvn verify -Pci: format, warnings, nullness, dependencies, Javadoc, and the tests that need a machine of their own. -->
+      <!-- mvn verify -Pci: format, warnings, nullness, dependencies, and the tests that are marked with @CiOnly. -->
       <id>ci</id>
       <properties>
-        <rondo.ci>true</rondo.ci>
+        <rondo.tags>!full</rondo.tags>
+        <quick.phase>none</quick.phase>
+        <slow.phase>test</slow.phase>
+        <slow.tags>any() | none()</slow.tags>
       </properties>
       <build>
         <plugins>
@@ -624,6 +624,7 @@
                 <arg>${lint.arguments}</arg>
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
+                <arg>-XDprocloader=SharedLoader</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
               </compilerArgs>
@@ -648,6 +649,7 @@
                     <arg>${lint.arguments},-try</arg>
                     <arg>-Werror</arg>
                     <arg>-XDcompilePolicy=simple</arg>
+                    <arg>-XDprocloader=SharedLoader</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
                   </compilerArgs>
@@ -664,27 +666,6 @@
                 <goals>
                   <goal>check</goal>
                 </goals>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-source-plugin</artifactId>
-            <executions>
-              <execution>
-                <phase>package</phase>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-javadoc-plugin</artifactId>
-            <configuration>
-              <failOnWarnings>true</failOnWarnings>
-            </configuration>
-            <executions>
-              <execution>
-                <phase>package</phase>
               </execution>
             </executions>
           </plugin>
@@ -772,6 +753,7 @@
       </activation>
       <properties>
         <exec.skip>true</exec.skip>
+        <quick.phase>none</quick.phase>
         <slow.phase>none</slow.phase>
       </properties>
       <build>
@@ -792,16 +774,6 @@
             <executions>
               <execution>
                 <id>default-testCompile</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-test</id>
                 <phase>none</phase>
               </execution>
             </executions>
@@ -830,8 +802,23 @@
         </property>
       </activation>
       <properties>
-        <rondo.ci>true</rondo.ci>
+        <rondo.tags>any() | none()</rondo.tags>
+        <quick.phase>none</quick.phase>
+        <slow.tags>any() | none()</slow.tags>
         <slow.phase>test</slow.phase>
+      </properties>
+    </profile>
+    <profile>
+      <!-- mvn verify -Drondo.tags=…: the tests with these tags, whether quick or slow. -->
+      <id>tagged-tests</id>
+      <activation>
+        <property>
+          <name>rondo.tags</name>
+        </property>
+      </activation>
+      <properties>
+        <quick.phase>none</quick.phase>
+        <slow.tags>any() | none()</slow.tags>
       </properties>
     </profile>
     <profile>

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -44,7 +45,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @SuppressWarnings("deprecation") // the replacement in Netty 4.2 is missing in 4.1
 @Slow
 class BrokenEventLoopTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private final ScriptedServer server = ScriptedServer.start();
   private final NioEventLoopGroup group = new NioEventLoopGroup(2);
@@ -98,7 +98,7 @@ class BrokenEventLoopTest {
           .until(() -> late.endpoints().get(0).lastFailure().isEmpty());
       end.countDown();
 
-      await().atMost(PATIENCE).until(() -> ConnectionTest.connected(late) == 1);
+      await().until(() -> ConnectionTest.connected(late) == 1);
     }
   }
 
@@ -107,7 +107,7 @@ class BrokenEventLoopTest {
     loops(Which.BOTH).forEach(loop -> loop.execute(this::block));
 
     try (Connection late = connect(server)) {
-      await().atMost(PATIENCE).until(() -> late.endpoints().get(0).lastFailure().isPresent());
+      await().until(() -> late.endpoints().get(0).lastFailure().isPresent());
       end.countDown();
     }
   }

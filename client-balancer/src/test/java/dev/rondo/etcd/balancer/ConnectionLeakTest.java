@@ -54,7 +54,6 @@ class ConnectionLeakTest {
       }
 
       await()
-          .atMost(Duration.ofSeconds(30))
           .untilAsserted(
               () -> {
                 assertThat(threadsOfConnections()).isEmpty();
@@ -63,9 +62,7 @@ class ConnectionLeakTest {
       assertThat(bridge.accepted()).isGreaterThanOrEqualTo(200);
     }
     // the server uses gRPC's shared event loops, which end one second after it was closed
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .untilAsserted(() -> assertThat(threads("grpc-")).isEmpty());
+    await().untilAsserted(() -> assertThat(threads("grpc-")).isEmpty());
   }
 
   @Test
@@ -139,7 +136,6 @@ class ConnectionLeakTest {
       WeakReference<Connection> closed = lookForALeaderAndClose(server);
 
       await()
-          .atMost(Duration.ofSeconds(30))
           .until(
               () -> {
                 System.gc();

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -160,7 +161,7 @@ class ConnectionTest {
             EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.CANCELLED));
 
     assertThat(Thread.interrupted()).isTrue();
-    assertThat(call).failsWithin(Duration.ofSeconds(20));
+    assertThat(call).failsWithin(PATIENCE);
   }
 
   @Test
@@ -265,7 +266,7 @@ class ConnectionTest {
               .call(GET, RangeRequest.getDefaultInstance(), response -> response)
               .thenApply(first -> get(connection));
 
-      assertThat(second).succeedsWithin(Duration.ofSeconds(10));
+      assertThat(second).succeedsWithin(PATIENCE);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -58,7 +59,6 @@ import org.junit.jupiter.api.io.TempDir;
 class CredentialReloadTest {
   private static final Certificates CERTIFICATES = Certificates.create();
   private static final Certificates OTHERS = Certificates.create();
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final Duration INTERVAL = Duration.ofMillis(100);
   private static final MethodDescriptor<RangeRequest, RangeResponse> RANGE =
       KVGrpc.getRangeMethod();
@@ -129,7 +129,7 @@ class CredentialReloadTest {
 
   private Connection connected() {
     Connection connection = connect(CERTIFICATES.ca());
-    await().atMost(PATIENCE).until(() -> ConnectionTest.connected(connection) == servers.size());
+    await().until(() -> ConnectionTest.connected(connection) == servers.size());
     return connection;
   }
 
@@ -152,7 +152,6 @@ class CredentialReloadTest {
 
   private void awaitSeen(Connection connection, String subject) {
     await()
-        .atMost(PATIENCE)
         .until(
             () -> {
               get(connection);
@@ -178,7 +177,8 @@ class CredentialReloadTest {
       awaitSeen(connection, "CN=replaced");
       isOver.set(true);
       for (Future<Integer> each : calling) {
-        assertThat(each.get(10, TimeUnit.SECONDS)).isPositive(); // throws the failure of a call
+        assertThat(each.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+            .isPositive(); // throws the failure of a call
       }
       assertThat(events)
           .filteredOn(
@@ -189,9 +189,7 @@ class CredentialReloadTest {
       assertThat(servers).allSatisfy(server -> assertThat(server.proxy().accepted()).isEqualTo(3));
       assertThat(connection.endpoints())
           .allSatisfy(status -> assertThat(status.lastFailure()).isEmpty());
-      await()
-          .atMost(PATIENCE)
-          .until(() -> servers.stream().allMatch(server -> server.proxy().connections() == 1));
+      await().until(() -> servers.stream().allMatch(server -> server.proxy().connections() == 1));
     } finally {
       isOver.set(true);
       callers.shutdownNow();
@@ -273,7 +271,7 @@ class CredentialReloadTest {
 
       assertThat(slow).isNotDone();
       server.calls(RANGE).get(0).reply(RangeResponse.newBuilder().setCount(7).build());
-      assertThat(slow.get(10, TimeUnit.SECONDS).getCount()).isEqualTo(7);
+      assertThat(slow.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).getCount()).isEqualTo(7);
     }
   }
 
@@ -299,13 +297,13 @@ class CredentialReloadTest {
 
       show(CERTIFICATES.client("new"));
 
-      EtcdException left = stream.get(10, TimeUnit.SECONDS).orElseThrow();
+      EtcdException left = stream.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).orElseThrow();
       assertThat(left.code()).isEqualTo(Code.UNAVAILABLE);
       assertThat(left)
           .hasMessageContaining("the connection was replaced by one with new credentials");
       assertThat(download).isNotDone();
       server.calls(MaintenanceGrpc.getSnapshotMethod()).get(0).complete();
-      assertThat(download.get(10, TimeUnit.SECONDS)).isEmpty();
+      assertThat(download.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEmpty();
     }
   }
 
@@ -316,7 +314,6 @@ class CredentialReloadTest {
       show(OTHERS.client("foreign"));
 
       await()
-          .atMost(PATIENCE)
           .untilAsserted(
               () ->
                   assertThat(connection.endpoints())
@@ -338,7 +335,7 @@ class CredentialReloadTest {
     start(1);
     Path trust = copy(OTHERS.ca(), "ca.pem");
     try (Connection connection = connect(trust)) {
-      await().atMost(PATIENCE).until(() -> connection.endpoints().get(0).lastFailure().isPresent());
+      await().until(() -> connection.endpoints().get(0).lastFailure().isPresent());
 
       copy(CERTIFICATES.ca(), "ca.pem");
 

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,6 +17,7 @@ import dev.rondo.etcd.testing.DnsServer;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TcpProxy;
+import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -40,8 +42,6 @@ class DnsSrvTest {
   private static final String CLEAR = "_etcd-client._tcp.etcd.test";
   private static final DnsSrv IN_THE_CLEAR = DnsSrv.builder("etcd.test").plaintext(true).build();
 
-  /** Longer than the five seconds between two lookups while an endpoint is disconnected. */
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private final List<ConnectionEvent> events = new CopyOnWriteArrayList<>();
   private final DnsServer dns = DnsServer.start(new DnsRecords());
@@ -205,7 +205,7 @@ class DnsSrvTest {
       long repeated = Duration.ofNanos(System.nanoTime() - start).toSeconds() / 2;
 
       dns.records(records().service(CLEAR, 0, 0, second.port(), "m1.etcd.test").ttl(8));
-      await().atMost(PATIENCE).until(() -> endpoints(connection).equals(List.of(m1())));
+      await().until(() -> endpoints(connection).equals(List.of(m1())));
 
       assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(8));
       assertThat(asked).isBetween(1L, 1 + repeated);
@@ -231,7 +231,7 @@ class DnsSrvTest {
         dns.records(records().service(CLEAR, 0, 0, second.port(), "m1.etcd.test").ttl(3_600));
         old.refuse();
 
-        await().atMost(PATIENCE).until(() -> endpoints(connection).equals(List.of(m1())));
+        await().until(() -> endpoints(connection).equals(List.of(m1())));
         get(connection);
       }
     }
@@ -256,7 +256,7 @@ class DnsSrvTest {
         case SILENT -> dns.pause();
       }
 
-      await().atMost(PATIENCE).until(() -> !failures().isEmpty());
+      await().until(() -> !failures().isEmpty());
 
       assertThat(failures().get(0).source()).isEqualTo("DNS");
       assertThat(failures().get(0).reason())
@@ -276,6 +276,7 @@ class DnsSrvTest {
   }
 
   @Test
+  @Measured
   void nothingBlocksWhileDnsIsSilentAtTheStart() {
     dns.records(records().service(CLEAR, 0, 0, first.port(), "m0.etcd.test"));
     dns.pause();
@@ -289,7 +290,7 @@ class DnsSrvTest {
 
       assertThatThrownBy(() -> connection.awaitReady(Duration.ofMillis(100)))
           .hasMessageContaining(CLEAR + " is still being looked up");
-      await().atMost(PATIENCE).until(() -> !failures().isEmpty());
+      await().until(() -> !failures().isEmpty());
       assertThatThrownBy(() -> get(connection, Duration.ofSeconds(2)))
           .isInstanceOfSatisfying(
               EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.UNAVAILABLE))
@@ -314,7 +315,6 @@ class DnsSrvTest {
 
       await()
           .during(Duration.ofSeconds(7))
-          .atMost(PATIENCE)
           .until(() -> endpoints(connection).equals(List.of(second.endpoint())));
       assertThat(dns.servicesAsked(CLEAR)).isEqualTo(asked);
     }

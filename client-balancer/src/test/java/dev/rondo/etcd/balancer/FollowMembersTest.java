@@ -13,6 +13,7 @@ import dev.rondo.etcd.testing.DnsServer;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TcpProxy;
+import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
 import dev.rondo.etcd.wire.ClusterGrpc;
 import dev.rondo.etcd.wire.KVGrpc;
@@ -86,9 +87,7 @@ class FollowMembersTest {
   }
 
   private static void awaitEndpoints(Connection connection, String... urls) {
-    await()
-        .atMost(Duration.ofSeconds(20))
-        .untilAsserted(() -> assertThat(endpoints(connection)).containsExactly(urls));
+    await().untilAsserted(() -> assertThat(endpoints(connection)).containsExactly(urls));
   }
 
   private List<String> failures() {
@@ -321,12 +320,12 @@ class FollowMembersTest {
 
       await()
           .during(Duration.ofSeconds(3))
-          .atMost(Duration.ofSeconds(10))
           .until(() -> endpoints(connection).equals(List.of(seed.endpoint())));
     }
   }
 
   @Test
+  @Measured
   void aPatientCloseDoesNotWaitForAList() {
     seed.on(ClusterGrpc.getMemberListMethod(), (request, call) -> {});
     Connection connection = builder(EVERY_SECOND).build();

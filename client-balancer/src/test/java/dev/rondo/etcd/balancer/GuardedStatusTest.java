@@ -14,6 +14,8 @@ import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.timing.Measured;
+import dev.rondo.etcd.testing.timing.Timed;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
 import dev.rondo.etcd.wire.PutRequest;
@@ -138,6 +140,7 @@ class GuardedStatusTest {
   }
 
   @Test
+  @Measured
   void theWordOfTheOthersIsEnoughWhereTheLeaderDoesNotKnowTheToken() {
     Connection connection = connect(3);
     servers
@@ -149,7 +152,7 @@ class GuardedStatusTest {
 
     awaitLeader(connection);
 
-    assertThat(put(connection)).succeedsWithin(Duration.ofSeconds(5));
+    assertThat(put(connection)).succeedsWithin(Timed.limit(Duration.ofSeconds(5)));
   }
 
   /** A member that lags behind does not respond to calls with a token that it does not know yet. */

@@ -187,7 +187,7 @@ class HandshakeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
-  void c36_aVersionThatBothSpeakIsTaken(String version) throws Exception {
+  void aVersionThatBothSpeakIsTaken(String version) throws Exception {
     try (ScriptedServer server =
             answering(ScriptedServer.builder().tls(OWN).protocols(version).start());
         Connection ours = connect(server, Tls.builder().trust(CERTIFICATES.ca()).build());
@@ -198,7 +198,7 @@ class HandshakeTest {
   }
 
   @Test
-  void c36_noVersionInCommonIsSaid() throws Exception {
+  void noVersionInCommonIsSaid() throws Exception {
     try (ScriptedServer server =
             answering(ScriptedServer.builder().tls(OWN).protocols("TLSv1.3").start());
         Connection connection =
@@ -208,7 +208,7 @@ class HandshakeTest {
   }
 
   @Test
-  void c36_noCipherSuiteInCommonIsSaid() throws Exception {
+  void noCipherSuiteInCommonIsSaid() throws Exception {
     String cbc = "TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA"; // not offered: HTTP/2 forbids it
     try (ScriptedServer server =
             answering(
@@ -220,7 +220,7 @@ class HandshakeTest {
   }
 
   @Test
-  void c36_aCipherSuiteInCommonIsTaken() throws Exception {
+  void aCipherSuiteInCommonIsTaken() throws Exception {
     try (ScriptedServer server =
             answering(
                 ScriptedServer.builder()

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer;
 
+import dev.rondo.etcd.testing.timing.Measured;
+import dev.rondo.etcd.testing.timing.Figure;
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
 import static dev.rondo.etcd.testing.timing.Timed.timeOf;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -52,6 +54,7 @@ class HostNameTest {
   }
 
   @Test
+  @Measured
   void aHostThatMovesIsFollowedWhenItsOldAddressIsGone() {
     try (DnsServer dns = DnsServer.start(new DnsRecords().host(HOST, "127.0.0.1"));
         ScriptedServer there = answering();
@@ -60,22 +63,16 @@ class HostNameTest {
         TcpProxy moved = old.onOtherAddress("127.0.0.2", "127.0.0.1", elsewhere.port());
         Connection connection = connect(dns, HOST, old.port())) {
       get(connection);
-      old.cut();
-      Duration control = timeOf(() -> await().until(() -> old.accepted() == 2));
+      
 
       dns.records(new DnsRecords().host(HOST, "127.0.0.2"));
-      Duration measured =
-          timeOf(
+      new Figure("a host that moved is followed", FOLLOWED).check(
               () -> {
                 old.refuse();
                 get(connection);
               });
 
-      Duration limit = (control.compareTo(FOLLOWED) > 0 ? control : FOLLOWED).multipliedBy(3);
-      System.out.printf(
-          "[figure] a host that moved is followed: %d ms (goal %d ms, control %d ms)%n",
-          measured.toMillis(), FOLLOWED.toMillis(), control.toMillis());
-      assertThat(measured).isLessThan(limit);
+      
       assertThat(moved.accepted()).isEqualTo(1);
       assertThat(elsewhere.received(KVGrpc.getRangeMethod())).hasSize(1);
     }

@@ -25,6 +25,8 @@ import dev.rondo.etcd.testing.ScriptedCall;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.SystemTexts;
+import dev.rondo.etcd.testing.timing.Measured;
+import dev.rondo.etcd.testing.timing.Timed;
 import dev.rondo.etcd.wire.AuthGrpc;
 import dev.rondo.etcd.wire.AuthenticateRequest;
 import dev.rondo.etcd.wire.AuthenticateResponse;
@@ -288,6 +290,7 @@ class LoggedInCallsTest {
   }
 
   @Test
+  @Measured
   void aPasswordThatIsPutRightIsTakenSoonAfter() {
     failLogins(GuardedServers.AUTH_FAILED);
     assertThat(failure(get()).code()).isEqualTo(Code.AUTH_FAILED);
@@ -297,7 +300,7 @@ class LoggedInCallsTest {
     }
 
     await()
-        .atMost(Duration.ofSeconds(5))
+        .atMost(Timed.limit(Duration.ofSeconds(5)))
         .ignoreExceptions()
         .until(() -> Blocking.await(get()), answer -> true);
   }

@@ -11,6 +11,8 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.testing.ScriptedCall;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.timing.Measured;
+import dev.rondo.etcd.testing.timing.Timed;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
  * is a read that only returns a count.
  */
 @Timeout(30)
+@Measured
 class LoneReadTest {
   private final ScriptedServer slow = ScriptedServer.start();
   private final ScriptedServer fine = ScriptedServer.start();
@@ -92,7 +95,7 @@ class LoneReadTest {
 
     CompletableFuture<Long> read = getThere();
 
-    assertThat(read).succeedsWithin(Duration.ofSeconds(5)).isEqualTo(2L);
+    assertThat(read).succeedsWithin(Timed.limit(Duration.ofSeconds(5))).isEqualTo(2L);
     assertThat(held).hasSize(1);
     await()
         .untilAsserted(
@@ -112,7 +115,7 @@ class LoneReadTest {
     assertThat(held).hasSize(1);
     held.get(0).reply(RangeResponse.newBuilder().setCount(1).build());
 
-    assertThat(read).succeedsWithin(Duration.ofSeconds(5)).isEqualTo(1L);
+    assertThat(read).succeedsWithin(Timed.limit(Duration.ofSeconds(5))).isEqualTo(1L);
     assertThat(events).noneMatch(ConnectionEvent.Rotated.class::isInstance);
   }
 }

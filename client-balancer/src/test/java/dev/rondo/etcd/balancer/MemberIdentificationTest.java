@@ -22,6 +22,8 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.timing.Measured;
+import dev.rondo.etcd.testing.timing.Timed;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
 import dev.rondo.etcd.wire.PutRequest;
@@ -399,6 +401,7 @@ class MemberIdentificationTest {
   }
 
   @Test
+  @Measured
   void leaderFirstKeepsWritesBackUntilAnotherLeaderIsNamed() {
     for (ScriptedServer server : servers) {
       server.on(KVGrpc.getRangeMethod(), (request, call) -> {}); // no quorum
@@ -414,7 +417,7 @@ class MemberIdentificationTest {
     member(1, CLUSTER, 8, 3, false);
     member(2, CLUSTER, 8, 3, false);
 
-    assertThat(write).succeedsWithin(Duration.ofSeconds(5));
+    assertThat(write).succeedsWithin(Timed.limit(Duration.ofSeconds(5)));
     assertThat(puts()).containsExactly(0, 0, 1);
   }
 
@@ -424,6 +427,7 @@ class MemberIdentificationTest {
    */
   @ParameterizedTest
   @CsvSource({"true, rpc not supported for learner", "false, not capable"})
+  @Measured
   void aMemberThatRefusesReadsDoesNotProveThatTheLeaderIsAlive(boolean isLearner, String refusal) {
     member(2, CLUSTER, 7, 1, isLearner);
     Calls calls = connect(PickPolicy.LEADER_FOR_WRITES);
@@ -447,11 +451,12 @@ class MemberIdentificationTest {
     assertThat(read).isNotDone();
     member(1, CLUSTER, 8, 2, false);
 
-    assertThat(write).succeedsWithin(Duration.ofSeconds(5));
+    assertThat(write).succeedsWithin(Timed.limit(Duration.ofSeconds(5)));
     assertThat(puts()).containsExactly(0, 1, 0);
   }
 
   @Test
+  @Measured
   void leaderFirstLeavesALeaderThatSeesNoneAnyMore() {
     Calls calls = connect(PickPolicy.LEADER_FIRST);
     member(0, CLUSTER, 7, 0, false); // disconnected from the other members, but not from the client
@@ -464,7 +469,7 @@ class MemberIdentificationTest {
             (request, call) ->
                 call.fail(io.grpc.Status.UNAVAILABLE.withDescription("etcdserver: no leader")));
 
-    assertThat(put(calls)).succeedsWithin(Duration.ofSeconds(5));
+    assertThat(put(calls)).succeedsWithin(Timed.limit(Duration.ofSeconds(5)));
     assertThat(puts().subList(1, 3)).containsExactly(1, 0);
     assertThat(connection.endpoints().get(1).isLeader()).isTrue();
   }

@@ -2,8 +2,7 @@ package dev.rondo.etcd.balancer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.rondo.etcd.testing.Command;
-import dev.rondo.etcd.testing.MissingPrerequisite;
+import dev.rondo.etcd.testing.program.OutsideProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -49,10 +48,8 @@ public record OpenSsl(Path folder) {
   }
 
   private void run(List<String> words) {
-    Path openssl =
-        Command.find("openssl")
-            .orElseThrow(() -> new MissingPrerequisite("openssl (Debian: openssl)"));
-    List<String> command = new ArrayList<>(List.of(openssl.toString()));
+
+    List<String> command = new ArrayList<>(List.of(OutsideProgram.OPENSSL.require()));
     command.addAll(words);
     try {
       Process process =

@@ -19,6 +19,7 @@ import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.SystemTexts;
 import dev.rondo.etcd.testing.TcpProxy;
+import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -84,7 +85,6 @@ class ReconnectTest {
       bridge.blackhole();
       try (Connection connection = connect("http://127.0.0.1:" + bridge.port())) {
         await()
-            .atMost(Duration.ofSeconds(15))
             .untilAsserted(
                 () ->
                     assertThat(events)
@@ -192,6 +192,7 @@ class ReconnectTest {
   }
 
   @Test
+  @Measured
   void buildingNeverWaits() {
     try (HostileServer silent = HostileServer.silent();
         ScriptedServer stopped = ScriptedServer.start()) {

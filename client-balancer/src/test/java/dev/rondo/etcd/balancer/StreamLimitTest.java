@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer;
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
 import static dev.rondo.etcd.balancer.ConnectionTest.PUT;
 import static dev.rondo.etcd.balancer.ConnectionTest.connected;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,6 +19,8 @@ import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.timing.Measured;
+import dev.rondo.etcd.testing.timing.Timed;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
@@ -141,7 +144,8 @@ class StreamLimitTest {
   private List<CompletableFuture<PutResponse>> putSlowly(Calls over) {
     leader.on(KVGrpc.getPutMethod(), (request, call) -> {});
     List<CompletableFuture<PutResponse>> puts = put(over);
-    int probes = leader.received(MaintenanceGrpc.getStatusMethod()).size();
+leader.awaitReceived(KVGrpc.getPutMethod(), LIMIT - 4); // all but the stream and three probes
+int probes = leader.received(MaintenanceGrpc.getStatusMethod()).size();
     leader.awaitReceived(MaintenanceGrpc.getStatusMethod(), probes + 2);
     return puts;
   }
@@ -159,7 +163,7 @@ class StreamLimitTest {
         .calls(KVGrpc.getPutMethod())
         .forEach(call -> call.reply(PutResponse.getDefaultInstance()));
 
-    assertThat(puts).allSatisfy(put -> assertThat(put).succeedsWithin(Duration.ofSeconds(10)));
+    assertThat(puts).allSatisfy(put -> assertThat(put).succeedsWithin(PATIENCE));
     assertThat(sent).isBetween(LIMIT / 2, LIMIT);
     assertThat(leader.received(KVGrpc.getPutMethod())).hasSize(CALLS);
     assertThat(events).noneMatch(ConnectionEvent.Disconnected.class::isInstance);
@@ -167,6 +171,7 @@ class StreamLimitTest {
   }
 
   @Test
+  @Measured
   void aFrozenLeaderIsFoundWhileWritesWaitForItsStreams() {
     List<CompletableFuture<PutResponse>> puts = putSlowly(calls);
     int sent = leader.received(KVGrpc.getPutMethod()).size();
@@ -175,8 +180,11 @@ class StreamLimitTest {
     leader.proxy().blackhole();
     follower.on(MaintenanceGrpc.getStatusMethod(), (request, call) -> call.reply(status(2, 2, 2)));
 
-    assertThat(streamEnd).succeedsWithin(Duration.ofSeconds(10));
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(4));
+    assertThat(streamEnd).succeedsWithin(PATIENCE);
+    Timed.check(
+        () ->
+            assertThat(Duration.ofNanos(System.nanoTime() - start))
+                .isLessThan(Duration.ofSeconds(4)));
     assertThat(puts.stream().map(StreamLimitTest::failure).filter(Objects::nonNull))
         .hasSize(sent)
         .allSatisfy(failure -> assertThat(failure.outcome()).isEqualTo(WriteOutcome.UNKNOWN));
@@ -216,7 +224,7 @@ class StreamLimitTest {
 
     List<CompletableFuture<PutResponse>> puts = put(calls);
 
-    assertThat(puts).allSatisfy(put -> assertThat(put).succeedsWithin(Duration.ofSeconds(10)));
+    assertThat(puts).allSatisfy(put -> assertThat(put).succeedsWithin(PATIENCE));
     assertThat(leader.received(LeaseGrpc.getLeaseKeepAliveMethod())).hasSizeLessThan(LIMIT);
     assertThat(streamEnd).isNotDone();
   }
@@ -240,15 +248,14 @@ class StreamLimitTest {
     leader.on(
         KVGrpc.getPutMethod(), (request, call) -> call.reply(PutResponse.getDefaultInstance()));
 
-    assertThat(put(calls))
-        .allSatisfy(put -> assertThat(put).succeedsWithin(Duration.ofSeconds(10)));
+    assertThat(put(calls)).allSatisfy(put -> assertThat(put).succeedsWithin(PATIENCE));
     assertThat(streamEnd).isNotDone();
   }
 
   /** Returns how a call has failed; null if it has succeeded. */
   private static @Nullable EtcdException failure(CompletableFuture<?> call) {
     return call.handle((response, failure) -> (EtcdException) failure)
-        .orTimeout(20, TimeUnit.SECONDS)
+        .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
         .join();
   }
 }

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer;
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
 import static dev.rondo.etcd.balancer.ConnectionTest.PUT;
 import static dev.rondo.etcd.balancer.ConnectionTest.connected;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -23,6 +24,8 @@ import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.testing.ScriptedCall;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.LeaseGrpc;
@@ -147,7 +150,6 @@ class UnresponsiveEndpointTest {
     long old = reads(first) + 1; // the read in the black hole may still arrive
     first.proxy().heal();
     await()
-        .atMost(Duration.ofSeconds(15))
         .untilAsserted(
             () -> {
               get(calls);
@@ -156,6 +158,7 @@ class UnresponsiveEndpointTest {
   }
 
   @Test
+  @Measured
   void aReadLeavesABlackHole() {
     Calls calls = connect(first, second);
     untilTheNextGoesToTheFirst(calls);
@@ -197,6 +200,7 @@ class UnresponsiveEndpointTest {
   }
 
   @Test
+  @Measured
   void aWriteInABlackHoleEndsAsUnknownLongBeforeItsDeadline() {
     Calls calls = connect(first, second);
     untilTheNextWriteGoesToTheFirst(calls);
@@ -252,6 +256,7 @@ class UnresponsiveEndpointTest {
   }
 
   @Test
+  @Measured
   void aReadThatOnlyOneMemberDoesNotAnswerMovesOn() {
     first.on(KVGrpc.getRangeMethod(), (request, call) -> {});
     Calls calls = connect(first, second);
@@ -262,7 +267,7 @@ class UnresponsiveEndpointTest {
                 .mapToObj(i -> CompletableFuture.runAsync(() -> repeat(calls)))
                 .toArray(CompletableFuture[]::new));
 
-    assertThat(reads).succeedsWithin(Duration.ofSeconds(9));
+    assertThat(reads).succeedsWithin(Timed.limit(Duration.ofSeconds(9)));
     assertThat(connected(connection)).isEqualTo(2);
     await()
         .untilAsserted(
@@ -308,18 +313,17 @@ class UnresponsiveEndpointTest {
     first.on(KVGrpc.getPutMethod(), (request, call) -> {});
     first.proxy().blackhole();
     CompletableFuture<PutResponse> write = put(calls);
-    await().atMost(Duration.ofSeconds(30)).until(() -> first.proxy().accepted() > 2);
+    await().until(() -> first.proxy().accepted() > 2);
 
     first.proxy().heal();
     first.awaitReceived(KVGrpc.getPutMethod(), 1);
     int asked = first.received(MaintenanceGrpc.getStatusMethod()).size();
     await() // for longer than a probe may take: the member is slow, but alive
-        .atMost(Duration.ofSeconds(30))
         .until(() -> first.received(MaintenanceGrpc.getStatusMethod()).size() > asked + 40);
     first.calls(KVGrpc.getPutMethod()).get(0).reply(PutResponse.getDefaultInstance());
 
     Blocking.await(write);
-    await().atMost(Duration.ofSeconds(30)).until(() -> first.proxy().connections() == 1);
+    await().until(() -> first.proxy().connections() == 1);
   }
 
   @Test
@@ -374,10 +378,11 @@ class UnresponsiveEndpointTest {
   }
 
   @Test
+  @Measured
   void anEndpointThatSaysGoAwayUnderAQuietStreamIsConnectedAgainAtOnce() {
-    long begin = System.nanoTime();
+
     Calls calls = connect(first, second);
-    long control = System.nanoTime() - begin;
+
     ScriptedServer its = openQuietStream(calls, new CompletableFuture<>());
     events.clear();
 
@@ -388,9 +393,8 @@ class UnresponsiveEndpointTest {
         .until(
             () -> events.contains(new ConnectionEvent.Connected(Endpoint.parse(its.endpoint()))));
 
-    long goal = Duration.ofMillis(400).toNanos();
-    Timed.check(
-        () -> assertThat(System.nanoTime() - start).isLessThan(3 * Math.max(goal, control)));
+    new Figure("connected again after GOAWAY", Duration.ofMillis(400))
+        .check(Duration.ofNanos(System.nanoTime() - start));
   }
 
   @Test
@@ -402,7 +406,7 @@ class UnresponsiveEndpointTest {
     its.proxy().blackhole();
 
     assertThat(end)
-        .succeedsWithin(Duration.ofSeconds(20))
+        .succeedsWithin(PATIENCE)
         .satisfies(
             failure -> {
               assertThat(failure.code()).isEqualTo(Code.UNAVAILABLE);
@@ -424,7 +428,7 @@ class UnresponsiveEndpointTest {
     first.awaitReceived(KVGrpc.getPutMethod(), 2);
     first.on(MaintenanceGrpc.getStatusMethod(), (request, call) -> {});
 
-    assertThat(end).succeedsWithin(Duration.ofSeconds(20));
+    assertThat(end).succeedsWithin(PATIENCE);
     assertThat(waiting).isNotDone();
     first
         .calls(KVGrpc.getPutMethod())

@@ -16,6 +16,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
 import dev.rondo.etcd.wire.LeaseGrantResponse;
@@ -366,9 +367,7 @@ class LeaseClientTest {
             .map(CompletableFuture::join)
             .toList();
 
-    await()
-        .atMost(ofSeconds(20))
-        .until(() -> kept.stream().allMatch(lease -> lease.ttl().equals(ofSeconds(12))));
+    await().until(() -> kept.stream().allMatch(lease -> lease.ttl().equals(ofSeconds(12))));
 
     var streams = server.calls(LeaseGrpc.getLeaseKeepAliveMethod());
     assertThat(streams).hasSize(1);
@@ -398,6 +397,7 @@ class LeaseClientTest {
   }
 
   @Test
+  @Measured
   void keepsAShortLeaseThatExistsThoughTheFirstMemberDoesNotAnswer() {
     var first = new AtomicReference<ScriptedServer>();
     try (var other = ScriptedServer.start();

@@ -42,7 +42,7 @@ class LeaseTimingTest {
   }
 
   @Test
-  void l7_withoutARenewalALeaseIsAtRiskAfterTwoThirdsOfItsTimeAndUnconfirmedAfterAll() {
+  void withoutARenewalALeaseIsAtRiskAfterTwoThirdsOfItsTimeAndUnconfirmedAfterAll() {
     Duration start = cluster.now();
     KeptLease lease = leases.keep(TTL);
     Map<LeaseState, Duration> told = new LinkedHashMap<>();

@@ -2,30 +2,19 @@ package dev.rondo.etcd.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
-/** Runs programs, for up to 30 seconds each. */
+/** Runs programs, for up to two minutes each. */
 public final class Command {
   private static final long LIMIT_SECONDS = 120;
 
   private Command() {}
-
-  /** Returns the executable that a shell would run for {@code program}. */
-  public static Optional<Path> find(String program) {
-    return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-        .map(folder -> Path.of(folder, program))
-        .filter(Files::isExecutable)
-        .findFirst();
-  }
 
   /**
    * Sends a signal such as {@code STOP} through the shell, because slim images have no program

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.testing;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
+import dev.rondo.etcd.testing.program.OutsideProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -8,7 +10,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 public final class DnsServer implements AutoCloseable {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final String READY = "started, version";
-  private static final List<String> PLACES =
-      List.of("/usr/sbin/dnsmasq", "/usr/local/sbin/dnsmasq");
 
   private final TemporaryFolder folder = TemporaryFolder.create("dns");
   private final Path log = folder.path().resolve("dns.log");
@@ -63,7 +61,7 @@ public final class DnsServer implements AutoCloseable {
           new ProcessBuilder(
                   "env",
                   "LANGUAGE=en", // its log is read
-                  dnsmasq(),
+                  OutsideProgram.DNSMASQ.require(),
                   "--keep-in-foreground",
                   "--conf-file=" + config,
                   "--port=" + port,
@@ -79,17 +77,10 @@ public final class DnsServer implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start a DNS server", e);
     }
-    Polling.await("DNS server", TIMEOUT, () -> logged().contains(READY) || !isRunning());
+    Polling.await("DNS server", PATIENCE, () -> logged().contains(READY) || !isRunning());
     if (!isRunning()) {
       throw new IllegalStateException("the DNS server has ended: " + logged());
     }
-  }
-
-  private static String dnsmasq() {
-    return Command.find("dnsmasq")
-        .map(Path::toString)
-        .or(() -> PLACES.stream().filter(place -> Files.isExecutable(Path.of(place))).findFirst())
-        .orElseThrow(() -> new MissingPrerequisite("dnsmasq (Debian: dnsmasq-base)"));
   }
 
   /** Freezes the server: queries get no response, as if packets were lost. */
@@ -140,8 +131,8 @@ public final class DnsServer implements AutoCloseable {
     }
     process.destroyForcibly();
     try {
-      if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-        throw new IllegalStateException("the DNS server has not ended in " + TIMEOUT);
+      if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+        throw new IllegalStateException("the DNS server has not ended in " + PATIENCE);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -23,6 +23,9 @@ public final class Patience {
     @Override
     public void launcherSessionOpened(LauncherSession session) {
       Awaitility.setDefaultTimeout(PATIENCE);
+      // A delay would hide that a condition holds before the state that the test needs.
+      Awaitility.setDefaultPollDelay(Duration.ZERO);
+      Awaitility.setDefaultPollInterval(Duration.ofMillis(20));
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.testing;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
 import io.grpc.HandlerRegistry;
 import io.grpc.InsecureServerCredentials;
@@ -138,7 +139,6 @@ public final class ScriptedServer implements AutoCloseable {
   }
 
   private static final String STATUS = MaintenanceGrpc.getStatusMethod().getFullMethodName();
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final String scheme;
   private final ServerCredentials credentials;
@@ -235,19 +235,19 @@ public final class ScriptedServer implements AutoCloseable {
     return calls.stream().filter(ScriptedCall::isCancelled).count();
   }
 
-  /** Waits up to ten seconds until this many messages were received in total. */
+  /** Waits until this many messages were received in total. */
   public void awaitReceived(int messages) {
     Polling.await(
         messages + " messages received by " + endpoint(),
-        TIMEOUT,
+        PATIENCE,
         () -> calls.stream().mapToInt(call -> call.requests().size()).sum() >= messages);
   }
 
-  /** Waits up to ten seconds until this many messages were received for one method. */
+  /** Waits until this many messages were received for one method. */
   public void awaitReceived(MethodDescriptor<?, ?> method, int messages) {
     Polling.await(
         messages + " messages received for " + method.getFullMethodName(),
-        TIMEOUT,
+        PATIENCE,
         () -> received(method).size() >= messages);
   }
 
@@ -298,7 +298,7 @@ public final class ScriptedServer implements AutoCloseable {
     draining.forEach(Server::shutdownNow);
     try {
       for (var left : draining) {
-        left.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        left.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

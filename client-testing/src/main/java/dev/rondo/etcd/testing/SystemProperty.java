@@ -1,15 +1,15 @@
 package dev.rondo.etcd.testing;
 
+import org.jspecify.annotations.Nullable;
 /** A system property that is set until this is closed. */
-public record SystemProperty(String name) implements AutoCloseable {
-  /** Sets a property that had no value. */
+public record SystemProperty(String name, @Nullable String before) implements AutoCloseable {
+  
   public static SystemProperty set(String name, String value) {
-    System.setProperty(name, value);
-    return new SystemProperty(name);
+    return new SystemProperty(name, System.setProperty(name, value));
   }
 
   @Override
   public void close() {
-    System.clearProperty(name);
+    if (before == null) { System.clearProperty(name); } else { System.setProperty(name, before); }
   }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.testing;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -47,7 +48,6 @@ public final class TcpProxy implements AutoCloseable {
     }
   }
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final InetSocketAddress address;
   private final boolean ownsPort;
@@ -234,7 +234,7 @@ public final class TcpProxy implements AutoCloseable {
     closed = true;
     selector.wakeup();
     try {
-      thread.join(TIMEOUT.toMillis());
+      thread.join(PATIENCE.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -266,7 +266,7 @@ public final class TcpProxy implements AutoCloseable {
     if (closed) {
       throw new IllegalStateException(this + " is closed");
     }
-    done.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
+    done.orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS).join();
   }
 
   private void run() {

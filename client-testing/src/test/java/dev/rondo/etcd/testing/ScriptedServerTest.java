@@ -1,5 +1,6 @@
 package dev.rondo.etcd.testing;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -193,7 +194,7 @@ class ScriptedServerTest {
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
     String next() throws InterruptedException {
-      return String.valueOf(events.poll(10, TimeUnit.SECONDS));
+      return String.valueOf(events.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS));
     }
 
     @Override

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -122,6 +123,7 @@ class TcpProxyTest {
   }
 
   @Test
+  @Measured
   void letsNoMorePassThanItsLimit() throws IOException {
     try (var socket = connect()) {
       bridge.limit(1_000_000);

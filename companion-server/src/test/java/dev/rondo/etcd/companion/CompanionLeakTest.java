@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ class CompanionLeakTest {
           "timer[0-7]|grpc-.*|globalEventExecutor.*|awaitility-.*|ForkJoinPool.*"
               + "|CompletableFutureDelayScheduler|process reaper");
 
-  private static final int CLUSTERS = Boolean.getBoolean("rondo.long") ? 200 : 20;
+  private static final int CLUSTERS = Lengths.of(20, 200);
 
   @TempDir private Path directory;
 

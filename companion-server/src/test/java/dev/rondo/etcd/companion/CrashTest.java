@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.data.ForgetfulDisk;
 import dev.rondo.etcd.testing.CapturedLog;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.wire.AuthRoleAddRequest;
 import dev.rondo.etcd.wire.AuthRoleGrantPermissionRequest;
 import dev.rondo.etcd.wire.AuthUserAddRequest;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(CapturedLog.class)
 @Slow
 class CrashTest {
-  private static final int CRASHES = Boolean.getBoolean("rondo.long") ? 20 : 2;
+  private static final int CRASHES = Lengths.of(2, 20);
 
   /** So few that many crashes hit a snapshot. */
   private static final int SNAPSHOT_ENTRIES = 30;
@@ -37,7 +38,7 @@ class CrashTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  @CiOnly
+  @FullRun.Heavy
   void aKilledProcessLosesNoKeyLeaseOrLock(int members) throws IOException {
     for (int crashes = 0; crashes <= CRASHES; crashes++) {
       try (var process =
@@ -52,7 +53,7 @@ class CrashTest {
   }
 
   @Test
-  @CiOnly
+  @FullRun.Heavy
   void aKilledProcessLosesNoUserOrRole() throws IOException {
     var read = Permission.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
     try (var process = new ClusterProcess(home, "dataDir=data", "rootPassword=1");
@@ -79,7 +80,7 @@ class CrashTest {
   }
 
   @Test
-  @CiOnly
+  @FullRun.Heavy
   void aKilledProcessWithoutADataDirectoryLeavesNoFile() throws IOException {
     try (var process =
         new ClusterProcess(home, "members=3", "snapshotEntries=" + SNAPSHOT_ENTRIES)) {

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.companion.data.ForgetfulDisk;
 import dev.rondo.etcd.testing.CapturedLog;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -83,7 +83,7 @@ class NoRoomTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  @CiOnly
+  @FullRun.Heavy
   void aQuotaFromTheHeapIsReachedBeforeTheHeapIsFull(int members) throws IOException {
     for (int start = 0; start < 2; start++) { // the same heap also opens the full directory
       try (var process = new ClusterProcess(home, "members=" + members, "dataDir=data");
@@ -98,7 +98,7 @@ class NoRoomTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  @CiOnly
+  @FullRun.Heavy
   void aFullHeapEndsAllMembers(int members) throws IOException {
     try (var process = new ClusterProcess(home, "members=" + members, "quota=" + (1L << 30));
         var client = CompanionClient.of(process.endpoints().get(0))) {

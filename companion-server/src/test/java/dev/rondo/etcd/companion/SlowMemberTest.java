@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -47,7 +48,6 @@ import org.junit.jupiter.api.function.Executable;
 class SlowMemberTest {
   private static final Duration LATE = Duration.ofMillis(150);
   private static final Duration FOREVER = Duration.ofHours(1);
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private final CompanionCluster cluster = CompanionCluster.builder().start();
   private final CompanionMember member = cluster.member(0);
@@ -209,7 +209,7 @@ class SlowMemberTest {
       three.member(0).slowDown(FOREVER);
       three.member(1).slowDown(FOREVER);
 
-      await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> other.put("a", "1"));
+      await().ignoreExceptions().untilAsserted(() -> other.put("a", "1"));
     }
   }
 
@@ -242,7 +242,6 @@ class SlowMemberTest {
   private void awaitVersion(String key, long version) {
     var engine = member.running().engine();
     await()
-        .atMost(PATIENCE)
         .until(
             () ->
                 engine.range(CompanionClient.range(key)).get().getKvsList().stream()

@@ -6,7 +6,6 @@ import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.Tls;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.cluster.auth.Permission;
-import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
@@ -23,7 +22,6 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import java.net.URI;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -44,27 +42,6 @@ public final class Guarded implements AutoCloseable {
   private Guarded(EtcdCluster cluster, @Nullable Tls tls) {
     this.tls = tls;
     this.cluster = cluster;
-  }
-
-  /** Returns the back ends that have simple tokens, which are all. */
-  public static List<EtcdBackend> backends() {
-    return EtcdBackend.all();
-  }
-
-  /** Returns the etcds that run as local processes and can therefore read files such as keys. */
-  public static List<EtcdBackend> processes() {
-    return MissingPrerequisite.ifNone(
-        EtcdBackend.real().stream().filter(EtcdBackend::isPartitionable).toList(),
-        "an etcd outside a container");
-  }
-
-  /** Returns one of {@link #processes} with the version 3.{@code minor}. */
-  public static EtcdBackend etcd(int minor) {
-    return processes().stream()
-        .filter(etcd -> etcd.version().minor() == minor)
-        .findFirst()
-        .orElseThrow(
-            () -> new MissingPrerequisite("a release of etcd (3." + minor + " in -Detcd.bin)"));
   }
 
   public static Guarded start(EtcdBackend backend) {

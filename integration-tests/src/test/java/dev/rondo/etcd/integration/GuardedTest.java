@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class GuardedTest {
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Guarded#processes")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void aFollowerThatLagsBehindTheLoginReportsItsStatus(EtcdBackend backend) {
     try (Guarded guarded = Guarded.start(backend.cluster().members(3).partitionable())) {
       EtcdMember follower = guarded.cluster.followers().get(1); // not m0, which issues the token

@@ -26,7 +26,7 @@ public final class HelloProgram implements AutoCloseable {
    */
   public HelloProgram(String code, Path folder) throws IOException {
     assertThat(code).containsOnlyOnce(ADDRESS);
-    EtcdClusterBuilder builder = EtcdBackend.any().cluster();
+    EtcdClusterBuilder builder = EtcdBackend.companion().cluster();
     if (code.contains("https://")) {
       CertificateFiles client = certificates.client();
       Files.copy(certificates.ca(), folder.resolve("ca.pem"));

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public record SharedCluster(EtcdBackend backend, EtcdCluster cluster) implements AutoCloseable {
   /** Returns a cluster of three members for each back end of this run. */
   static Stream<SharedCluster> ofThree() {
-    return Lengths.backends().stream()
+    return EtcdBackend.all().stream()
         .map(backend -> new SharedCluster(backend, backend.cluster().members(3).start()));
   }
 
@@ -21,13 +21,13 @@ public record SharedCluster(EtcdBackend backend, EtcdCluster cluster) implements
    * Returns clusters as {@link #ofThree} does, with a proxy between the clients and each member.
    */
   static Stream<SharedCluster> bridged() {
-    return Lengths.backends().stream()
+    return EtcdBackend.all().stream()
         .map(backend -> new SharedCluster(backend, backend.cluster().members(3).proxied().start()));
   }
 
   /** Returns clusters as {@link #ofThree} does, whose members can be isolated from each other. */
   static Stream<SharedCluster> partitionable() {
-    return Lengths.partitionable().stream()
+    return EtcdBackend.partitionable().stream()
         .map(
             backend ->
                 new SharedCluster(backend, backend.cluster().members(3).partitionable().start()));

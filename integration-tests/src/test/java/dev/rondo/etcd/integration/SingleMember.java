@@ -21,22 +21,6 @@ public record SingleMember(EtcdBackend backend, EtcdCluster cluster, Etcd client
     return EtcdBackend.all().stream().map(SingleMember::start);
   }
 
-  /**
-   * As {@link #ofEach}, but of {@link Lengths#backends}: for long tests to which the version of
-   * etcd does not matter.
-   */
-  static Stream<SingleMember> ofSome() {
-    return Lengths.backends().stream().map(SingleMember::start);
-  }
-
-  /** Returns a member of the first etcd, for tests of the client alone; else of the companion. */
-  static Stream<SingleMember> ofOne() {
-    return Stream.concat(
-            EtcdBackend.all().stream().filter(EtcdBackend::isReal), EtcdBackend.all().stream())
-        .limit(1)
-        .map(SingleMember::start);
-  }
-
   private static SingleMember start(EtcdBackend backend) {
     EtcdCluster cluster = backend.cluster().start();
     Etcd client = Etcd.builder().endpoints(cluster.endpoints()).build();

@@ -18,8 +18,8 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
 /**
- * Counts the tests of all modules, and says what the skipped ones need: the last lines of {@code
- * mvn verify}.
+ * Counts the tests of all modules, names the slowest classes, and says what the skipped tests need:
+ * the last lines of {@code mvn verify}.
  */
 public final class TestTotals {
   private static final Pattern NEED = Pattern.compile("\\bneeds (.*)");
@@ -28,6 +28,7 @@ public final class TestTotals {
   private int failed;
   private int skipped;
   private final Map<String, Integer> needs = new TreeMap<>();
+  private final Map<String, Double> secondsByClass = new TreeMap<>();
 
   private TestTotals() {}
 
@@ -44,13 +45,15 @@ public final class TestTotals {
     TestTotals totals = new TestTotals();
     try {
       for (Path report : reports(root)) {
-        totals.add(parser.parse(report.toFile()).getElementsByTagName("testcase"));
+        Element suite = parser.parse(report.toFile()).getDocumentElement();
+        totals.add(suite.getElementsByTagName("testcase"));
+        totals.addTime(suite);
       }
     } catch (IOException | SAXException e) {
       System.out.println("cannot read the reports of the tests: " + e);
       Runtime.getRuntime().halt(1); // the only way for a hook to set the exit code
     }
-    System.out.println(totals.text());
+    System.out.println(totals.slowest() + totals.text());
   }
 
   /** Maven destroys the group of the current thread when this program ends. */
@@ -86,6 +89,21 @@ public final class TestTotals {
         passed++;
       }
     }
+  }
+
+  private void addTime(Element suite) {
+    if (suite.hasAttribute("time")) {
+      String name = suite.getAttribute("name").replaceFirst(".*\\.", "");
+      secondsByClass.put(name, Double.valueOf(suite.getAttribute("time")));
+    }
+  }
+
+  private String slowest() {
+    return secondsByClass.entrySet().stream()
+        .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
+        .limit(5)
+        .map(entry -> "%s %.0f s".formatted(entry.getKey(), entry.getValue()))
+        .collect(Collectors.joining(", ", "slowest: ", ""));
   }
 
   private static boolean has(Element test, String result) {

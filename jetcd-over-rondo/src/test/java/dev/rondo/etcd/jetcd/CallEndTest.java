@@ -9,11 +9,11 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.jetcd.client.BridgedClient;
 import dev.rondo.etcd.jetcd.settings.BuilderSettings;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.DnsRecords;
 import dev.rondo.etcd.testing.DnsServer;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.Election;
@@ -108,7 +108,7 @@ class CallEndTest {
   @Test
   @Execution(ExecutionMode.CONCURRENT)
   @ResourceLock(value = Resources.SYSTEM_PROPERTIES, mode = ResourceAccessMode.READ)
-  @CiOnly
+  @FullRun.Lengthy
   void aWriteAtASilentMemberEndsAfterTheKeepaliveTimes() {
     Client client =
         member.connect(
@@ -173,7 +173,7 @@ class CallEndTest {
   @Test
   @Execution(ExecutionMode.CONCURRENT)
   @ResourceLock(value = Resources.SYSTEM_PROPERTIES, mode = ResourceAccessMode.READ)
-  @CiOnly
+  @FullRun.Lengthy
   void unusedConnectionsAreProbedAfterTheKeepaliveTime() {
     member.connect(builder -> builder.keepaliveTime(Duration.ofSeconds(10)));
     server.awaitReceived(MaintenanceGrpc.getStatusMethod(), 2); // those of a new connection

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer.call;
 
-import static java.time.Duration.ofSeconds;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.api.Code;
@@ -114,7 +114,7 @@ class InterceptedStreamTest implements StreamListener<LeaseKeepAliveResponse> {
 
     send(renewals);
 
-    assertThat(end).succeedsWithin(ofSeconds(20)).isEqualTo(Optional.empty());
+    assertThat(end).succeedsWithin(PATIENCE).isEqualTo(Optional.empty());
     assertThat(ids).isEqualTo(renewals);
     assertThat(threads).containsExactly("owner");
   }
@@ -123,7 +123,7 @@ class InterceptedStreamTest implements StreamListener<LeaseKeepAliveResponse> {
   void aListenerThatThrowsStillEndsItsStream() {
     send(List.of(1L, REFUSED_ID, 2L));
 
-    assertThat(end).succeedsWithin(ofSeconds(20)).isEqualTo(Optional.of(Code.MALFORMED_RESPONSE));
+    assertThat(end).succeedsWithin(PATIENCE).isEqualTo(Optional.of(Code.MALFORMED_RESPONSE));
     assertThat(ids).containsExactly(1L);
   }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.channel;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -106,7 +107,9 @@ class EndpointChannelTest {
     return ClientCalls.blockingUnaryCall(
         channel,
         KVGrpc.getRangeMethod(),
-        CallOptions.DEFAULT.withWaitForReady().withDeadlineAfter(20, TimeUnit.SECONDS),
+        CallOptions.DEFAULT
+            .withWaitForReady()
+            .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS),
         RangeRequest.getDefaultInstance());
   }
 

@@ -1,6 +1,5 @@
 package dev.rondo.etcd.balancer.channel;
 
-import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,10 +8,10 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
@@ -31,9 +30,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests a process whose heap is full to the last byte while it tries to connect. */
-@CiOnly
 @Slow
 @Timeout(120)
+@FullRun.Heavy
 class FullHeapTest {
   @AutoClose private final ScriptedServer server = ScriptedServer.start();
   @TempDir private Path folder;
@@ -103,7 +102,7 @@ class FullHeapTest {
         System.out.println("there is memory again");
 
         System.in.readAllBytes();
-        await().dontCatchUncaughtExceptions().atMost(PATIENCE).until(() -> isConnected(connection));
+        await().dontCatchUncaughtExceptions().until(() -> isConnected(connection));
         get(connection);
         System.out.println("it works again");
       }

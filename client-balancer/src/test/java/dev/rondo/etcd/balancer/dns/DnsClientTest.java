@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.dns;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -43,7 +44,7 @@ class DnsClientTest {
 
         client.close();
 
-        assertThat(query).succeedsWithin(Duration.ofSeconds(10));
+        assertThat(query).succeedsWithin(PATIENCE);
       }
     }
     assertThat(log.text()).isEmpty();

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.cluster.maintenance;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -142,7 +143,9 @@ class SnapshotOverConnectionTest {
   }
 
   private static EtcdException failureOf(CompletableFuture<?> future) {
-    var thrown = catchThrowableOfType(ExecutionException.class, () -> future.get(10, SECONDS));
+    var thrown =
+        catchThrowableOfType(
+            ExecutionException.class, () -> future.get(PATIENCE.toSeconds(), SECONDS));
     return (EtcdException) thrown.getCause();
   }
 }

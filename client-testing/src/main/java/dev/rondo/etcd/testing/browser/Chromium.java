@@ -1,10 +1,9 @@
 package dev.rondo.etcd.testing.browser;
 
 import com.google.gson.JsonObject;
-import dev.rondo.etcd.testing.Command;
-import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.Polling;
 import dev.rondo.etcd.testing.TemporaryFolder;
+import dev.rondo.etcd.testing.program.OutsideProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,9 +54,7 @@ public final class Chromium implements AutoCloseable {
 
   /** Starts the browser, or skips the test if there is none. */
   public static Chromium start() throws IOException {
-    if (Command.find("chromium").isEmpty()) {
-      throw new MissingPrerequisite("Chromium (Debian: chromium)");
-    }
+    OutsideProgram.CHROMIUM.require();
     var browser = new Chromium();
     try {
       browser.pipe.openTab();

@@ -1,10 +1,14 @@
 package dev.rondo.etcd.testing.etcd;
 
 import dev.rondo.etcd.testing.MissingPrerequisite;
+import dev.rondo.etcd.testing.program.OutsideProgram;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.Predicate;
 
 /**
  * An etcd to test against: an executable or a container image, from which any number of clusters
@@ -28,6 +32,8 @@ import java.util.ServiceLoader;
  * }</pre>
  */
 public final class EtcdBackend {
+  private static final String REAL_ETCD = "etcd (Debian: etcd-server; or -Detcd.bin=/path/to/etcd)";
+
   private final Launcher launcher;
   private final String name;
 
@@ -37,40 +43,57 @@ public final class EtcdBackend {
   }
 
   /**
-   * Returns the back ends that are configured for this run.
+   * Returns the back ends of this run. By default that is one: the {@code etcd} on the PATH, or
+   * else the companion.
    *
-   * <p>The first ones are on the class path: each {@link Launcher} that {@link ServiceLoader}
-   * finds. The system property {@code etcd.bin} is a comma-separated list of executables, or of
-   * directories that contain an {@code etcd}. Without it, the {@code etcd} on the PATH is used, if
-   * there is one. The system property {@code etcd.image} adds a container image, which must already
-   * be on this machine.
+   * <p>The system property {@code etcd.bin} is a comma-separated list of executables, of
+   * directories that contain an {@code etcd}, and of the word {@code companion}. The system
+   * property {@code etcd.image} adds a container image, which must already be on this machine.
    *
-   * @throws IllegalStateException if a configured back end is missing, because tests are never
-   *     skipped for that reason
-   * @throws MissingPrerequisite if none is configured, and none is on the class path or the PATH
+   * @throws IllegalStateException if a configured etcd is missing, because tests are never skipped
+   *     for that reason
+   * @throws MissingPrerequisite if there is no etcd, and the module has no companion
    */
   public static List<EtcdBackend> all() {
     var backends = new ArrayList<EtcdBackend>();
-    ServiceLoader.load(Launcher.class).forEach(found -> backends.add(new EtcdBackend(found)));
-    var executables = System.getProperty("etcd.bin", "");
-    if (executables.isBlank() && (backends.isEmpty() || ProcessLauncher.isOnPath())) {
-      backends.add(onPath());
-    }
-    for (var executable : executables.split(",", -1)) {
-      if (!executable.isBlank()) {
-        backends.add(new EtcdBackend(ProcessLauncher.of(executable.strip())));
+    for (var name : System.getProperty("etcd.bin", "").split(",", -1)) {
+      if (name.strip().equals("companion")) {
+        backends.add(companion());
+      } else if (!name.isBlank()) {
+        backends.add(new EtcdBackend(ProcessLauncher.of(name.strip())));
       }
     }
     var image = System.getProperty("etcd.image", "");
     if (!image.isBlank()) {
       backends.add(new EtcdBackend(new ContainerLauncher(image.strip())));
     }
-    return List.copyOf(backends);
+    return backends.isEmpty() ? List.of(byDefault()) : List.copyOf(backends);
+  }
+
+  private static EtcdBackend byDefault() {
+    return OutsideProgram.ETCD.find().isPresent()
+        ? onPath()
+        : onClassPath().orElseGet(EtcdBackend::onPath);
+  }
+
+  private static EtcdBackend onPath() {
+    return new EtcdBackend(ProcessLauncher.of(OutsideProgram.ETCD.require()));
+  }
+
+  private static Optional<EtcdBackend> onClassPath() {
+    return ServiceLoader.load(Launcher.class).findFirst().map(EtcdBackend::new);
+  }
+
+  /** Returns the companion, in a module that provides it as a {@link Launcher}. */
+  public static EtcdBackend companion() {
+    return onClassPath().orElseThrow(() -> new MissingPrerequisite(REAL_ETCD));
   }
 
   /** Returns those of {@link #all} whose members can be disconnected from each other. */
   public static List<EtcdBackend> partitionable() {
-    return all().stream().filter(EtcdBackend::isPartitionable).toList();
+    return MissingPrerequisite.ifNone(
+        all().stream().filter(EtcdBackend::isPartitionable).toList(),
+        "an etcd outside a container");
   }
 
   /**
@@ -79,20 +102,53 @@ public final class EtcdBackend {
    * @throws MissingPrerequisite if there is none
    */
   public static List<EtcdBackend> real() {
-    var real = all().stream().filter(EtcdBackend::isReal).toList();
-    return real.isEmpty() ? List.of(onPath()) : real;
+    return MissingPrerequisite.ifNone(
+        all().stream().filter(EtcdBackend::isReal).toList(), REAL_ETCD);
   }
 
   /**
-   * Returns those of {@link #real} that can be compared with the companion, which behaves like etcd
-   * 3.5.
+   * Returns those of {@link #real} that are local processes, and can therefore read local files.
+   */
+  public static List<EtcdBackend> processes() {
+    return MissingPrerequisite.ifNone(
+        real().stream().filter(EtcdBackend::isPartitionable).toList(),
+        "an etcd outside a container");
+  }
+
+  /**
+   * Returns the etcds for a test of what only some versions do: those of {@link #real} that fit, or
+   * else the newest one on this machine that does.
+   *
+   * @param versions the versions in words, such as "3.6 or newer"
+   * @throws MissingPrerequisite if there is none
+   */
+  public static List<EtcdBackend> ofVersions(String versions, Predicate<EtcdVersion> fits) {
+    var ofThisRun = real().stream().filter(etcd -> fits.test(etcd.version())).toList();
+    if (!ofThisRun.isEmpty()) {
+      return ofThisRun;
+    }
+    return ProcessLauncher.installed().stream()
+        .filter(etcd -> fits.test(etcd.version()))
+        .max(Comparator.comparing(Launcher::version))
+        .map(etcd -> List.of(new EtcdBackend(etcd)))
+        .orElseThrow(() -> new MissingPrerequisite("etcd " + versions + " (.ci/install-etcds)"));
+  }
+
+  /**
+   * Returns an etcd of a line such as 3.5, or of a release such as 3.6.8, as {@link #ofVersions}
+   * does.
+   */
+  public static EtcdBackend ofVersion(String version) {
+    return ofVersions(version, candidate -> (candidate + ".").startsWith(version + ".")).get(0);
+  }
+
+  /**
+   * Returns the etcds that can be compared with the companion, which behaves like etcd 3.5.
    *
    * @throws MissingPrerequisite if there is none
    */
   public static List<EtcdBackend> comparable() {
-    return MissingPrerequisite.ifNone(
-        real().stream().filter(etcd -> !etcd.version().isAtLeast(3, 6)).toList(),
-        "etcd 3.4 or 3.5");
+    return ofVersions("3.4 or 3.5", version -> !version.isAtLeast(3, 6));
   }
 
   /** Returns whether this is etcd itself. */
@@ -108,25 +164,6 @@ public final class EtcdBackend {
   /** Returns the first of {@link #all}, for tests that work with any etcd. */
   public static EtcdBackend any() {
     return all().get(0);
-  }
-
-  /**
-   * Returns the etcd on the PATH.
-   *
-   * @throws MissingPrerequisite if there is none
-   */
-  public static EtcdBackend onPath() {
-    return new EtcdBackend(ProcessLauncher.onPath());
-  }
-
-  /**
-   * Returns one release of etcd, such as 3.6.8, for tests of what the versions of {@link #all} do
-   * not do.
-   *
-   * @throws MissingPrerequisite if {@code .ci/etcd-release} has not built it
-   */
-  public static EtcdBackend release(String version) {
-    return new EtcdBackend(ProcessLauncher.ofRelease(version));
   }
 
   /** Returns the version that this etcd reports. */

@@ -3,6 +3,7 @@ package dev.rondo.etcd.testing.etcd;
 import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.CommandResult;
 import dev.rondo.etcd.testing.MissingPrerequisite;
+import dev.rondo.etcd.testing.program.OutsideProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,9 +17,7 @@ public record Etcdctl(Path program) {
    * @throws MissingPrerequisite if there is none
    */
   public static Etcdctl onPath() {
-    return new Etcdctl(
-        Command.find("etcdctl")
-            .orElseThrow(() -> new MissingPrerequisite("etcdctl (Debian: etcd-client)")));
+    return new Etcdctl(Path.of(OutsideProgram.ETCDCTL.require()));
   }
 
   /** Returns the {@code etcdctl} in the directory of an etcd, or else the one on the PATH. */

@@ -1,10 +1,10 @@
 package dev.rondo.etcd.testing.etcd;
 
-import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.Ports;
 import dev.rondo.etcd.testing.ShutdownHook;
 import dev.rondo.etcd.testing.TemporaryFolder;
+import dev.rondo.etcd.testing.program.OutsideProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -13,12 +13,10 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** An nginx that spreads gRPC calls over the members of a cluster. It uses no TLS. */
 public final class Nginx implements AutoCloseable {
-  private static final Path DEBIAN = Path.of("/usr/sbin/nginx");
 
   private final int port;
   private final TemporaryFolder folder;
@@ -56,10 +54,7 @@ public final class Nginx implements AutoCloseable {
    * @throws MissingPrerequisite if none is installed
    */
   public static Nginx start(EtcdCluster cluster, String nextUpstream) {
-    Path program =
-        Command.find("nginx")
-            .or(() -> Optional.of(DEBIAN).filter(Files::isExecutable))
-            .orElseThrow(() -> new MissingPrerequisite("nginx (Debian: nginx-light)"));
+    Path program = Path.of(OutsideProgram.NGINX.require());
     Nginx nginx = new Nginx(program, cluster, nextUpstream);
     nginx.process.start();
     return nginx;

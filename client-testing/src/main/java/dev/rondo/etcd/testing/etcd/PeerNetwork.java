@@ -1,5 +1,8 @@
 package dev.rondo.etcd.testing.etcd;
 
+import static dev.rondo.etcd.testing.program.OutsideProgram.IP;
+import static dev.rondo.etcd.testing.program.OutsideProgram.IPTABLES;
+
 import dev.rondo.etcd.testing.Closing;
 import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.MissingPrerequisite;
@@ -61,11 +64,8 @@ final class PeerNetwork implements AutoCloseable {
         || !Command.run("id", "-u").strip().equals("0")) {
       throw new MissingPrerequisite("root on Linux, for network namespaces");
     }
-    for (var program : List.of("ip", "iptables")) {
-      if (Command.find(program).isEmpty()) {
-        throw new MissingPrerequisite(program + " (Debian: iproute2, iptables)");
-      }
-    }
+    IP.require();
+    IPTABLES.require();
   }
 
   private void open() {
@@ -73,10 +73,10 @@ final class PeerNetwork implements AutoCloseable {
       throw new IllegalStateException(subnet + ".0/24 is in use");
     }
     // Only one of two networks with the same number can create this device.
-    Command.run("ip", "link", "add", tag, "type", "bridge");
+    IP.run("link", "add", tag, "type", "bridge");
     try {
-      Command.run("ip", "address", "add", gateway() + "/24", "dev", tag);
-      Command.run("ip", "link", "set", tag, "up");
+      IP.run("address", "add", gateway() + "/24", "dev", tag);
+      IP.run("link", "set", tag, "up");
     } catch (IllegalStateException e) {
       close();
       throw e;
@@ -128,14 +128,13 @@ final class PeerNetwork implements AutoCloseable {
     var device = device(index);
     var address = subnet + "." + (index + 2);
     var seat = new MemberAddress(address, CLIENT_PORT, PEER_PORT, Optional.of(namespace));
-    Command.run("ip", "netns", "add", namespace);
+    IP.run("netns", "add", namespace);
     addresses.add(seat);
-    Command.run(
-        "ip", "link", "add", device, "type", "veth", "peer", "name", "eth0", "netns", namespace);
-    Command.run("ip", "link", "set", device, "master", tag, "up");
-    Command.run("ip", "-n", namespace, "address", "add", address + "/24", "dev", "eth0");
-    Command.run("ip", "-n", namespace, "link", "set", "eth0", "up");
-    Command.run("ip", "-n", namespace, "link", "set", "lo", "up");
+    IP.run("link", "add", device, "type", "veth", "peer", "name", "eth0", "netns", namespace);
+    IP.run("link", "set", device, "master", tag, "up");
+    IP.run("-n", namespace, "address", "add", address + "/24", "dev", "eth0");
+    IP.run("-n", namespace, "link", "set", "eth0", "up");
+    IP.run("-n", namespace, "link", "set", "lo", "up");
     for (var other : addresses.subList(0, index)) {
       join(seat, other);
       join(other, seat);
@@ -146,8 +145,9 @@ final class PeerNetwork implements AutoCloseable {
   private void join(MemberAddress from, MemberAddress to) {
     var bridge = TcpProxy.between(gateway(), to.host(), to.peerPort());
     proxies.put(new Pair(from, to), bridge);
-    var command = new ArrayList<>(List.of("ip", "netns", "exec", from.namespace().orElseThrow()));
-    command.addAll(List.of("iptables", "--wait", "--table", "nat", "--append", "OUTPUT"));
+    var command =
+        new ArrayList<>(List.of(IP.require(), "netns", "exec", from.namespace().orElseThrow()));
+    command.addAll(List.of(IPTABLES.require(), "--wait", "--table", "nat", "--append", "OUTPUT"));
     command.addAll(List.of("--protocol", "tcp", "--destination", to.host()));
     command.addAll(List.of("--dport", Integer.toString(to.peerPort())));
     command.addAll(List.of("--jump", "DNAT", "--to-destination", bridge.authority()));
@@ -171,10 +171,10 @@ final class PeerNetwork implements AutoCloseable {
     for (int i = 0; i < addresses.size(); i++) {
       var device = device(i);
       var namespace = addresses.get(i).namespace().orElseThrow();
-      closings.add(() -> Command.run("ip", "link", "delete", device));
-      closings.add(() -> Command.run("ip", "netns", "delete", namespace));
+      closings.add(() -> IP.run("link", "delete", device));
+      closings.add(() -> IP.run("netns", "delete", namespace));
     }
-    closings.add(() -> Command.run("ip", "link", "delete", tag));
+    closings.add(() -> IP.run("link", "delete", tag));
     proxies.clear();
     addresses.clear();
     Closing.all(closings);

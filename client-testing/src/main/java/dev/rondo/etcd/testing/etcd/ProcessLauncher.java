@@ -1,14 +1,16 @@
 package dev.rondo.etcd.testing.etcd;
 
 import dev.rondo.etcd.testing.Command;
-import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.TemporaryFolder;
+import dev.rondo.etcd.testing.program.OutsideProgram;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** Runs a local executable. */
 final class ProcessLauncher implements Launcher {
@@ -25,20 +27,6 @@ final class ProcessLauncher implements Launcher {
             etcd, path -> EtcdVersion.parse(Command.run(path.toString(), "--version")));
   }
 
-  static boolean isOnPath() {
-    return Command.find("etcd").isPresent();
-  }
-
-  /** Uses the etcd on the PATH. */
-  static ProcessLauncher onPath() {
-    return new ProcessLauncher(
-        Command.find("etcd")
-            .orElseThrow(
-                () ->
-                    new MissingPrerequisite(
-                        "etcd (Debian: etcd-server; or -Detcd.bin=/path/to/etcd)")));
-  }
-
   /** Uses an executable, or the {@code etcd} in a directory. */
   static ProcessLauncher of(String executableOrFolder) {
     var given = Path.of(executableOrFolder);
@@ -49,14 +37,19 @@ final class ProcessLauncher implements Launcher {
     return new ProcessLauncher(etcd);
   }
 
-  /** Uses what {@code .ci/etcd-release} has built. */
-  static ProcessLauncher ofRelease(String version) {
+  /** Returns the etcd on the PATH, and those that {@code .ci/install-etcds} has installed. */
+  static List<ProcessLauncher> installed() {
     var cache = System.getenv().getOrDefault("XDG_CACHE_HOME", System.getenv("HOME") + "/.cache");
-    var etcd = Path.of(cache, "rondo", "etcd-v" + version, "etcd");
-    if (!Files.isExecutable(etcd)) {
-      throw new MissingPrerequisite("a release of etcd (.ci/etcd-release " + version + ")");
-    }
-    return new ProcessLauncher(etcd);
+    File[] homes = Path.of(cache, "rondo").toFile().listFiles();
+    Stream<Path> cached =
+        Stream.ofNullable(homes)
+            .flatMap(Stream::of)
+            .map(File::toPath)
+            .flatMap(home -> Stream.of(home.resolve("etcd"), home.resolve("root/usr/bin/etcd")));
+    return Stream.concat(OutsideProgram.ETCD.find().stream(), cached)
+        .filter(Files::isExecutable)
+        .map(ProcessLauncher::new)
+        .toList();
   }
 
   @Override
@@ -78,7 +71,9 @@ final class ProcessLauncher implements Launcher {
     var command = new ArrayList<String>();
     member
         .namespace()
-        .ifPresent(namespace -> command.addAll(List.of("ip", "netns", "exec", namespace)));
+        .ifPresent(
+            namespace ->
+                command.addAll(List.of(OutsideProgram.IP.require(), "netns", "exec", namespace)));
     command.add(etcd.toString());
     command.add("--data-dir=" + data(cluster.folder(), member.name()));
     command.addAll(EtcdFlags.of(version, cluster, member));

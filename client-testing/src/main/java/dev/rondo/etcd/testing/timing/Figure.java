@@ -5,30 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 
 /**
- * A time limit that the client should keep. A busy machine is slower, so the test fails only when a
- * measured time is more than three times the goal and more than three times a control, which is
- * measured in the same run without a fault. Like {@link Timed}, it fails only with {@code -Pci}.
+ * A time that the client should keep. A measurement may exceed the goal by a half. It is always
+ * printed, and asserted where {@link Timed} asserts.
  */
 public record Figure(String name, Duration goal) {
-  /** Times {@code action}, which has no control. */
+  /** Times {@code action}, and checks that time. */
   public void check(Runnable action) {
-    check(Timed.timeOf(action), Duration.ZERO);
+    check(Timed.timeOf(action));
   }
 
-  /** Prints the times, and fails if {@code measured} is over the limit. */
-  public void check(Duration measured, Duration control) {
-    Duration limit = max(goal, control).multipliedBy(3);
-    System.out.printf(
-        "[figure] %s: %d ms (goal %d ms, control %d ms, asserted %d ms)%n",
-        name, measured.toMillis(), goal.toMillis(), control.toMillis(), limit.toMillis());
-    Timed.check(
-        () ->
-            assertTrue(
-                measured.compareTo(limit) <= 0,
-                name + " took " + measured + ", more than " + limit));
-  }
-
-  private static Duration max(Duration one, Duration other) {
-    return one.compareTo(other) > 0 ? one : other;
+  /** Prints the time, and fails if it is over the limit. */
+  public void check(Duration measured) {
+    Duration limit = goal.plus(goal.dividedBy(2));
+    String line =
+        "%s: %d ms (goal %d ms, limit %d ms)"
+            .formatted(name, measured.toMillis(), goal.toMillis(), limit.toMillis());
+    System.out.println("[figure] " + line);
+    Timed.check(() -> assertTrue(measured.compareTo(limit) <= 0, line));
   }
 }

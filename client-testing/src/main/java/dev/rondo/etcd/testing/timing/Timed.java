@@ -1,11 +1,12 @@
 package dev.rondo.etcd.testing.timing;
 
-import dev.rondo.etcd.testing.CiOnly;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
+
 import java.time.Duration;
 
 /**
  * For an assertion that holds only on a machine that keeps up, such as "within two seconds" or "no
- * endpoint was dropped", in a test whose other assertions hold on any machine.
+ * endpoint was dropped", in a {@link Measured} test. It is made only with {@code -Drondo.timed}.
  */
 public final class Timed {
   private Timed() {}
@@ -17,14 +18,22 @@ public final class Timed {
     return Duration.ofNanos(System.nanoTime() - start);
   }
 
-  /** Runs the assertion where tests with {@link CiOnly} run. */
+  /** Runs the assertion if times are asserted. */
   public static void check(Runnable assertion) {
     if (isChecked()) {
       assertion.run();
     }
   }
 
-  static boolean isChecked() {
-    return !"false".equals(System.getProperty("rondo.isCi")); // an IDE does not set it
+  /** Returns the limit for a wait: {@code tight} if times are asserted, else the usual patience. */
+  public static Duration limit(Duration tight) {
+    return isChecked() ? tight : PATIENCE;
+  }
+
+  private static boolean isChecked() {
+    if (!Measured.RunningTests.exist()) {
+      throw new IllegalStateException("mark this test as @Measured, or no run asserts its times");
+    }
+    return Boolean.getBoolean("rondo.timed");
   }
 }

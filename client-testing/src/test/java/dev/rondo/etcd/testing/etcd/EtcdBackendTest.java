@@ -16,7 +16,7 @@ class EtcdBackendTest {
 
   @Test
   void namesTheVersionOfTheEtcdOnThePath() {
-    var etcd = EtcdBackend.onPath();
+    var etcd = EtcdBackend.processes().get(0);
 
     assertThat(etcd).hasToString("etcd " + etcd.version());
     assertThat(etcd.version().isAtLeast(3, 4)).isTrue();
@@ -41,7 +41,7 @@ class EtcdBackendTest {
 
   @Test
   void wantsTlsForCertificates() {
-    var builder = EtcdBackend.onPath().cluster().clientAuth();
+    var builder = EtcdBackend.processes().get(0).cluster().clientAuth();
 
     assertThatThrownBy(builder::start).hasMessage("certificates need tls(...)");
   }

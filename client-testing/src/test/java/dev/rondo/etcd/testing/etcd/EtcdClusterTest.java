@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.rondo.etcd.testing.Certificates;
-import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TemporaryFolder;
+import dev.rondo.etcd.testing.program.OutsideProgram;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -107,8 +107,7 @@ class EtcdClusterTest {
 
       // Unlike the bed's own etcdctl, this verifies names, and comes through the bridges.
       var health =
-          Command.run(
-              "etcdctl",
+          OutsideProgram.ETCDCTL.run(
               "--endpoints=" + String.join(",", cluster.endpoints()),
               "--cacert=" + certificates.ca(),
               "--cert=" + certificates.client().certificate(),
@@ -127,15 +126,15 @@ class EtcdClusterTest {
   void holdsRequestsInABlackHoleUntilHealed() {
     try (var cluster = backend.cluster().proxied().start()) {
       var endpoints = "--endpoints=" + cluster.endpoints().get(0);
-      Command.run("etcdctl", endpoints, "put", "a", "b");
+      OutsideProgram.ETCDCTL.run(endpoints, "put", "a", "b");
 
       cluster.member(0).proxy().blackhole();
       assertThatThrownBy(
-              () -> Command.run("etcdctl", endpoints, "--command-timeout=500ms", "get", "a"))
+              () -> OutsideProgram.ETCDCTL.run(endpoints, "--command-timeout=500ms", "get", "a"))
           .hasMessageContaining("deadline exceeded");
 
       cluster.member(0).proxy().heal();
-      assertThat(Command.run("etcdctl", endpoints, "get", "a")).isEqualTo("a\nb\n");
+      assertThat(OutsideProgram.ETCDCTL.run(endpoints, "get", "a")).isEqualTo("a\nb\n");
     }
   }
 

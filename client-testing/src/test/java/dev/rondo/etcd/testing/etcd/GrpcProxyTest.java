@@ -18,7 +18,7 @@ class GrpcProxyTest {
 
   @Test
   void servesClientsUntilItIsKilledAndAfterARestart() {
-    try (var cluster = EtcdBackend.onPath().cluster().start();
+    try (var cluster = EtcdBackend.processes().get(0).cluster().start();
         var proxy = GrpcProxy.start(cluster)) {
       assertThat(probe.isServing(proxy.endpoint())).isTrue();
 
@@ -79,7 +79,7 @@ class GrpcProxyTest {
 
   @Test
   void saysWhereTheLogIsIfItDoesNotStart() {
-    try (var cluster = EtcdBackend.onPath().cluster().start()) {
+    try (var cluster = EtcdBackend.processes().get(0).cluster().start()) {
       assertThatThrownBy(() -> GrpcProxy.start(cluster, List.of(), "--no-such-flag"))
           .isInstanceOf(IllegalStateException.class)
           .hasMessageStartingWith("the gRPC proxy has ended, see ");

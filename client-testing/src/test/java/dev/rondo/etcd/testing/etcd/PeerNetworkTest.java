@@ -4,8 +4,8 @@ import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.testing.Certificates;
-import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.program.OutsideProgram;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.time.Duration;
@@ -76,6 +76,6 @@ class PeerNetworkTest {
   }
 
   private static String namespaces() {
-    return Command.run("ip", "netns", "list");
+    return OutsideProgram.IP.run("netns", "list");
   }
 }

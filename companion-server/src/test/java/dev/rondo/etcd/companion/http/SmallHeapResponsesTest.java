@@ -4,6 +4,7 @@ import static dev.rondo.etcd.companion.http.SmallHeapServer.NO_MEMORY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.IOException;
 import java.util.ArrayList;
 import org.junit.jupiter.api.AfterAll;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Slow
+@FullRun.Heavy
 class SmallHeapResponsesTest {
   private static final String RANGE = "/v3/kv/range";
   private static final String TXN = "/v3/kv/txn";

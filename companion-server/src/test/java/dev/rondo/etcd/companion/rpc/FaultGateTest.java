@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.rpc;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -59,7 +60,7 @@ class FaultGateTest {
     client.setReceiveBufferSize(16 * 1024);
     client.connect((InetSocketAddress) listening.localAddress());
     client.setSoTimeout(SILENCE_MILLIS);
-    server = accepted.poll(10, TimeUnit.SECONDS);
+    server = accepted.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
   }
 
   @AfterEach
@@ -118,7 +119,7 @@ class FaultGateTest {
 
     client.setSoTimeout(10_000);
     assertThat(client.getInputStream().read()).isEqualTo(-1);
-    assertThat(closed.await(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(closed.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.rpc;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -149,7 +150,9 @@ class HostileClientsTest {
   private void assertServes() {
     assertThatCode(
             () ->
-                KVGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS).put(put(1)))
+                KVGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                    .put(put(1)))
         .doesNotThrowAnyException();
   }
 

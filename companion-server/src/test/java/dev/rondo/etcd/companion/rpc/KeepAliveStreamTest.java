@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.companion.error.EtcdError;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
@@ -124,7 +124,7 @@ class KeepAliveStreamTest {
   }
 
   @Test
-  @CiOnly
+  @FullRun.Heavy
   void renewsTenThousandLeasesOnOneStreamWhoeverAnswersThem() throws Exception {
     ours.services.renewals =
         id -> CompletableFuture.supplyAsync(() -> FakeServices.renewed(id, id));

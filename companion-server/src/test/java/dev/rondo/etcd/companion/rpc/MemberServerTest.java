@@ -131,7 +131,7 @@ class MemberServerTest {
     await().until(() -> !ours.services.requests.isEmpty());
 
     ours.server.pause();
-    channel.shutdownNow().awaitTermination(10, TimeUnit.SECONDS);
+    channel.shutdownNow().awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     assertThat(never).isNotDone();
     ours.server.resume();
 

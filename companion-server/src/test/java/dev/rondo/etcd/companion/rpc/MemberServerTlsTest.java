@@ -8,8 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
-import dev.rondo.etcd.testing.Command;
-import dev.rondo.etcd.testing.MissingPrerequisite;
+import dev.rondo.etcd.testing.program.OutsideProgram;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.PutResponse;
@@ -156,11 +155,8 @@ class MemberServerTlsTest {
   }
 
   private static String openssl(String words, String... more) {
-    if (Command.find("openssl").isEmpty()) {
-      throw new MissingPrerequisite("openssl (Debian: openssl)");
-    }
-    var command = Stream.of(("openssl " + words).split(" ", -1));
-    return Command.run(Stream.concat(command, Stream.of(more)).toList());
+    var arguments = Stream.concat(Stream.of(words.split(" ", -1)), Stream.of(more));
+    return OutsideProgram.OPENSSL.run(arguments.toArray(String[]::new));
   }
 
   private static ServerTls tls(Optional<Path> clientCa) {
@@ -189,6 +185,8 @@ class MemberServerTlsTest {
   }
 
   private static void send(Channel channel) {
-    KVGrpc.newBlockingStub(channel).withDeadlineAfter(10, TimeUnit.SECONDS).put(put());
+    KVGrpc.newBlockingStub(channel)
+        .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+        .put(put());
   }
 }

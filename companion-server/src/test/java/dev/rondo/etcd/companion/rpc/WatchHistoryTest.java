@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.wire.Event;
 import dev.rondo.etcd.wire.KeyValue;
 import dev.rondo.etcd.wire.RequestOp;
@@ -48,7 +49,7 @@ class WatchHistoryTest {
   private static final int FRAGMENT_BYTES = 3000;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Boolean.getBoolean("rondo.long") ? 100 : 4);
+    return LongStream.rangeClosed(1, Lengths.of(4, 100));
   }
 
   @ParameterizedTest

@@ -8,8 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.error.EtcdError;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.WatchGrpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -97,7 +97,7 @@ class WatchServiceTest {
   }
 
   @Test
-  @CiOnly
+  @FullRun.Heavy
   void thousandStreamsOfWhichNoneIsReadAreOwedABoundedAmount() {
     var meter = new OutboundMeter();
     var value = "v".repeat(10_000);

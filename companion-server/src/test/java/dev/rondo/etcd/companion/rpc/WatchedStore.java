@@ -1,5 +1,7 @@
 package dev.rondo.etcd.companion.rpc;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
+
 import dev.rondo.etcd.companion.service.WatchService;
 import dev.rondo.etcd.companion.storage.Interval;
 import dev.rondo.etcd.companion.storage.Store;
@@ -122,7 +124,7 @@ final class WatchedStore implements Watched {
     channel.shutdownNow();
     server.shutdownNow();
     try {
-      server.awaitTermination(10, TimeUnit.SECONDS);
+      server.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -3,10 +3,10 @@ package dev.rondo.etcd.companion.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.lang.management.ManagementFactory;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A tenth of the million keys that must fit into 1 GiB. */
 @Slow
-@CiOnly
+@FullRun.Heavy
 class MemoryTest {
   private static final int KEYS = Integer.getInteger("rondo.memory.keys", 100_000);
   private static final int VALUE_BYTES = 256;

@@ -10,8 +10,8 @@ import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.error.EtcdError;
 import dev.rondo.etcd.companion.error.EtcdErrorException;
 import dev.rondo.etcd.companion.storage.Store.Page;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(value = 2, unit = MINUTES)
 @Slow
-@CiOnly
+@FullRun.Heavy
 class StoreStressTest {
   private static final int KEYS = 100_000;
   private static final int KEYS_PER_REVISION = 4;

@@ -3,7 +3,6 @@ package dev.rondo.etcd.integration.batch;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.integration.Guarded;
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
@@ -45,20 +44,15 @@ final class BatchServer implements AutoCloseable {
             : Guarded.guard(cluster).root();
   }
 
-  /**
-   * Returns a server for each version and access; a short run has all accesses for one version.
-   * Each is started when its tests begin.
-   */
+  /** Returns a server for each version and access. Each is started when its tests begin. */
   static Stream<BatchServer> ofEach() {
     return ofEach(builder -> builder);
   }
 
   static Stream<BatchServer> ofEach(UnaryOperator<EtcdClusterBuilder> settings) {
     List<Supplier<BatchServer>> servers = new ArrayList<>();
-    for (EtcdBackend backend : Guarded.processes()) {
-      boolean hasAll = Lengths.areFull() || servers.isEmpty();
-      for (Access access :
-          hasAll ? List.of(Access.values()) : List.of(Access.LOGIN_THROUGH_PROXY)) {
+    for (EtcdBackend backend : EtcdBackend.processes()) {
+      for (Access access : Access.values()) {
         servers.add(() -> new BatchServer(backend, access, settings.apply(backend.cluster())));
       }
     }

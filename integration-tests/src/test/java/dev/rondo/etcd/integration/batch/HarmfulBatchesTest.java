@@ -29,7 +29,7 @@ class HarmfulBatchesTest {
   @Test
   void putAllAddsFewKeysAtATimeToALargeLease() {
 
-    try (Guarded guarded = Guarded.start(Guarded.etcd(7));
+    try (Guarded guarded = Guarded.start(EtcdBackend.ofVersion("3.7"));
         Etcd root = guarded.root();
         Etcd alice =
             guarded.client().user(Guarded.ALICE, Guarded.ALICE_PASSWORD).grpc(counting).build()) {
@@ -50,7 +50,7 @@ class HarmfulBatchesTest {
   @Test
   void getsGoAloneToAVersionThatACancelledTransactionCrashes() {
     Map<String, String> entries = entries("k", 100);
-    try (EtcdCluster cluster = EtcdBackend.release("3.5.4").cluster().start()) {
+    try (EtcdCluster cluster = EtcdBackend.ofVersion("3.5.4").cluster().start()) {
       try (Etcd writer = Etcd.builder().endpoints(cluster.endpoints()).build()) {
         writer.kv().putAll(entries);
       }

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.kv.GetOptions;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests that {@code putAll} needs little memory. A short run has a quarter of the keys and heap.
  */
-@CiOnly
+@FullRun.Heavy
 class MillionKeysTest {
   private static final int KEYS = Lengths.of(250_000, 1_000_000);
   private static final int HEAP_MEGABYTES = Lengths.of(32, 128);

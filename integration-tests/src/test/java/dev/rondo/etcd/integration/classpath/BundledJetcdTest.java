@@ -2,10 +2,9 @@ package dev.rondo.etcd.integration.classpath;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.integration.FullRun;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests class paths on which jetcd is inside another jar, where no exclusion of it helps. */
 @Timeout(300)
-@CiOnly
+@FullRun.Programs
 class BundledJetcdTest {
   private static final String ON_RONDO = ClientProgram.LAST_WORDS + " with dev.rondo.";
   private static final String ON_JETCD = ClientProgram.LAST_WORDS + " with io.etcd.";
@@ -33,7 +32,7 @@ class BundledJetcdTest {
 
   @BeforeAll
   static void start() {
-    cluster = EtcdBackend.any().cluster().start();
+    cluster = EtcdBackend.companion().cluster().start();
   }
 
   @AfterAll
@@ -85,7 +84,6 @@ class BundledJetcdTest {
   }
 
   @ParameterizedTest
-  @FullRun
   @CsvSource({
     "org.apache.pulsar:pulsar-metadata:4.0.7, jetcd-core-shaded-4.0.7.jar",
     "org.tikv:tikv-client-java:3.3.5, tikv-client-java-3.3.5.jar"
@@ -100,7 +98,6 @@ class BundledJetcdTest {
   }
 
   @Test
-  @FullRun
   void theStepsOfThePageLeaveJetcdTestItsLauncher() throws Exception {
     List<File> jars = MavenProject.of(List.of("io.etcd:jetcd-test:0.8.6")).overRondo().classPath();
 

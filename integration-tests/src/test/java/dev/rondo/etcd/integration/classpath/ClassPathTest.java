@@ -2,10 +2,8 @@ package dev.rondo.etcd.integration.classpath;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.UserAgents;
 import dev.rondo.etcd.testing.Certificates;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Closing;
 import dev.rondo.etcd.testing.DnsRecords;
 import dev.rondo.etcd.testing.DnsServer;
@@ -14,6 +12,8 @@ import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * libraries. {@code docs/guide/troubleshooting.md} has the same table.
  */
 @Timeout(300)
-@CiOnly
+@FullRun.Programs
 class ClassPathTest {
   /** The applications of every run. The others run only in full length. */
   private static final Set<HostApplication> ALWAYS =
@@ -93,13 +93,13 @@ class ClassPathTest {
     CLOSINGS.add(certificates::close);
     dns = DnsServer.start(new DnsRecords().host(ClientProgram.HOST, "127.0.0.1"));
     CLOSINGS.add(dns::close);
-    plain = EtcdBackend.any().cluster().start();
+    plain = EtcdBackend.companion().cluster().start();
     CLOSINGS.add(plain::close);
-    secure = EtcdBackend.any().cluster().tls(certificates).start();
+    secure = EtcdBackend.companion().cluster().tls(certificates).start();
     CLOSINGS.add(secure::close);
     p521 = Certificates.withKeys(KeyAlgorithm.P_256, KeyAlgorithm.P_521);
     CLOSINGS.add(p521::close);
-    secureWithP521 = EtcdBackend.any().cluster().tls(p521).start();
+    secureWithP521 = EtcdBackend.companion().cluster().tls(p521).start();
     CLOSINGS.add(secureWithP521::close);
   }
 

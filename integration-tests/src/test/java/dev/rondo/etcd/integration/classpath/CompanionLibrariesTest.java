@@ -3,7 +3,7 @@ package dev.rondo.etcd.integration.classpath;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.integration.ProjectVersion;
-import dev.rondo.etcd.testing.CiOnly;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the companion beside the logging backends and the unfit libraries of applications. */
 @Timeout(300)
-@CiOnly
+@FullRun.Programs
 class CompanionLibrariesTest {
   /** A backend of SLF4J, with a configuration that logs everything from INFO up. */
   private enum LogBackend {

@@ -4,10 +4,10 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.companion.CompanionCluster;
-import dev.rondo.etcd.integration.FullRun;
 import dev.rondo.etcd.testing.ManualPage;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles the program of the page about Kotlin with Kotlin's compiler, and runs it. */
-@FullRun
+@FullRun.Programs
 class KotlinTest {
   private static final Path PAGE = Path.of("../docs/integrations/kotlin.md");
   private static final String COMPILER = "org.jetbrains.kotlin:kotlin-compiler:2.1.21";

@@ -2,7 +2,7 @@ package dev.rondo.etcd.integration.classpath;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.testing.CiOnly;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +25,7 @@ class LibrariesBomTest {
   }
 
   @Test
-  @CiOnly
+  @FullRun.Programs
   void anApplicationWithoutOtherLibrariesGetsTheSameVersionsAsWithoutIt() throws Exception {
     MavenProject project = MavenProject.of(List.of());
 

@@ -2,9 +2,9 @@ package dev.rondo.etcd.integration.classpath;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what an application with old libraries is told, and that the advice helps. */
 @Timeout(300)
-@CiOnly
+@FullRun.Programs
 class OldLibrariesTest {
   /** Names gRPC 1.47, Netty 4.1.78 and protobuf 3.19 nearer than Rondo names its own. */
   private static final MavenProject OLD = MavenProject.of(List.of("io.vertx:vertx-grpc:4.3.2"));
@@ -31,7 +31,7 @@ class OldLibrariesTest {
 
   @BeforeAll
   static void start() {
-    cluster = EtcdBackend.any().cluster().start();
+    cluster = EtcdBackend.companion().cluster().start();
   }
 
   @AfterAll

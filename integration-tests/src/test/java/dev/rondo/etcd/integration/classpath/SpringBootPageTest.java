@@ -7,11 +7,10 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.coordination.Group;
-import dev.rondo.etcd.integration.FullRun;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.ManualPage;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -32,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Makes a project of nothing but the snippets of the page about Spring Boot. So it has the library
  * versions that Spring Boot manages, and none of the starter's optional libraries.
  */
-@CiOnly
+@FullRun.Programs
 class SpringBootPageTest {
   private static final ManualPage PAGE =
       new ManualPage(Path.of("../docs/integrations/spring-boot.md"));
@@ -77,7 +76,6 @@ class SpringBootPageTest {
     }
   }
 
-  @FullRun
   @ParameterizedTest
   @ValueSource(strings = {OLDEST, NEWEST})
   void itsTestPasses(String boot) throws Exception {

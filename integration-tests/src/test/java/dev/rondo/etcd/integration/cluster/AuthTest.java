@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests the permissions of users over connections that log in by themselves. */
 @Timeout(120)
 class AuthTest {
-  private static final String BACKENDS = "dev.rondo.etcd.integration.Guarded#backends";
+  private static final String BACKENDS = "dev.rondo.etcd.testing.etcd.EtcdBackend#all";
 
   private static EtcdException failure(Runnable call) {
     EtcdException failure = catchThrowableOfType(EtcdException.class, call::run);
@@ -223,7 +223,7 @@ class AuthTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void callsWatchesAndLeasesSurviveARotationInEitherOrder(EtcdBackend backend, @TempDir Path folder)
       throws IOException {
     Path user = Files.writeString(folder.resolve("user"), ALICE + "\n");

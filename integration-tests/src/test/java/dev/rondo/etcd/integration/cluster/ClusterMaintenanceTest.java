@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests maintenance calls, which are for a single member. */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#backends")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
 @Timeout(120)
 class ClusterMaintenanceTest {
   private static final Rpc<PutRequest, PutResponse> PUT = Rpcs.Kv.REPEATABLE_PUT;

@@ -11,10 +11,10 @@ import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.cluster.ClusterClient;
 import dev.rondo.etcd.cluster.Member;
 import dev.rondo.etcd.cluster.MemberAdded;
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests changes of the member list. */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#backends")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
 @Timeout(120)
 class ClusterTest {
   private static final URI NOBODY = URI.create("http://127.0.0.1:1");

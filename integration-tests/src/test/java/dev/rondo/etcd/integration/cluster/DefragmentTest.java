@@ -12,12 +12,13 @@ import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.BackgroundLoad;
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -30,8 +31,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests defragmentation of members that are in use. */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#backends")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
 @Timeout(300)
+@FullRun.Faults
 class DefragmentTest {
   private static final int CALLERS = 4;
   private static final int MEBIBYTES = Lengths.of(48, 256);
@@ -39,7 +41,7 @@ class DefragmentTest {
   @Parameter EtcdBackend backend;
 
   @Test
-  void c35_noCallFailsWhileEachMemberInTurnIsDefragmented() {
+  void noCallFailsWhileEachMemberInTurnIsDefragmented() {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         Etcd client = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       await().until(() -> AllConnected.of(client.connection()));

@@ -61,7 +61,7 @@ class GuardedMembersTest {
   }
 
   static Stream<SharedGuarded> clusters() {
-    return Guarded.backends().stream()
+    return EtcdBackend.all().stream()
         .map(backend -> new SharedGuarded(backend, Guarded.start(backend.cluster().members(3))));
   }
 

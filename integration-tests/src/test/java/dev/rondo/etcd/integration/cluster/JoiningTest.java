@@ -89,7 +89,7 @@ class JoiningTest {
   }
 
   @Test
-  void k16_aLearnerRefusesAllButLocalReads() {
+  void aLearnerRefusesAllButLocalReads() {
     try (var cluster = three()) {
       fill(cluster, 0, KEYS_PER_TXN);
       var learner = cluster.addLearner();

@@ -16,10 +16,10 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.cluster.auth.Permission;
 import dev.rondo.etcd.integration.BackgroundLoad;
 import dev.rondo.etcd.integration.Guarded;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,10 +39,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests tokens that expire: JSON Web Tokens, which every member can verify. */
-@QuietMachine
+@FullRun.Faults
 @Timeout(120)
 class JwtTest {
-  private static final String PROCESSES = "dev.rondo.etcd.integration.Guarded#processes";
+  private static final String PROCESSES = "dev.rondo.etcd.testing.etcd.EtcdBackend#processes";
 
   @TempDir private static Path keys;
 
@@ -108,7 +108,7 @@ class JwtTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void callsAndWatchesWaitForTheNextTokenInAFile(EtcdBackend backend, @TempDir Path folder)
       throws IOException {
     var events = new CopyOnWriteArrayList<ConnectionEvent>();
@@ -174,7 +174,7 @@ class JwtTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void noWriteIsAppliedTwiceThoughTokensExpireAndConnectionsAreCut(EtcdBackend backend) {
     var logins = new Guarded.Logins();
     // the tokens expire so soon that they are rejected before the client renews them

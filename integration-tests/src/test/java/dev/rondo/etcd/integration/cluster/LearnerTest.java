@@ -19,6 +19,7 @@ import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests clients with a learner among their endpoints, or as the only endpoint. */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#backends")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
 @Timeout(120)
 class LearnerTest {
   private static final int CALLS_PER_MEMBER = 20;
@@ -53,7 +54,7 @@ class LearnerTest {
   }
 
   @Test
-  void k16_aLearnerAloneServesLocalReadsAndRefusesTheRestByName() {
+  void aLearnerAloneServesLocalReadsAndRefusesTheRestByName() {
     try (EtcdCluster cluster = backend.cluster().start();
         Etcd voters = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       EtcdMember learner = addLearner(cluster, voters);
@@ -73,7 +74,8 @@ class LearnerTest {
   }
 
   @Test
-  void k17_aLearnerAmongVotersIsAskedNothingThatItRefusesUntilItHasAVote() {
+  @Measured
+  void aLearnerAmongVotersIsAskedNothingThatItRefusesUntilItHasAVote() {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         Etcd voters = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       EtcdMember learner = addLearner(cluster, voters);
@@ -108,7 +110,7 @@ class LearnerTest {
                 () ->
                     client.connection().endpoints().stream().noneMatch(EndpointStatus::isLearner));
         new Figure(backend + ", learner promoted: known as a voter", Duration.ofMillis(1_100))
-            .check(Duration.ofNanos(System.nanoTime() - promoted), Duration.ZERO);
+            .check(Duration.ofNanos(System.nanoTime() - promoted));
         for (KvCall call : List.of(KvCall.GET, KvCall.PUT)) {
           assertThat(served(call, client)).hasSize(4);
           assertThat(served(call, client).get(id))

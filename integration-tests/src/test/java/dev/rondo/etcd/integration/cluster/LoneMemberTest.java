@@ -12,13 +12,13 @@ import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.SingleMember;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.kv.TxnResult;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,10 +32,10 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Stops or freezes the only member while calls are in flight, and closes clients. */
-@QuietMachine
+@FullRun.Faults
 @Timeout(120)
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.SingleMember#ofSome")
+@MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
 class LoneMemberTest {
   private static final Duration BRIEF = Duration.ofSeconds(1);
   private static final Duration DEADLINE = Duration.ofSeconds(20);
@@ -84,7 +84,7 @@ class LoneMemberTest {
   }
 
   @Test
-  void k5_callsAfterTheCloseFailAsClosedThoseOfNewClientsToo() {
+  void callsAfterTheCloseFailAsClosedThoseOfNewClientsToo() {
     client.close();
 
     List<EtcdException> failures =
@@ -109,7 +109,7 @@ class LoneMemberTest {
   }
 
   @Test
-  void k9_aReadThatIsMadeWhileTheMemberIsStoppedIsAnsweredAfterItsRestart() {
+  void aReadThatIsMadeWhileTheMemberIsStoppedIsAnsweredAfterItsRestart() {
     etcd.kv().put(key, "1");
     stop();
 
@@ -121,7 +121,7 @@ class LoneMemberTest {
   }
 
   @Test
-  void k10_k18_writesToAStoppedMemberFailAndTheReadsThatFollowSeeNone() {
+  void writesToAStoppedMemberFailAndTheReadsThatFollowSeeNone() {
     stop();
 
     List<EtcdException> failures =
@@ -145,7 +145,7 @@ class LoneMemberTest {
   }
 
   @Test
-  void k11_aBlockedReadIsCancelledAndTheClientWorksOn() throws InterruptedException {
+  void aBlockedReadIsCancelledAndTheClientWorksOn() throws InterruptedException {
     etcd.kv().put(key, "1");
     member.pause();
     CompletableFuture<?> read = client.kv().async().get(key);
@@ -166,7 +166,7 @@ class LoneMemberTest {
   }
 
   @Test
-  void k12_k13_aClientIsClosedCleanlyAfterCallsThatFailedAndUnderOneThatWaits() {
+  void aClientIsClosedCleanlyAfterCallsThatFailedAndUnderOneThatWaits() {
     stop();
     failure(() -> within(BRIEF).get(key));
     failure(() -> within(BRIEF).put(key, "1"));

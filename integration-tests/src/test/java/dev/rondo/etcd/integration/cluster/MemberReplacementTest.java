@@ -17,12 +17,14 @@ import dev.rondo.etcd.cluster.MembershipEvent.Delayed;
 import dev.rondo.etcd.cluster.MembershipEvent.Promoted;
 import dev.rondo.etcd.cluster.MembershipEvent.Removed;
 import dev.rondo.etcd.integration.BackgroundLoad;
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.LostResponses;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,8 +40,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that members can be replaced at any moment without losing the quorum. */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#backends")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
 @Timeout(600)
+@FullRun.Faults
 class MemberReplacementTest {
   private static final Duration LONG_WAIT = Duration.ofSeconds(60);
 
@@ -256,6 +259,7 @@ class MemberReplacementTest {
   }
 
   @Test
+  @Measured
   void aReplacementThatWasKilledAnywhereIsFinishedByTheNextCall() {
     for (int seed = 0; seed < Lengths.of(1, 10); seed++) {
       try (EtcdCluster cluster = backend.cluster().members(3).flag(LAX).start();
@@ -269,7 +273,7 @@ class MemberReplacementTest {
         }
         Duration gap = BackgroundLoad.longestGap(load.stop(), false, start, System.nanoTime());
         new Figure(backend + ", members replaced: longest time without a write", ELECTION)
-            .check(gap, Duration.ZERO);
+            .check(gap);
       }
     }
   }

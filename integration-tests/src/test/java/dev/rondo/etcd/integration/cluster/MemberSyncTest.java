@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests connections that follow the member list of a cluster. */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#backends")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
 @Timeout(180)
 class MemberSyncTest {
   private static final Duration LONG_WAIT = Duration.ofSeconds(40);
@@ -102,7 +102,7 @@ class MemberSyncTest {
   }
 
   @Test
-  void m2_learnersAndMembersThatWereNotStartedAreLeftOutUntilTheyVote() {
+  void learnersAndMembersThatWereNotStartedAreLeftOutUntilTheyVote() {
     try (EtcdCluster etcd = backend.cluster().members(3).start();
         Connection connection =
             following(Optional::of).endpoints(etcd.member(0).endpoint()).build()) {

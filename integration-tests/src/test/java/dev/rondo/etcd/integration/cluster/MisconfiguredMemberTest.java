@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * wrong URL. On real etcd only, because the companion counts a new voter once it has started.
  */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
 @Timeout(120)
 class MisconfiguredMemberTest {
   private static final URI WRONG = URI.create("http://127.0.0.1:1");

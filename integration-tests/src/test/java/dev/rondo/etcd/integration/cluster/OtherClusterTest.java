@@ -16,7 +16,6 @@ import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.integration.AllConnected;
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.kv.KvCall;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -79,7 +78,7 @@ class OtherClusterTest {
   }
 
   static Stream<TwoClusters> clusters() {
-    return Lengths.backends().stream().map(TwoClusters::start);
+    return EtcdBackend.all().stream().map(TwoClusters::start);
   }
 
   private Etcd connect(EtcdMember... members) {

@@ -7,13 +7,13 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.Tls;
 import dev.rondo.etcd.cluster.QuorumStatus;
-import dev.rondo.etcd.integration.FullRun;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.AuthGrpc;
 import dev.rondo.etcd.wire.AuthenticateRequest;
 import io.grpc.ManagedChannel;
@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests that a check of the quorum is right for each kind of user, whom etcd may deny the read. */
 @Timeout(120)
 class QuorumTest {
-  private static final String ETCDS = "dev.rondo.etcd.integration.Lengths#etcds";
+  private static final String ETCDS = "dev.rondo.etcd.testing.etcd.EtcdBackend#processes";
   private static final Duration PATIENT = Duration.ofSeconds(30);
 
   @ParameterizedTest
@@ -40,21 +40,21 @@ class QuorumTest {
     checkAsEveryUser(backend, EtcdMember::pause, EtcdMember::resume);
   }
 
-  @FullRun
+  @FullRun.Lengthy
   @ParameterizedTest
   @MethodSource(ETCDS)
   void everyUserSeesAnIsolatedMajority(EtcdBackend backend) {
     checkAsEveryUser(backend, EtcdMember::isolate, EtcdMember::heal);
   }
 
-  @FullRun
+  @FullRun.Lengthy
   @ParameterizedTest
   @MethodSource(ETCDS)
   void everyUserSeesAKilledMajority(EtcdBackend backend) {
     checkAsEveryUser(backend, EtcdMember::kill, EtcdMember::restart);
   }
 
-  @FullRun
+  @FullRun.Lengthy
   @ParameterizedTest
   @MethodSource(ETCDS)
   void aUserWithACertificateSeesAFrozenMajority(EtcdBackend backend) {
@@ -72,7 +72,7 @@ class QuorumTest {
     }
   }
 
-  @FullRun
+  @FullRun.Lengthy
   @ParameterizedTest
   @MethodSource(ETCDS)
   void aFrozenOrIsolatedFollowerIsNoOutage(EtcdBackend backend) {

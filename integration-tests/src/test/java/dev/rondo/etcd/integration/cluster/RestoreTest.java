@@ -8,7 +8,6 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.kv.PutResult;
 import dev.rondo.etcd.kv.cache.CacheSnapshot;
@@ -50,7 +49,7 @@ class RestoreTest {
   }
 
   static Stream<Object[]> clusters() {
-    return Guarded.processes().stream()
+    return EtcdBackend.processes().stream()
         .flatMap(backend -> Stream.of(1, 3).map(members -> new Object[] {backend, members}));
   }
 

@@ -7,12 +7,12 @@ import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.BackgroundLoad;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,9 +25,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Restarts all members one after the other, and replaces the endpoint list, under load. */
-@QuietMachine
+@FullRun.Faults
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#backends")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
 @Timeout(180)
 class RollingRestartTest {
   private static final int CALLERS = 8;

@@ -3,7 +3,7 @@ package dev.rondo.etcd.integration.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.integration.classpath.JetcdJars;
-import dev.rondo.etcd.testing.CiOnly;
+import dev.rondo.etcd.testing.run.CiOnly;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.companion.CompanionCluster;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
+import dev.rondo.etcd.testing.run.FullRun;
 import io.grpc.opentelemetry.GrpcOpenTelemetry;
 import java.io.File;
 import java.io.IOException;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(120)
 @ParameterizedClass(name = "{0}")
 @MethodSource("versions")
-@CiOnly
+@FullRun.Programs
 class ReleasedProgramsTest {
   private static final List<String> EXAMPLES =
       List.of("quick-start", "leader", "observability", "etcd-3.4");

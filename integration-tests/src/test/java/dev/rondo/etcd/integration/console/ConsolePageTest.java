@@ -9,9 +9,9 @@ import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionClusterBuilder;
 import dev.rondo.etcd.companion.CompanionExtension;
 import dev.rondo.etcd.companion.CompanionMember;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.testing.browser.Chromium;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,8 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
 /** Uses the console's page in a real browser. The guide's pictures are those of a full run. */
-@QuietMachine // an election that nobody has caused would move the dots
 @Timeout(300)
+@FullRun.Programs
 class ConsolePageTest {
   private static final Path PICTURES = Path.of("target", "console-pictures");
   private static final String TOKEN = "test-token";

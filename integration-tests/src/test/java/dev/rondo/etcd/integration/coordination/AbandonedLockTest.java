@@ -16,13 +16,13 @@ import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Session;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
@@ -52,7 +52,7 @@ class AbandonedLockTest {
    * has given up. Without an owner, the key would block everybody.
    */
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#backends")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
   void anAcquisitionThatIsAppliedLateBlocksNobody(EtcdBackend backend) {
     try (var cluster = backend.cluster().members(3).start()) {
       EtcdMember frozen = cluster.followers().get(0);
@@ -97,9 +97,9 @@ class AbandonedLockTest {
     }
   }
 
-  @QuietMachine // a JVM that has just started must keep a lease of three seconds
+  @FullRun.Faults // a JVM that has just started must keep a lease of three seconds
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#processes")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
   void aFrozenProcessSeesAtOnceThatItHasLostTheLock(EtcdBackend backend) throws IOException {
     try (var cluster = backend.cluster().members(3).start();
         var etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
@@ -161,7 +161,7 @@ class AbandonedLockTest {
 
   /** The watch for the predecessor ends with an error if its history is compacted. */
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#backends")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
   void acquiresTheLockAlthoughTheReleaseWasCompacted(EtcdBackend backend) {
     try (var cluster = backend.cluster().proxied().start();
         var direct = Etcd.builder().endpoints(cluster.member(0).directEndpoint()).build();

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests two copies of one process image, as CRaC, SnapStart or a cloned VM make them. */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.SingleMember#ofOne")
+@MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
 @Timeout(120)
 class CopiedProcessTest {
 

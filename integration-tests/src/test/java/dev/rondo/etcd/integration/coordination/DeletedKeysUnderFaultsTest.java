@@ -16,12 +16,12 @@ import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Lock;
 import dev.rondo.etcd.integration.FaultSchedule;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.SelfHealingLease;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,9 +42,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Somebody deletes the keys of locks and registrations again and again while members fail, and two
  * clients compare what they believe. Their leases outlive every fault, and so reveal nothing.
  */
-@QuietMachine
+@FullRun.Faults
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#processes")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
 @Timeout(600)
 class DeletedKeysUnderFaultsTest {
   private static final Duration TTL = Duration.ofMinutes(2);

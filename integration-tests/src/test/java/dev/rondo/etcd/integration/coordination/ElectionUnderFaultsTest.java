@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.testing.Command;
@@ -15,7 +14,9 @@ import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -28,8 +29,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs an election among five processes while each leader in turn fails. */
-@QuietMachine
+@FullRun.Faults
 @Timeout(300)
+@Measured
 class ElectionUnderFaultsTest {
   private static final int CANDIDATES = 5;
 
@@ -90,7 +92,7 @@ class ElectionUnderFaultsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#processes")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
   void oneLeaderWorksInEachTerm(EtcdBackend backend) throws IOException {
     List<Candidate> candidates = new ArrayList<>();
     try (var cluster = backend.cluster().members(3).start();
@@ -111,7 +113,7 @@ class ElectionUnderFaultsTest {
         leader.begin(fault);
         awaitWorkOfAnotherThan(name, kv);
         new Figure(backend + ", leader gone by " + fault, CandidateProgram.TTL.plusSeconds(2))
-            .check(Duration.ofNanos(System.nanoTime() - begin), Duration.ZERO);
+            .check(Duration.ofNanos(System.nanoTime() - begin));
         leader.end(fault);
       }
 

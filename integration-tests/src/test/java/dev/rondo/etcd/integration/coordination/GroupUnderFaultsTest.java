@@ -8,10 +8,11 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.coordination.Group;
 import dev.rondo.etcd.coordination.GroupMember;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,7 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Restarts the members of a group, and those of the cluster. */
-@QuietMachine
+@FullRun.Faults
+@Measured
 class GroupUnderFaultsTest {
   private static final int MEMBERS = 100;
   private static final Duration TTL = ofSeconds(10);
@@ -53,7 +55,7 @@ class GroupUnderFaultsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#backends")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
   void nobodyIsMissingForLong(EtcdBackend backend) {
     try (var cluster = backend.cluster().members(3).start();
         var etcd = Etcd.builder().endpoints(cluster.endpoints()).build();
@@ -77,8 +79,7 @@ class GroupUnderFaultsTest {
       }
 
       await().until(() -> group.members().size() == MEMBERS);
-      new Figure(backend + ", longest absence of a member", TTL)
-          .check(absences.longest(), Duration.ZERO);
+      new Figure(backend + ", longest absence of a member", TTL).check(absences.longest());
       Map<String, String> stored = new HashMap<>();
       etcd.kv()
           .get(KeyRange.prefix("group/"))

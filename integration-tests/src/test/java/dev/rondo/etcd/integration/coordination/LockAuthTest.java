@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests locks of a user who may write some keys only. */
 class LockAuthTest {
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Guarded#backends")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
   void aLockNeedsThePermissionForItsKeys(EtcdBackend backend) {
     try (Guarded guarded = Guarded.start(backend);
         var alice = guarded.alice();

@@ -11,6 +11,7 @@ import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Lock;
 import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -22,6 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Counts the calls that locks make. */
+@Measured
 class LockCostTest {
   private static final int WAITERS = 100;
 

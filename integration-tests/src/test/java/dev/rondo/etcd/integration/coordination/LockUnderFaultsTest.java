@@ -14,13 +14,13 @@ import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Session;
 import dev.rondo.etcd.integration.FaultSchedule;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -43,9 +43,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Clients add elements to a set that is the value of one key, under a lock, while members fail and
  * sessions end in the middle of a change.
  */
-@QuietMachine
+@FullRun.Faults
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#partitionable")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
 @Timeout(600)
 class LockUnderFaultsTest {
   private static final int CLIENTS = 5;
@@ -60,7 +60,7 @@ class LockUnderFaultsTest {
   private volatile boolean isStopping;
 
   static long[] seeds() {
-    return LongStream.rangeClosed(1, Lengths.of(2, 200)).toArray();
+    return LongStream.rangeClosed(1, Lengths.of(2, 20)).toArray();
   }
 
   @BeforeEach

@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * first try. The client sees only the response to the second one.
  */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.SingleMember#ofOne")
+@MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
 @Timeout(120)
 class RepeatedCallsTest {
   private static final Status TOO_MANY_REQUESTS =

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests what {@code leadRepeatedly} does with the exceptions of its task. */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.SingleMember#ofOne")
+@MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
 @Timeout(60)
 class RepeatedLeadershipTest {
   @RegisterExtension final CapturedLog log = new CapturedLog();

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * on before the client connects again, so that nothing else reveals the restore.
  */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
 @Timeout(120)
 class RestoredLeaseTest {
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * started again after a program that could not run to its end. Used by one thread.
  */
 final class Comparison implements AutoCloseable {
-  private static final Duration SETTLING = Duration.ofSeconds(2);
+  
 
   private final Supplier<Side> left;
   private final Supplier<Side> right;
@@ -142,8 +142,7 @@ final class Comparison implements AutoCloseable {
       try {
         Awaitility.await()
             .pollInSameThread()
-            .atMost(SETTLING)
-            .pollDelay(Duration.ZERO)
+            
             .pollInterval(Duration.ofMillis(5))
             .until(() -> Objects.equals(left.watched(), right.watched()));
       } catch (ConditionTimeoutException e) {

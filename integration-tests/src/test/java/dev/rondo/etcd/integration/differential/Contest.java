@@ -28,8 +28,7 @@ final class Contest implements AutoCloseable {
   }
 
   private List<Comparison> comparisons() {
-    var companion =
-        EtcdBackend.all().stream().filter(backend -> !backend.isReal()).findFirst().orElseThrow();
+    var companion = EtcdBackend.companion();
     return etcds.get().stream()
         .map(
             etcd ->

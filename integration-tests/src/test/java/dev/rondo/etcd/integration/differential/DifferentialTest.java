@@ -1,8 +1,8 @@
 package dev.rondo.etcd.integration.differential;
 
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.run.Lengths;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.Message;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.Event.EventType;
 import dev.rondo.etcd.wire.RangeResponse;
 import dev.rondo.etcd.wire.WatchResponse;
@@ -27,6 +28,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
 
 /** Tests that the comparison finds a deviation of one of two equal clusters. */
+@FullRun.Heavy
 class HarnessTest {
   private static final int STEPS = 200;
 
@@ -122,8 +124,8 @@ class HarnessTest {
 
   private static Comparison beside(ClientInterceptor deviation) {
     return new Comparison(
-        () -> Side.start(EtcdBackend.any(), 1),
-        () -> Side.start(EtcdBackend.any(), 1, deviation),
+        () -> Side.start(EtcdBackend.companion(), 1),
+        () -> Side.start(EtcdBackend.companion(), 1, deviation),
         programStep -> true);
   }
 

@@ -1,8 +1,7 @@
 package dev.rondo.etcd.integration.differential;
 
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.util.List;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.EdgeCasesMode;
@@ -29,9 +28,7 @@ class LoginDifferentialTest {
   private static final Contest TOGETHER = new Contest(3, LoginDifferentialTest::etcds);
 
   private static List<EtcdBackend> etcds() {
-    return MissingPrerequisite.ifNone(
-        EtcdBackend.comparable().stream().filter(etcd -> etcd.version().isAtLeast(3, 5)).toList(),
-        "etcd 3.5");
+    return List.of(EtcdBackend.ofVersion("3.5"));
   }
 
   @AfterContainer

@@ -46,9 +46,9 @@ class PermissionGapsTest {
       """);
 
   static List<EtcdBackend> backends() {
-    return EtcdBackend.all().stream()
-        .filter(backend -> !backend.isReal() || backend.version().isAtLeast(3, 7))
-        .toList();
+    return EtcdBackend.any().isReal()
+        ? List.of(EtcdBackend.companion(), EtcdBackend.ofVersion("3.7"))
+        : EtcdBackend.all();
   }
 
   @ParameterizedTest

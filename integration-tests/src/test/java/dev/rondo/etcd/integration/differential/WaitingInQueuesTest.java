@@ -52,9 +52,9 @@ class WaitingInQueuesTest {
   private EtcdCluster cluster;
 
   static List<EtcdBackend> backends() {
-    return EtcdBackend.all().stream()
-        .filter(one -> one.version().isAtLeast(3, 5) && !one.version().isAtLeast(3, 6))
-        .toList();
+    return EtcdBackend.any().isReal()
+        ? List.of(EtcdBackend.companion(), EtcdBackend.ofVersion("3.5"))
+        : EtcdBackend.all();
   }
 
   /** Starts a cluster with the leases 1 to 3. */

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.differential;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import com.google.protobuf.Message;
 import dev.rondo.etcd.wire.Event;
 import dev.rondo.etcd.wire.WatchCancelRequest;
@@ -26,7 +27,7 @@ import java.util.function.UnaryOperator;
  * <p>How events are spread over responses depends on timing and is not recorded.
  */
 final class Watches implements StreamObserver<WatchResponse> {
-  private static final Duration SETTLING = Duration.ofSeconds(10);
+  
   private static final Duration ASK_AGAIN = Duration.ofMillis(20);
   private static final long EVERY_WATCH = -1;
 
@@ -117,7 +118,7 @@ final class Watches implements StreamObserver<WatchResponse> {
     if (!isAnswered(request)) {
       return new ServerAnswer.NoAnswer();
     }
-    await(SETTLING, () -> controls.size() > before);
+    await(PATIENCE, () -> controls.size() > before);
     return controls.size() > before
         ? new ServerAnswer.AnswerGiven(normalise.apply(controls.get(before)))
         : new ServerAnswer.AnswerRefused(Status.Code.DEADLINE_EXCEEDED, "no answer on the stream");
@@ -136,7 +137,7 @@ final class Watches implements StreamObserver<WatchResponse> {
    */
   synchronized void settle(long revision) {
     progress = 0;
-    long end = System.nanoTime() + SETTLING.toNanos();
+    long end = System.nanoTime() + PATIENCE.toNanos();
     while (progress < revision && !active.isEmpty() && !ended) {
       if (System.nanoTime() - end > 0) {
         note(EVERY_WATCH, "no progress to the latest revision");

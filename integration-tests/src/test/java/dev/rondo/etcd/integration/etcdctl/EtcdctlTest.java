@@ -22,8 +22,8 @@ class EtcdctlTest {
   private Console etcd;
 
   private void start(int members) {
-    var companions = EtcdBackend.all().stream().filter(backend -> !backend.isReal()).toList();
-    companion = Console.start(companions.get(0), real.etcdctl(), members);
+
+    companion = Console.start(EtcdBackend.companion(), real.etcdctl(), members);
     etcd = Console.start(real, real.etcdctl(), members);
   }
 

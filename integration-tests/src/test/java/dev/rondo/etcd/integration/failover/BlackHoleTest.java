@@ -12,7 +12,6 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.Rotated;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.integration.AllConnected;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.integration.kv.KvCall;
@@ -20,7 +19,9 @@ import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.PutResult;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests a connected member that becomes unresponsive: its connection stays open, but no data
  * passes. The client first knows only this member, then another one as well.
  */
-@QuietMachine
+@FullRun.Faults
 @Timeout(120)
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.SharedCluster#bridged")
@@ -87,7 +88,7 @@ class BlackHoleTest {
   }
 
   @Test
-  void c1_callsGoOnThroughTheOneMemberAndThenThroughTheOther() {
+  void callsGoOnThroughTheOneMemberAndThenThroughTheOther() {
     KvClient again = kv.with(call -> call.idempotent(true));
     a.proxy().blackhole();
     assertServedBy(b, again);
@@ -132,27 +133,32 @@ class BlackHoleTest {
   }
 
   @Test
-  void c2_aPutInABlackHoleEndsAsUnknownAndTheNextSucceeds() {
+  @Measured
+  void aPutInABlackHoleEndsAsUnknownAndTheNextSucceeds() {
     assertOneWriteIsUnknown(KvCall.PUT);
   }
 
   @Test
-  void c3_aDeleteInABlackHoleEndsAsUnknownAndTheNextSucceeds() {
+  @Measured
+  void aDeleteInABlackHoleEndsAsUnknownAndTheNextSucceeds() {
     assertOneWriteIsUnknown(KvCall.DELETE);
   }
 
   @Test
-  void c4_aTransactionInABlackHoleEndsAsUnknownAndTheNextSucceeds() {
+  @Measured
+  void aTransactionInABlackHoleEndsAsUnknownAndTheNextSucceeds() {
     assertOneWriteIsUnknown(KvCall.TXN);
   }
 
   @Test
-  void c5_aReadInABlackHoleIsAnsweredByTheOtherMember() {
+  @Measured
+  void aReadInABlackHoleIsAnsweredByTheOtherMember() {
     assertEveryReadSucceeds(KvCall.GET);
   }
 
   @Test
-  void c6_aLocalReadInABlackHoleIsAnsweredByTheOtherMember() {
+  @Measured
+  void aLocalReadInABlackHoleIsAnsweredByTheOtherMember() {
     assertEveryReadSucceeds(KvCall.LOCAL_GET);
   }
 
@@ -178,7 +184,7 @@ class BlackHoleTest {
     assertThat(calls.indexOf(calls.stream().filter(KvCall.KvCallResult::hasFailed).findAny().get()))
         .as("the first or the second call goes to the unresponsive member")
         .isLessThan(2);
-    check(write, calls, control);
+    check(write, calls);
   }
 
   private void assertEveryReadSucceeds(KvCall read) {
@@ -194,18 +200,17 @@ class BlackHoleTest {
         .containsOnly(MemberId.of(b.id()));
     Rotated rotated = new Rotated("get", Endpoint.parse(a.endpoint()), Code.UNAVAILABLE);
     await().untilAsserted(() -> assertThat(events).containsOnlyOnce(rotated));
-    check(read, calls, control);
+    check(read, calls);
   }
 
   private List<KvCall.KvCallResult> tried(KvCall call) {
     return Stream.generate(() -> call.tried(kv, "key")).limit(CALLS).toList();
   }
 
-  private void check(
-      KvCall call, List<KvCall.KvCallResult> calls, List<KvCall.KvCallResult> control) {
+  private void check(KvCall call, List<KvCall.KvCallResult> calls) {
     // 100 ms until the probe, 500 ms for the probe, and a margin
     new Figure(backend + ", black hole: longest " + call, Duration.ofMillis(850))
-        .check(longest(calls), longest(control));
+        .check(longest(calls));
   }
 
   private static Duration longest(List<KvCall.KvCallResult> calls) {

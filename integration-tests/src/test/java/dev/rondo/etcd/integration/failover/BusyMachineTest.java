@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.failover;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
@@ -11,9 +12,6 @@ import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.BackgroundLoad;
-import dev.rondo.etcd.integration.FullRun;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.AsyncLeaseClient;
@@ -22,6 +20,8 @@ import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.lease.LeaseGrant;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,10 +42,10 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests a client while other processes use all processors. No healthy member may appear
  * unresponsive.
  */
-@QuietMachine
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#processes")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
 @Timeout(180)
+@FullRun.Heavy
 class BusyMachineTest {
   private static final Duration LENGTH = Lengths.of(Duration.ofSeconds(8), Duration.ofSeconds(60));
   private static final int CALLERS = 8;
@@ -87,7 +87,6 @@ class BusyMachineTest {
   }
 
   @Test
-  @FullRun
   void equalMembersGetAThirdOfTheReadsEach() throws Exception {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         Connection connection = Connection.builder().endpoints(cluster.endpoints()).build()) {
@@ -143,7 +142,7 @@ class BusyMachineTest {
 
   private static void end(List<Process> others) throws InterruptedException {
     for (Process process : others) {
-      process.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
+      process.destroyForcibly().waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
   }
 

@@ -9,12 +9,11 @@ import dev.rondo.etcd.balancer.Tls;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.CredentialsReloaded;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Replaces all certificates by those of another CA, step by step and under load, as operators do.
  */
-@QuietMachine
+@FullRun.Faults
 @Timeout(180)
 class CertificateRotationTest {
   private static final int CALLERS_OF_A_KIND = 8;
@@ -49,7 +48,7 @@ class CertificateRotationTest {
   @TempDir private Path folder;
 
   static List<EtcdBackend> backends() {
-    return Lengths.processes();
+    return EtcdBackend.partitionable();
   }
 
   private Path copy(Path from, String name) throws IOException {

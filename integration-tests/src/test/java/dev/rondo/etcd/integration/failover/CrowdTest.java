@@ -8,15 +8,16 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.integration.AllConnected;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,10 +32,11 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests ten thousand callers that wait for a cluster that is down. */
-@QuietMachine
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#processes")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
 @Timeout(180)
+@FullRun.Heavy
+@Measured
 class CrowdTest {
   private static final int CALLERS = 10_000;
   private static final Duration DOWN = Lengths.of(Duration.ofSeconds(6), Duration.ofSeconds(20));
@@ -63,10 +65,9 @@ class CrowdTest {
   void allAreServedSoonAfterItIsBackAndCostLittleMeanwhile() {
     try (EtcdCluster healthy = backend.cluster().members(3).proxied().start();
         Connection connection = Connection.builder().endpoints(healthy.endpoints()).build()) {
-      AsyncKvClient control = clientOf(connection);
-      crowd(control).join(); // warms up the JVM
-      waitOutAnOutage(control);
+      crowd(clientOf(connection)).join(); // warms up the JVM
     }
+    waitOutAnOutage();
   }
 
   private static AsyncKvClient clientOf(Connection connection) {
@@ -74,12 +75,7 @@ class CrowdTest {
     return KvClient.over(connection).with(call -> call.timeout(Duration.ofMinutes(1))).async();
   }
 
-  /**
-   * The reads take processor time and nothing else, of which other tests leave more or less from
-   * one second to the next. So as many reads of a healthy cluster run at the same time, as the
-   * control.
-   */
-  private void waitOutAnOutage(AsyncKvClient ofHealthyCluster) {
+  private void waitOutAnOutage() {
     Set<Thread> ofOthers = ownThreads();
     try (EtcdCluster cluster = backend.cluster().members(3).proxied().start();
         Connection connection = Connection.builder().endpoints(cluster.endpoints()).build()) {
@@ -101,10 +97,7 @@ class CrowdTest {
       await()
           .pollInterval(Duration.ofMillis(20))
           .until(() -> cluster.members().stream().anyMatch(EtcdMember::isServing));
-      long back = System.nanoTime();
-      CompletableFuture<Long> end = crowd.thenApply(done -> System.nanoTime());
-      Duration control = timeOf(() -> crowd(ofHealthyCluster).join());
-      Duration served = Duration.ofNanos(end.join() - back);
+      Duration served = timeOf(crowd::join);
 
       System.out.printf(
           "[figure] %s, crowd of %d: %d threads, %d KiB, connection attempts each second %s%n",
@@ -117,7 +110,7 @@ class CrowdTest {
         assertThat(knocks).isLessThanOrEqualTo(3L * (DOWN.toSeconds() - 2) + 2);
       }
       new Figure(backend + ", crowd: all served after the cluster is back", Duration.ofSeconds(3))
-          .check(served, control);
+          .check(served);
     }
   }
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests changes of the endpoint list by the application. */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#backends")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
 @Timeout(120)
 class EndpointSwapTest {
   @Parameter EtcdBackend backend;
@@ -54,7 +54,7 @@ class EndpointSwapTest {
   }
 
   @Test
-  void c27_readsGoOnWhenTheEndpointsAreSwappedBeforeTheOnlyOneDies() {
+  void readsGoOnWhenTheEndpointsAreSwappedBeforeTheOnlyOneDies() {
     connection.replaceEndpoints(others());
     etcd.member(0).kill();
 
@@ -62,7 +62,7 @@ class EndpointSwapTest {
   }
 
   @Test
-  void c28_readsGoOnWhenTheEndpointsAreSwappedAfterTheOnlyOneDied() {
+  void readsGoOnWhenTheEndpointsAreSwappedAfterTheOnlyOneDied() {
     etcd.member(0).kill();
     connection.replaceEndpoints(others());
 
@@ -70,7 +70,7 @@ class EndpointSwapTest {
   }
 
   @Test
-  void c30_aPutRightAfterTheSwapSucceeds() {
+  void aPutRightAfterTheSwapSucceeds() {
     for (int i = 0; i < 50; i++) {
       EtcdMember next = etcd.member(i % 3);
       connection.replaceEndpoints(List.of(next.endpoint()));
@@ -81,7 +81,7 @@ class EndpointSwapTest {
   }
 
   @Test
-  void c31_anEndpointThatWasNotInTheListIsReachedOnceItIs() {
+  void anEndpointThatWasNotInTheListIsReachedOnceItIs() {
     MaintenanceClient maintenance = MaintenanceClient.over(connection);
     EtcdMember other = etcd.member(1);
     assertThatThrownBy(() -> maintenance.status(Endpoint.parse(other.endpoint())))

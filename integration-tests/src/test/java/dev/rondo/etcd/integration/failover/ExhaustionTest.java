@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.Scarcity;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.TcpProxy;
@@ -14,6 +13,7 @@ import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,8 +27,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests a process that runs out of memory or threads for a while, and loses its connection
  * meanwhile.
  */
-@QuietMachine
 @Timeout(120)
+@FullRun.Heavy
 class ExhaustionTest {
   private static final String BEGIN = "begin";
   private static final String END = "end";
@@ -39,7 +39,7 @@ class ExhaustionTest {
   @ParameterizedTest
   @EnumSource
   void aClientWorksAgainOnceThereIsEnough(Scarcity resource) throws Exception {
-    EtcdBackend backend = EtcdBackend.all().get(0);
+    EtcdBackend backend = EtcdBackend.companion();
     try (EtcdCluster cluster = backend.cluster().proxied().start();
         Etcd other = Etcd.builder().endpoints(cluster.member(0).directEndpoint()).build()) {
       TcpProxy bridge = cluster.member(0).proxy();

@@ -6,14 +6,14 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.integration.BackgroundLoad;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,13 +29,12 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Kills members while readers and writers are active. */
-@QuietMachine
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#processes")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
 @Timeout(300)
+@Measured
 class FailoverTest {
   private static final int CALLERS = 8;
-  private static final Duration QUIET = Lengths.of(Duration.ofSeconds(2), Duration.ofSeconds(5));
 
   @Parameter EtcdBackend backend;
 
@@ -71,23 +70,19 @@ class FailoverTest {
         == endpoints;
   }
 
-  /** Runs the load without a fault. Its gaps in this time are the control. */
-  private static long quiet(BackgroundLoad load) {
-    long start = System.nanoTime();
-    Sleep.of(QUIET);
-    await().until(() -> load.successes() > 0);
-    return start;
+  private static void awaitLoad(BackgroundLoad load) {
+    await().until(() -> load.successes() > 1_000);
   }
 
   @Test
   void aFollowerIsKilledAndComesBack() {
     EtcdMember follower = cluster.followers().get(0);
     load = BackgroundLoad.start(kv, "follower/", CALLERS, CALLERS);
-    long start = quiet(load);
+    awaitLoad(load);
 
     long killed = System.nanoTime();
     follower.kill();
-    Duration down = Lengths.of(Duration.ofSeconds(3), Duration.ofSeconds(15));
+    Duration down = Lengths.of(Duration.ofSeconds(1), Duration.ofSeconds(15));
     Sleep.of(down);
     long restarted = System.nanoTime();
     follower.restart();
@@ -99,21 +94,18 @@ class FailoverTest {
                 load.calls().stream().anyMatch(loadCall -> isServedBy(loadCall, follower, ready)));
     List<BackgroundLoad.LoadCall> loadCalls = load.stop();
 
-    Duration control = BackgroundLoad.longestGap(loadCalls, true, start, killed);
     BackgroundLoad.assertNoReadFailed(loadCalls);
     assertThat(BackgroundLoad.unknownWrites(loadCalls))
         .hasSizeLessThanOrEqualTo(CALLERS)
-        .allSatisfy(
-            call -> {
-              assertThat(call.start()).isLessThan(killed + control.toNanos() + 1_000_000_000L);
-              assertThat(call.failure().endpoint()).contains(follower.endpoint());
-            });
+        .allSatisfy(call -> assertThat(call.failure().endpoint()).contains(follower.endpoint()));
+    new Figure(backend + ", follower killed: last unknown write began", Duration.ofMillis(250))
+        .check(lastStartAfter(killed, BackgroundLoad.unknownWrites(loadCalls)));
     load.assertAppliedAtMostOnce(loadCalls);
     new Figure(backend + ", follower killed: longest gap between reads", Duration.ofMillis(250))
-        .check(BackgroundLoad.longestGap(loadCalls, true, killed, restarted), control);
+        .check(BackgroundLoad.longestGap(loadCalls, true, killed, restarted));
     new Figure(
             backend + ", follower killed: serves again after it is ready", Duration.ofMillis(500))
-        .check(firstServedBy(loadCalls, follower, ready), control);
+        .check(firstServedBy(loadCalls, follower, ready));
   }
 
   private static boolean isServedBy(
@@ -140,35 +132,39 @@ class FailoverTest {
     // The timeout is so long that calls end only by a response of the cluster.
     KvClient patient = kv.with(call -> call.timeout(Duration.ofMinutes(1)));
     load = BackgroundLoad.start(patient, "leader/", CALLERS, CALLERS);
-    long start = quiet(load);
+    awaitLoad(load);
 
     long killed = System.nanoTime();
     leader.kill();
     cluster.awaitLeaderOtherThan(leader);
     long elected = System.nanoTime();
-    // longer than etcd's own timeout for writes that were forwarded to the dead leader
-    Duration rest = Duration.ofSeconds(9);
-    Sleep.of(rest);
+    long before = load.successes();
+    await().until(() -> load.successes() > before + 1_000);
     List<BackgroundLoad.LoadCall> loadCalls = load.stop();
 
-    Duration control = BackgroundLoad.longestGap(loadCalls, true, start, killed);
     BackgroundLoad.assertNoReadFailed(loadCalls);
     List<BackgroundLoad.LoadCall> unknown = BackgroundLoad.unknownWrites(loadCalls);
-    assertThat(unknown)
-        .allSatisfy(
-            loadCall -> assertThat(loadCall.start()).isLessThan(elected + 3 * control.toNanos()));
+    new Figure(
+            backend + ", leader killed: last unknown write began after the election",
+            Duration.ofMillis(50))
+        .check(lastStartAfter(elected, unknown));
     load.assertAppliedAtMostOnce(loadCalls);
     new Figure(
             backend + ", leader killed: reads are back after the election", Duration.ofMillis(500))
-        .check(BackgroundLoad.firstSuccess(loadCalls, true, elected), control);
-    new Figure(backend + ", leader killed: longest unknown write", Duration.ofSeconds(8))
-        .check(longest(unknown), control);
+        .check(BackgroundLoad.firstSuccess(loadCalls, true, elected));
+    new Figure(backend + ", leader killed: longest unknown write", Duration.ofMillis(2_500))
+        .check(longest(unknown));
     System.out.printf(
         "[figure] %s, leader killed: elected after %d ms, %d of %d writes unknown%n",
         backend,
         Duration.ofNanos(elected - killed).toMillis(),
         unknown.size(),
         loadCalls.stream().filter(call -> !call.isRead()).count());
+  }
+
+  private static Duration lastStartAfter(long from, List<BackgroundLoad.LoadCall> loadCalls) {
+    return Duration.ofNanos(
+        loadCalls.stream().mapToLong(call -> call.start() - from).max().orElse(0));
   }
 
   private static Duration longest(List<BackgroundLoad.LoadCall> loadCalls) {
@@ -181,7 +177,7 @@ class FailoverTest {
   @Test
   void allMembersAreDownForAWhile() {
     load = BackgroundLoad.start(kv, "all-down/", CALLERS, 0);
-    long start = quiet(load);
+    awaitLoad(load);
 
     long killed = System.nanoTime();
     cluster.members().forEach(EtcdMember::kill);
@@ -201,13 +197,12 @@ class FailoverTest {
                             loadCall.hasSucceeded() && loadCall.end() > killed + down.toNanos()));
     List<BackgroundLoad.LoadCall> loadCalls = load.stop();
 
-    Duration control = BackgroundLoad.longestGap(loadCalls, true, start, killed);
     long first =
         killed
             + down.toNanos()
             + BackgroundLoad.firstSuccess(loadCalls, true, killed + down.toNanos()).toNanos();
     new Figure(backend + ", all down: first success after a new client's", Duration.ofSeconds(1))
-        .check(Duration.ofNanos(Math.max(0, first - answered)), control);
+        .check(Duration.ofNanos(Math.max(0, first - answered)));
   }
 
   /** Uses new connections, so that only the cluster itself delays the response. */

@@ -22,6 +22,7 @@ import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
 import java.time.Duration;
 import java.util.HashSet;
@@ -37,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests a member that is isolated from its peers but still reachable for the client. */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#partitionable")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
 @Timeout(180)
 class IsolationTest {
   private static final int CALLS = 60;
@@ -50,6 +51,7 @@ class IsolationTest {
   private final List<ConnectionEvent> events = new CopyOnWriteArrayList<>();
 
   @Test
+  @Measured
   void callsThatNeedTheQuorumGoOnElsewhereAndLocalReadsAreServed() {
     try (EtcdCluster cluster = backend.cluster().members(3).partitionable().start();
         Connection connection =
@@ -94,11 +96,13 @@ class IsolationTest {
   }
 
   @Test
+  @Measured
   void aLeaderWithoutPeersGetsNoNewWritesAndThoseThatItHasEndEarly() {
     assertThatWritesAvoidAnIsolatedLeader(GrpcTuning.builder().build());
   }
 
   @Test
+  @Measured
   void writesStayHeldIfTheLeaderReportsTheTimeoutOfItsProbe() {
     assertThatWritesAvoidAnIsolatedLeader(
         GrpcTuning.builder().interceptor(new ServerTimeouts()).build());
@@ -136,7 +140,7 @@ class IsolationTest {
   }
 
   @Test
-  void c29_aReadSucceedsOnceTheEndpointsLeadAwayFromTheMember() {
+  void aReadSucceedsOnceTheEndpointsLeadAwayFromTheMember() {
     try (EtcdCluster cluster = backend.cluster().members(3).partitionable().start();
         Connection connection =
             Connection.builder().endpoints(cluster.member(0).endpoint()).build()) {

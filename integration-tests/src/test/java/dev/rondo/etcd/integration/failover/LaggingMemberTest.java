@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * backup.
  */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Guarded#processes")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
 @Timeout(120)
 class LaggingMemberTest {
   private static final int WATCHES = 20;

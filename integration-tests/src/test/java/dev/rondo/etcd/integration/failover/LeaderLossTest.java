@@ -5,12 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.Connection;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -25,10 +26,11 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Kills the leader while writers are active. */
-@QuietMachine
+@FullRun.Faults
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#backends")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
 @Timeout(120)
+@Measured
 class LeaderLossTest {
   private static final int WRITERS = 8;
 
@@ -56,9 +58,8 @@ class LeaderLossTest {
               () ->
                   countingWriters.stream()
                       .allMatch(countingWriter -> countingWriter.acknowledged.get() > 10));
-      long asked = System.nanoTime();
+
       EtcdMember leader = cluster.awaitLeader();
-      Duration control = Duration.ofNanos(System.nanoTime() - asked);
 
       long killed = System.nanoTime();
       leader.kill();
@@ -78,7 +79,7 @@ class LeaderLossTest {
       }
 
       new Figure(backend + ", leader killed under load: another leads", Duration.ofSeconds(3))
-          .check(Duration.ofNanos(elected - killed), control);
+          .check(Duration.ofNanos(elected - killed));
       System.out.printf(
           "[figure] %s, leader killed under load: every writer writes again after %d ms,"
               + " %d writes acknowledged%n",

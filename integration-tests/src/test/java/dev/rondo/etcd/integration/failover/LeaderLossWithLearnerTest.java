@@ -7,12 +7,10 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.BackgroundLoad;
 import dev.rondo.etcd.integration.BackgroundLoad.LoadCall;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
-import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Comparator;
@@ -26,16 +24,12 @@ import org.junit.jupiter.params.provider.MethodSource;
  * learner refuses reads with a status that differs from the errors of a cluster without a leader.
  */
 @Timeout(120)
-@QuietMachine
+@FullRun.Faults
 class LeaderLossWithLearnerTest {
   private static final int WRITERS = 4;
 
   static List<EtcdBackend> backends() {
-    return MissingPrerequisite.ifNone(
-        EtcdBackend.real().stream()
-            .filter(etcd -> Lengths.areFull() || etcd.version().isAtLeast(3, 6))
-            .toList(),
-        "a newer etcd (.ci/newest-etcd)");
+    return EtcdBackend.real();
   }
 
   @ParameterizedTest(name = "{0}")

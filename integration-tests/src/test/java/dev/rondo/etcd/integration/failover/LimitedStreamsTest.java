@@ -7,13 +7,12 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.integration.AllConnected;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,14 +24,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests members that allow fewer streams on a connection than the client has calls in flight. */
 @Timeout(120)
-@QuietMachine
+@FullRun.Faults
 class LimitedStreamsTest {
   private static final int LIMIT = 20;
   private static final int PUTS = 100;
   private static final Duration SLOWNESS = Duration.ofSeconds(1);
 
   static List<EtcdBackend> backends() {
-    return Lengths.etcds();
+    return EtcdBackend.processes();
   }
 
   @ParameterizedTest(name = "{0}")

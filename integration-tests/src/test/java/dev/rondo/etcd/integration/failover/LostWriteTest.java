@@ -10,14 +10,15 @@ import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.BackgroundLoad;
 import dev.rondo.etcd.integration.BackgroundLoad.LoadCall;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,10 +31,11 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that writes which a follower has forwarded in vain do not wait for etcd's timeout. */
-@QuietMachine
+@FullRun.Faults
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
 @Timeout(180)
+@Measured
 class LostWriteTest {
 
   @Parameter EtcdBackend backend;
@@ -74,7 +76,7 @@ class LostWriteTest {
       List<LoadCall> calls = stop(client);
       assertThat(calls).allMatch(LoadCall::hasSucceeded);
       figure(client, "longest write beyond the election", Duration.ofMillis(500))
-          .check(longest(calls, Long.MAX_VALUE).minus(election), longest(calls, fault));
+          .check(longest(calls).minus(election));
     }
   }
 
@@ -91,7 +93,6 @@ class LostWriteTest {
     WritingClient once = start("exactly once", builder.exactlyOnce(), 8);
     awaitWrites();
 
-    long fault = System.nanoTime();
     for (int i = 0; i < Lengths.of(2, 10); i++) {
       EtcdMember leader = cluster.awaitLeader();
       leader.stop();
@@ -103,7 +104,7 @@ class LostWriteTest {
     for (WritingClient client : clients) {
       List<LoadCall> calls = stop(client);
       figure(client, "longest write while leaders restart", Duration.ofSeconds(2))
-          .check(longest(calls, Long.MAX_VALUE), longest(calls, fault));
+          .check(longest(calls));
     }
     BackgroundLoad.unknownWrites(plain.load.calls());
     assertThat(once.load.calls()).allMatch(LoadCall::hasSucceeded);
@@ -135,11 +136,7 @@ class LostWriteTest {
     return new Figure(backend + ", " + client.name + ": " + what, goal);
   }
 
-  private static Duration longest(List<LoadCall> calls, long endedBefore) {
-    return calls.stream()
-        .filter(call -> call.end() < endedBefore)
-        .map(LoadCall::took)
-        .max(Duration::compareTo)
-        .orElseThrow();
+  private static Duration longest(List<LoadCall> calls) {
+    return calls.stream().map(LoadCall::took).max(Duration::compareTo).orElseThrow();
   }
 }

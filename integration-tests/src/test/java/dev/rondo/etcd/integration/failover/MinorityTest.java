@@ -8,13 +8,14 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.RawMember;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
@@ -30,9 +31,9 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Isolates the leader, together with a client that reaches only this member. */
-@QuietMachine
+@FullRun.Faults
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#partitionable")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
 @Timeout(120)
 class MinorityTest {
   private static final Duration DEADLINE = Duration.ofSeconds(2);
@@ -91,6 +92,7 @@ class MinorityTest {
   }
 
   @Test
+  @Measured
   void whatRequiresALeaderEndsSoonAfterNoneIsSeen() throws Exception {
     RawMember.RawWatch rawWatch = minority.watchUnderLeader("key");
     assertThat(rawWatch.created().get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
@@ -108,11 +110,11 @@ class MinorityTest {
     assertThat(end.getDescription()).isEqualTo("etcdserver: no leader");
     assertStaleReadGoesOn();
     new Figure(backend + ", leader isolated: calls are refused", Duration.ofMillis(100))
-        .check(Duration.ofNanos(refused - noticed), Duration.ZERO);
+        .check(Duration.ofNanos(refused - noticed));
     // etcd checks once per election timeout, and ends streams after the third check without a
     // leader
     new Figure(backend + ", leader isolated: a stream is ended", Duration.ofSeconds(4))
-        .check(Duration.ofNanos(ended - noticed), Duration.ZERO);
+        .check(Duration.ofNanos(ended - noticed));
     heal();
     assertMembersAgree();
   }

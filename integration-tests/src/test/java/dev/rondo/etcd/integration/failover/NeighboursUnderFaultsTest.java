@@ -12,9 +12,7 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.integration.BackgroundLoad;
 import dev.rondo.etcd.integration.FaultSchedule;
-import dev.rondo.etcd.integration.FullRun;
 import dev.rondo.etcd.integration.Guarded;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.KvClient;
@@ -24,6 +22,7 @@ import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.GrpcProxy;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,9 +39,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Some leases, watches and calls of a connection make trouble while members fail, and the others
  * must not notice. Only in a full run, because the faults must outlast the leases.
  */
-@QuietMachine
-@FullRun
 @Timeout(300)
+@FullRun.Lengthy
 class NeighboursUnderFaultsTest {
   private static final Duration TTL = ofSeconds(20);
   private static final Duration LONG_WAIT = ofSeconds(40);
@@ -60,7 +58,7 @@ class NeighboursUnderFaultsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Guarded#processes")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void besideSpoiltLeasesDeniedWatchesTooManyCallsAndALearner(EtcdBackend backend) {
     var limited =
         backend.cluster().members(3).partitionable().flag("--max-concurrent-streams=" + STREAMS);
@@ -94,7 +92,7 @@ class NeighboursUnderFaultsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Guarded#processes")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void besideNewWatchesThroughAProxy(EtcdBackend backend) {
     try (EtcdCluster cluster = backend.cluster().members(3).partitionable().start();
         GrpcProxy proxy = GrpcProxy.start(cluster);

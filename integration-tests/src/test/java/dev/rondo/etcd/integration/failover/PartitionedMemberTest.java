@@ -14,8 +14,6 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.integration.AllConnected;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.integration.kv.KvCall;
 import dev.rondo.etcd.kv.KvClient;
@@ -23,6 +21,8 @@ import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.wire.KVGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests a member that is isolated from its peers but still reachable for the client. */
-@QuietMachine
+@FullRun.Faults
 @Timeout(120)
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.SharedCluster#partitionable")
@@ -119,17 +119,17 @@ class PartitionedMemberTest {
   }
 
   @Test
-  void c7_putsGoOnThroughTheOthersAfterOneThatEndedAsUnknown() {
+  void putsGoOnThroughTheOthersAfterOneThatEndedAsUnknown() {
     assertWritesGoOn(KvCall.PUT);
   }
 
   @Test
-  void c8_deletesGoOnThroughTheOthersAfterOneThatEndedAsUnknown() {
+  void deletesGoOnThroughTheOthersAfterOneThatEndedAsUnknown() {
     assertWritesGoOn(KvCall.DELETE);
   }
 
   @Test
-  void c9_transactionsGoOnThroughTheOthersAfterOneThatEndedAsUnknown() {
+  void transactionsGoOnThroughTheOthersAfterOneThatEndedAsUnknown() {
     assertWritesGoOn(KvCall.TXN);
   }
 
@@ -169,7 +169,7 @@ class PartitionedMemberTest {
   }
 
   @Test
-  void c10_everyReadIsAnsweredByAnotherMemberWithinItsDeadline() {
+  void everyReadIsAnsweredByAnotherMemberWithinItsDeadline() {
     EtcdMember member = follower();
     Etcd client = connect(followerAnd(member));
 
@@ -178,7 +178,7 @@ class PartitionedMemberTest {
 
     assertThat(reads).extracting(KvCall.KvCallResult::failure).containsOnlyNulls();
     assertNotServedBy(member, reads);
-    told("c10: longest read right after the partition", reads);
+    told("longest read right after the partition", reads);
   }
 
   private void told(String what, List<KvCall.KvCallResult> calls) {
@@ -195,7 +195,7 @@ class PartitionedMemberTest {
 
   /** The member may detect the timeout before the client does. */
   @Test
-  void c11_ofTwoReadsWithAShortDeadlineOneFailsAtMost() {
+  void ofTwoReadsWithAShortDeadlineOneFailsAtMost() {
     EtcdMember member = follower();
     Etcd client = connect(followerAnd(member));
 
@@ -212,7 +212,7 @@ class PartitionedMemberTest {
   }
 
   @Test
-  void c12_localReadsAreAnsweredByTheMemberThatIsCutOff() {
+  void localReadsAreAnsweredByTheMemberThatIsCutOff() {
     EtcdMember member = follower();
     Etcd client = connect(member);
     MemberId id = MemberId.of(member.id());
@@ -229,7 +229,7 @@ class PartitionedMemberTest {
   }
 
   @Test
-  void c13_everyReadIsAnsweredWithinItsDeadlineWhenTheLeaderIsCutOff() {
+  void everyReadIsAnsweredWithinItsDeadlineWhenTheLeaderIsCutOff() {
     EtcdMember leader = cluster.leader();
     Etcd client = connect(leader, follower());
 
@@ -238,22 +238,22 @@ class PartitionedMemberTest {
 
     assertThat(reads).extracting(KvCall.KvCallResult::failure).containsOnlyNulls();
     assertNotServedBy(leader, reads);
-    told("c13: longest read right after the partition", reads);
+    told("longest read right after the partition", reads);
   }
 
   @Test
-  void c16_aFollowerAnswersAReadOnceThereIsAnotherLeader() {
+  void aFollowerAnswersAReadOnceThereIsAnotherLeader() {
     Etcd client = connect(follower());
 
     isolate(cluster.leader());
     List<KvCall.KvCallResult> reads = tried(2, KvCall.GET, within(DEADLINE, client));
 
     assertThat(reads).extracting(KvCall.KvCallResult::failure).containsOnlyNulls();
-    told("c16: longest read right after the partition", reads);
+    told("longest read right after the partition", reads);
   }
 
   @Test
-  void c29_callsSucceedAtOnceWithOtherEndpointsInThePlaceOfOneThatIsCutOff() {
+  void callsSucceedAtOnceWithOtherEndpointsInThePlaceOfOneThatIsCutOff() {
     EtcdMember member = follower();
     Etcd client = connect(member);
     KvClient kv = within(DEADLINE, client);
@@ -272,7 +272,7 @@ class PartitionedMemberTest {
   }
 
   @Test
-  void k19_theRevisionOfALocalAnswerTellsThatItIsStale() {
+  void theRevisionOfALocalAnswerTellsThatItIsStale() {
     EtcdMember member = follower();
     Etcd client = connect(cluster.members().toArray(EtcdMember[]::new));
     KvClient kv = within(DEADLINE, client);

@@ -8,13 +8,14 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.BackgroundLoad;
 import dev.rondo.etcd.integration.BackgroundLoad.LoadCall;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -32,9 +33,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * deposes the leader. It then cannot win, but each of its campaigns restarts the timers of those
  * that could, so the election may take longer than the default timeout of a call.
  */
-@QuietMachine
+@FullRun.Faults
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
 @Timeout(180)
 class PreVoteTest {
   /** The longest backoff of a call, plus a margin. */
@@ -65,6 +66,7 @@ class PreVoteTest {
   }
 
   @Test
+  @Measured
   void withoutPreVoteCallsGoOnAsSoonAsTheForcedElectionIsOver() throws IOException {
     try (EtcdCluster cluster = builder.flag("--pre-vote=false").start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build();
@@ -87,7 +89,7 @@ class PreVoteTest {
       long lastRead =
           calls.stream().filter(LoadCall::isRead).mapToLong(LoadCall::end).max().orElseThrow();
       new Figure("last read after an election without pre-vote", AFTER_ELECTION)
-          .check(Duration.ofNanos(lastRead - elected), Duration.ZERO);
+          .check(Duration.ofNanos(lastRead - elected));
     }
   }
 

@@ -6,13 +6,14 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.integration.AllConnected;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,17 +25,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Tests a client that has watches but makes no calls, while its connections fail without a sign.
  */
-@QuietMachine
+@FullRun.Faults
 @Timeout(120)
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.SharedCluster#bridged")
+@Measured
 class QuietClientTest {
   private static final KeyRange RANGE = KeyRange.prefix("quiet/");
 
   private final EtcdBackend backend;
   private final EtcdCluster cluster;
   private Etcd client;
-  private Duration control;
 
   QuietClientTest(SharedCluster shared) {
     this.backend = shared.backend();
@@ -43,9 +44,7 @@ class QuietClientTest {
 
   @BeforeEach
   void connect() {
-    try (Etcd other = connected()) {
-      control = timeOf(() -> other.kv().watchIterator(RANGE));
-    }
+
     client = connected();
   }
 
@@ -69,6 +68,6 @@ class QuietClientTest {
     new Figure(
             backend + ", quiet client: a watch over forgotten connections",
             Duration.ofMillis(3_500))
-        .check(measured, control);
+        .check(measured);
   }
 }

@@ -12,15 +12,16 @@ import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.integration.AllConnected;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.integration.kv.KvCall;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,7 +38,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Stops members that a client uses, and changes the endpoint list. */
-@QuietMachine
+@FullRun.Faults
 @Timeout(120)
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.SharedCluster#ofThree")
@@ -97,7 +98,7 @@ class ShutdownTest {
   }
 
   @Test
-  void c18_c19_c20_writesSucceedWithinASecondOnceAMemberIsShutDown() {
+  void writesSucceedWithinASecondOnceAMemberIsShutDown() {
     EtcdMember member = cluster.followers().get(0);
     Etcd client = connect(member, cluster.leader());
 
@@ -110,7 +111,7 @@ class ShutdownTest {
   }
 
   @Test
-  void c21_c22_readsSucceedRightAfterTheLeaderIsShutDown() {
+  void readsSucceedRightAfterTheLeaderIsShutDown() {
     EtcdMember leader = cluster.leader();
     Etcd client = connect(leader, cluster.followers().get(0));
 
@@ -135,8 +136,8 @@ class ShutdownTest {
 
   @ParameterizedTest(name = "leader: {0}, first: {1}")
   @MethodSource("orders")
-  void c23_c24_readsOnTheirWayAreAnsweredOnceTheOnlyEndpointIsBack(
-      boolean isLeader, boolean isFirst) {
+  @Measured
+  void readsOnTheirWayAreAnsweredOnceTheOnlyEndpointIsBack(boolean isLeader, boolean isFirst) {
     EtcdMember pinned = isLeader ? cluster.leader() : cluster.followers().get(0);
     EtcdMember other = shared.others(pinned).get(0);
     Etcd client = connect(pinned);
@@ -149,17 +150,17 @@ class ShutdownTest {
     awaitCutOff(client, pinned);
     long start = System.nanoTime();
     pinned.restart();
-    long started = System.nanoTime();
 
-    assertThat(CompletableFuture.allOf(read, localRead)).succeedsWithin(20, TimeUnit.SECONDS);
+    assertThat(CompletableFuture.allOf(read, localRead))
+        .succeedsWithin(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     new Figure(
             backend + ", only endpoint restarted: reads in flight are answered",
             Duration.ofSeconds(7))
-        .check(Duration.ofNanos(System.nanoTime() - start), Duration.ofNanos(started - start));
+        .check(Duration.ofNanos(System.nanoTime() - start));
   }
 
   @Test
-  void c27_readsGoToTheNewEndpointWhenTheOldOneDiesAfterTheChange() {
+  void readsGoToTheNewEndpointWhenTheOldOneDiesAfterTheChange() {
     EtcdMember old = cluster.followers().get(0);
     Etcd client = connect(old);
 
@@ -170,7 +171,7 @@ class ShutdownTest {
   }
 
   @Test
-  void c28_readsGoToTheNewEndpointWhenTheOldOneIsDeadAlready() {
+  void readsGoToTheNewEndpointWhenTheOldOneIsDeadAlready() {
     EtcdMember old = cluster.followers().get(0);
     EtcdMember leader = cluster.leader();
     Etcd client = connect(old);
@@ -186,7 +187,7 @@ class ShutdownTest {
   }
 
   @Test
-  void c30_putsSucceedRightAfterEachChangeOfEndpoints() {
+  void putsSucceedRightAfterEachChangeOfEndpoints() {
     EtcdMember a = cluster.member(0);
     EtcdMember b = cluster.member(1);
     List<MemberId> ids = List.of(MemberId.of(a.id()), MemberId.of(b.id()));
@@ -200,7 +201,7 @@ class ShutdownTest {
   }
 
   @Test
-  void c31_anEndpointThatIsNotInTheListIsReachedByAConnectionOfItsOwn() {
+  void anEndpointThatIsNotInTheListIsReachedByAConnectionOfItsOwn() {
     EtcdMember listed = cluster.member(0);
     EtcdMember other = cluster.member(1);
     Etcd client = connect(listed);
@@ -215,7 +216,7 @@ class ShutdownTest {
   }
 
   @Test
-  void k3_aPutIsRefusedByNameWhereThereIsNoLeader() {
+  void aPutIsRefusedByNameWhereThereIsNoLeader() {
     EtcdMember alone = cluster.member(0);
     Etcd client = connect(alone);
     client.kv().delete("refused");

@@ -10,8 +10,6 @@ import dev.rondo.etcd.balancer.Tls;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.BackgroundLoad;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.Certificates;
@@ -19,7 +17,11 @@ import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
+import dev.rondo.etcd.testing.timing.Timed;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -37,10 +39,11 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests members that keep their connections open but do not respond, while readers and writers are
  * active.
  */
-@QuietMachine
+@FullRun.Faults
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#processes")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
 @Timeout(300)
+@Measured
 class SilentMemberTest {
   /** The default threshold and probe timeout of the liveness check, plus a margin. */
   private static final Duration GAP = Duration.ofMillis(100 + 500 + 250);
@@ -157,18 +160,15 @@ class SilentMemberTest {
       long from,
       long to) {
     String name = backend + ", " + what;
-    Duration control = BackgroundLoad.longestGapOfAnyCaller(loadCalls, true, start, fault);
     List<BackgroundLoad.LoadCall> unknown = BackgroundLoad.unknownWrites(loadCalls);
     BackgroundLoad.assertNoReadFailed(loadCalls);
-    assertThat(loadCalls)
-        .allSatisfy(loadCall -> assertThat(loadCall.took()).isLessThan(Duration.ofSeconds(9)));
+    Timed.check(() -> assertThat(longest(loadCalls)).isLessThan(Duration.ofSeconds(9)));
     new Figure(name + ": longest gap of a reader", GAP)
-        .check(BackgroundLoad.longestGapOfAnyCaller(loadCalls, true, from, to), control);
+        .check(BackgroundLoad.longestGapOfAnyCaller(loadCalls, true, from, to));
     new Figure(name + ": last unknown write began", GAP)
         .check(
             Duration.ofNanos(
-                unknown.stream().mapToLong(call -> call.start() - from).max().orElse(0)),
-            control);
+                unknown.stream().mapToLong(call -> call.start() - from).max().orElse(0)));
     System.out.printf(
         "[figure] %s: longest gap of a writer %d ms, %d of %d writes unknown, %.0f calls/s before,"
             + " %.0f after%n",
@@ -195,7 +195,7 @@ class SilentMemberTest {
     silenceKind.end(follower);
     long healed = System.nanoTime();
     // A member that was frozen for long must reconnect to its peers, which may take many seconds.
-    await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(10)).until(follower::isServing);
+    await().pollInterval(Duration.ofMillis(10)).until(follower::isServing);
     long ready = System.nanoTime();
     await().until(() -> hasServed(callers, follower, healed));
     long sound = System.nanoTime();
@@ -208,23 +208,21 @@ class SilentMemberTest {
         Math.min(
             BackgroundLoad.rate(loadCalls, start, fault),
             BackgroundLoad.rate(loadCalls, sound, over));
-    assertThat(BackgroundLoad.rate(loadCalls, fault + 2 * GAP.toNanos(), end))
-        .as("calls per second after the fault was detected")
-        .isGreaterThan(0.6 * usual);
+    Timed.check(
+        () ->
+            assertThat(BackgroundLoad.rate(loadCalls, fault + 2 * GAP.toNanos(), end))
+                .as("calls per second after the fault was detected")
+                .isGreaterThan(0.6 * usual));
     List<BackgroundLoad.LoadCall> during =
         loadCalls.stream().filter(loadCall -> loadCall.start() < end).toList();
     assertThat(BackgroundLoad.unknownWrites(during))
         .hasSizeLessThanOrEqualTo(CALLERS)
         .allSatisfy(call -> assertThat(call.failure().endpoint()).contains(follower.endpoint()));
     assertToldByTheMember(loadCalls.stream().filter(call -> call.start() >= end).toList());
-    new Figure(backend + ", " + what + ": longest call", GAP)
-        .check(
-            longest(during), BackgroundLoad.longestGapOfAnyCaller(loadCalls, true, start, fault));
+    new Figure(backend + ", " + what + ": longest call", GAP).check(longest(during));
     assertBearable(what, during, start, fault, fault, end);
     new Figure(backend + ", " + what + ": longest gap of a reader", READERS_GAP)
-        .check(
-            BackgroundLoad.longestGapOfAnyCaller(during, true, fault, end),
-            BackgroundLoad.longestGapOfAnyCaller(loadCalls, true, start, fault));
+        .check(BackgroundLoad.longestGapOfAnyCaller(during, true, fault, end));
     BackgroundLoad.assertNoReadFailed(loadCalls);
     load.assertAppliedAtMostOnce(loadCalls);
     Duration recovery = Duration.ofNanos(ready - healed);
@@ -232,7 +230,7 @@ class SilentMemberTest {
     String again =
         "%s, %s: used again after the member was ready (%d ms after the fault)"
             .formatted(backend, what, recovery.toMillis());
-    new Figure(again, Duration.ofMillis(1_500)).check(served.minus(recovery), GAP);
+    new Figure(again, Duration.ofMillis(1_500)).check(served.minus(recovery));
   }
 
   /**
@@ -345,9 +343,7 @@ class SilentMemberTest {
                 + election.toMillis()
                 + " ms",
             Duration.ofSeconds(1))
-        .check(
-            longest.minus(election),
-            BackgroundLoad.longestGapOfAnyCaller(loadCalls, false, start, fault));
+        .check(longest.minus(election));
   }
 
   private static boolean hasServed(BackgroundLoad load, EtcdMember member, long from) {

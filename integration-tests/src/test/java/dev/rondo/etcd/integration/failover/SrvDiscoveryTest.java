@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests the discovery of clusters by DNS SRV records. */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#backends")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
 @Timeout(120)
 class SrvDiscoveryTest {
 

@@ -6,14 +6,13 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
-import dev.rondo.etcd.integration.FullRun;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.Scarcity;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
+import dev.rondo.etcd.testing.run.FullRun;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -38,15 +37,14 @@ import org.junit.jupiter.api.Timeout;
  * threads. At the end, clients that are open still work, and closed clients have left no threads
  * behind.
  */
-@QuietMachine
-@FullRun
 @Timeout(900)
+@FullRun.Heavy
 class StressTest {
   private static final Duration LENGTH = Duration.ofMinutes(10);
 
   @Test
   void openClientsStillWorkAndClosedClientsLeaveNoThreads() throws Exception {
-    EtcdBackend backend = EtcdBackend.all().get(0);
+    EtcdBackend backend = EtcdBackend.companion();
     try (EtcdCluster cluster = backend.cluster().start()) {
       ProgramResult programResult =
           JavaProgram.run(

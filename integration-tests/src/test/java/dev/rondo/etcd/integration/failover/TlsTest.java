@@ -17,16 +17,16 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.Disconnected;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.packaging.QuickStartJvm;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.program.ProgramResult;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -86,7 +86,7 @@ class TlsTest {
   }
 
   static Stream<SecureCluster> clusters() {
-    return Lengths.backends().stream().map(SecureCluster::start);
+    return EtcdBackend.all().stream().map(SecureCluster::start);
   }
 
   private Tls trusting() {
@@ -164,7 +164,7 @@ class TlsTest {
   }
 
   @Test
-  void c33_c34_callsGoOnWithoutTheFirstEndpointOfTheList() {
+  void callsGoOnWithoutTheFirstEndpointOfTheList() {
     EtcdMember first = cluster.followers().get(0);
     List<EtcdMember> others = cluster.members().stream().filter(member -> member != first).toList();
     List<String> urls = new ArrayList<>(List.of(first.endpoint()));
@@ -238,6 +238,7 @@ class TlsTest {
   }
 
   @Test
+  @Measured
   void oneNameMayBeFixedForAllMembers() {
     CertificateFiles shared = certificates.dns("etcd.test");
     try (EtcdCluster alike =
@@ -265,6 +266,7 @@ class TlsTest {
   }
 
   @Test
+  @Measured
   void whoShowsNoCertificateIsRefusedWhereOneIsRequired() {
     CertificateFiles files = certificates.client();
     Tls known =
@@ -315,7 +317,8 @@ class TlsTest {
   }
 
   @Test
-  void c25_anExpiredClientCertificateIsRefusedAndSaid() {
+  @Measured
+  void anExpiredClientCertificateIsRefusedAndSaid() {
     assertRefused(
         certificates.expiredClient(),
         "BAD_CERTIFICATE|CERTIFICATE_EXPIRED",
@@ -323,7 +326,8 @@ class TlsTest {
   }
 
   @Test
-  void c25_aClientCertificateThatIsNotYetValidIsRefusedAndSaid() {
+  @Measured
+  void aClientCertificateThatIsNotYetValidIsRefusedAndSaid() {
     assertRefused(
         certificates.futureClient(),
         "BAD_CERTIFICATE|CERTIFICATE_EXPIRED",
@@ -331,7 +335,8 @@ class TlsTest {
   }
 
   @Test
-  void c25_aClientCertificateOfAForeignCaIsRefusedAndSaid() {
+  @Measured
+  void aClientCertificateOfAForeignCaIsRefusedAndSaid() {
     try (Certificates others = Certificates.create()) {
       assertRefused(
           others.client("foreign"),
@@ -341,7 +346,8 @@ class TlsTest {
   }
 
   @Test
-  void c25_anExpiredCertificateOfAMemberIsRefusedAndSaid() {
+  @Measured
+  void anExpiredCertificateOfAMemberIsRefusedAndSaid() {
     try (EtcdCluster expired =
             backend
                 .cluster()
@@ -361,7 +367,8 @@ class TlsTest {
   }
 
   @Test
-  void c26_httpsAloneDoesNotTrustAPrivateCaAndSaysSo() {
+  @Measured
+  void httpsAloneDoesNotTrustAPrivateCaAndSaysSo() {
     try (Etcd client = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       assertThat(List.of(refusal(client), refusedCall(client)))
           .allSatisfy(
@@ -375,6 +382,7 @@ class TlsTest {
   }
 
   @Test
+  @Measured
   void clientsOfOneJvmShareNoCredentials() {
     try (Etcd trusting = connect(cluster, trusting());
         Etcd foreign = connect(cluster, Tls.builder().trust(certificates.foreignCa()).build());
@@ -400,7 +408,7 @@ class TlsTest {
   }
 
   @Test
-  @CiOnly
+  @FullRun.Programs
   void httpsAloneMeansTheTrustStoreOfTheJvm(@TempDir Path folder) throws Exception {
     Path store = folder.resolve("trust.p12");
     KeyStore trust = KeyStore.getInstance("PKCS12");

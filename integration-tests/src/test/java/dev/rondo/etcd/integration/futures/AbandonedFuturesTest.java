@@ -70,12 +70,7 @@ class AbandonedFuturesTest {
   }
 
   static EtcdCluster startCluster() {
-    return EtcdBackend.all().stream()
-        .filter(EtcdBackend::isReal)
-        .findFirst()
-        .orElseGet(EtcdBackend::any)
-        .cluster()
-        .start();
+    return EtcdBackend.any().cluster().start();
   }
 
   @AfterAll
@@ -185,7 +180,7 @@ class AbandonedFuturesTest {
   }
 
   private static ConditionFactory soon() {
-    return await().pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(1));
+    return await().pollInSameThread().pollInterval(Duration.ofMillis(1));
   }
 
   /** Lets all hand-overs before the one with this number pass; they count from 1. */

@@ -2,13 +2,14 @@ package dev.rondo.etcd.integration.jetcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.classpath.JetcdJars;
 import dev.rondo.etcd.integration.jetcd.program.LongestWaitProgram;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,11 +21,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests what a program written for jetcd gains when only its jars are exchanged. */
-@QuietMachine
+@FullRun.Faults
 @Timeout(180)
+@Measured
 class FrozenFollowerTest {
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void theLongestWaitFallsFromTenSecondsToHalfASecond(EtcdBackend backend, @TempDir Path folder)
       throws Exception {
     CompiledPrograms programs = CompiledPrograms.of(LongestWaitProgram.class, folder);
@@ -32,14 +34,14 @@ class FrozenFollowerTest {
         RunningProgram jetcd =
             RunningProgram.start(programs, JetcdJars.original(JetcdJars.VERSION), cluster);
         RunningProgram rondo = RunningProgram.start(programs, JetcdJars.overRondo(), cluster)) {
-      Duration control = rondo.longestWait();
+      rondo.longestWait(); // warms up the JVM
 
       cluster.followers().get(0).pause();
 
       new Figure(
               backend + ", jetcd's API over Rondo, a follower frozen: longest wait",
               Duration.ofMillis(500))
-          .check(rondo.longestWait(), control);
+          .check(rondo.longestWait());
       assertThat(jetcd.longestWait()).isGreaterThanOrEqualTo(Duration.ofSeconds(10));
     }
   }

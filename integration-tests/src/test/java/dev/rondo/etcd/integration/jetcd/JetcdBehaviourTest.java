@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.integration.classpath.JetcdJars;
 import dev.rondo.etcd.integration.jetcd.program.BehaviourProgram;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.ManualPage;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,21 +25,21 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs programs that were compiled against jetcd on its jars and on ours. */
 @Timeout(300)
-@CiOnly
+@FullRun.Programs
 class JetcdBehaviourTest {
   private static final Path RESOURCES = Path.of("src/test/resources/jetcd");
 
   @TempDir private Path folder;
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void jetcdBehavesAsRecorded(EtcdBackend backend) throws Exception {
     assertThat(behaviour(backend, JetcdJars.original(JetcdJars.VERSION)))
         .containsExactlyElementsOf(recorded("jetcd"));
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void rondoBehavesAlikeButForTheListedDifferences(EtcdBackend backend) throws Exception {
     assertThat(behaviour(backend, JetcdJars.overRondo()))
         .containsExactlyElementsOf(recorded("Rondo"));
@@ -47,7 +47,8 @@ class JetcdBehaviourTest {
 
   @Test
   void jetcdLocksAndElectsOnTheCompanionAsOnEtcd() throws Exception {
-    var seen = behaviour(EtcdBackend.any(), JetcdJars.original(JetcdJars.VERSION), "LockScenarios");
+    var seen =
+        behaviour(EtcdBackend.companion(), JetcdJars.original(JetcdJars.VERSION), "LockScenarios");
 
     assertThat(seen).contains("cancelledLock", "election", "lock");
     assertThat(recorded("jetcd")).containsSequence(seen);
@@ -83,7 +84,7 @@ class JetcdBehaviourTest {
   void aProgramForTheOldestJetcdRuns() throws Exception {
     CompiledPrograms programs =
         CompiledPrograms.of(RESOURCES.resolve("OldNames.java"), "0.5.0", folder);
-    try (EtcdCluster cluster = EtcdBackend.any().cluster().start()) {
+    try (EtcdCluster cluster = EtcdBackend.companion().cluster().start()) {
       var result =
           JavaProgram.run(programs.command(JetcdJars.overRondo(), "OldNames", cluster.endpoints()));
 
@@ -95,7 +96,7 @@ class JetcdBehaviourTest {
   void theProgramsOfThePagePrintTheSame() throws Exception {
     List<String> sources = new ManualPage(Path.of("../docs/coming-from-jetcd.md")).blocks("java");
     assertThat(sources).hasSize(2);
-    try (EtcdCluster cluster = EtcdBackend.any().cluster().start()) {
+    try (EtcdCluster cluster = EtcdBackend.companion().cluster().start()) {
       for (String source : sources) {
         Path file = Files.writeString(folder.resolve("Worker.java"), source);
 

@@ -373,7 +373,7 @@ class JetcdClientTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void aMissingPermissionIsNamedByTheLastCause(EtcdBackend backend) {
     try (Guarded guarded = Guarded.start(backend);
         Etcd etcd = guarded.alice();

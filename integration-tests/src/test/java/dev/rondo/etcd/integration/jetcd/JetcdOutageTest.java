@@ -15,6 +15,7 @@ import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that programs for jetcd outlast what they outlast on jetcd, and learn of the rest. */
 @Timeout(180)
+@FullRun.Faults
 class JetcdOutageTest {
   private static final ByteSequence KEY = ByteSequence.from("key", UTF_8);
   private static final Duration LONG_WAIT = Duration.ofSeconds(90);

@@ -105,7 +105,7 @@ class JetcdSettingsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void headersAndInterceptorsGoWithTheirCalls(EtcdBackend backend) throws Exception {
     SentHeaders all = new SentHeaders();
     SentHeaders logins = new SentHeaders();

@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.integration.BackgroundLoad;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -20,9 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Cuts connections at random while writers are active. */
-@QuietMachine
+@FullRun.Faults
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#backends")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
 @Timeout(300)
 class AtMostOnceTest {
   @Parameter EtcdBackend backend;
@@ -33,7 +33,7 @@ class AtMostOnceTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void k14_noWriteIsAppliedTwiceAndNoneThatWasAcknowledgedIsLost(long seed) {
+  void noWriteIsAppliedTwiceAndNoneThatWasAcknowledgedIsLost(long seed) {
     Random random = new Random(seed);
     int cuts = Lengths.of(100, 400);
     try (EtcdCluster cluster = backend.cluster().members(3).proxied().start();

@@ -7,8 +7,6 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
@@ -16,6 +14,9 @@ import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.kv.TxnResult;
 import dev.rondo.etcd.kv.transact.Transaction;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -33,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Moves money between accounts with {@code transact}. */
-@QuietMachine
+@FullRun.Faults
 @ParameterizedClass(name = "{0}")
 @MethodSource("clusters")
 @Timeout(600)
@@ -48,7 +49,7 @@ class BankTest {
   private List<Connection> connections;
 
   static Stream<SharedCluster> clusters() {
-    return Lengths.processes().stream().map(SurvivableFault::cluster);
+    return EtcdBackend.partitionable().stream().map(SurvivableFault::cluster);
   }
 
   @BeforeEach

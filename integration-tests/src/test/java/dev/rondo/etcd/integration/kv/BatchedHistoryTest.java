@@ -7,10 +7,11 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.integration.FaultSchedule;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Does what {@link LinearizabilityTest} and {@link ExactlyOnceHistoryTest} do, with batching. */
-@QuietMachine
+@FullRun.Faults
 @ParameterizedClass(name = "{0}")
 @MethodSource("clusters")
 @Timeout(300)
@@ -43,7 +44,7 @@ class BatchedHistoryTest {
   private List<Connection> connections;
 
   static Stream<SharedCluster> clusters() {
-    return Lengths.processes().stream().map(SurvivableFault::cluster);
+    return EtcdBackend.partitionable().stream().map(SurvivableFault::cluster);
   }
 
   static IntStream seeds() {

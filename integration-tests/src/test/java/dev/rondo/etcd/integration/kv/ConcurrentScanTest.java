@@ -18,6 +18,7 @@ import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Scan;
 import dev.rondo.etcd.kv.ScanPage;
 import dev.rondo.etcd.kv.Txn;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +41,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Scans many keys while other clients write, add and delete keys. */
 @Timeout(120)
 @ParameterizedClass
-@MethodSource("dev.rondo.etcd.integration.SingleMember#ofSome")
+@MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
+@FullRun.Heavy
 class ConcurrentScanTest {
   private static final int MANY = 100_000;
   private static final int KEYS_IN_TXN = 100;

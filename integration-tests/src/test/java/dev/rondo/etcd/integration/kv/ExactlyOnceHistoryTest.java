@@ -1,11 +1,10 @@
 package dev.rondo.etcd.integration.kv;
 
 import dev.rondo.etcd.balancer.Connection;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -17,36 +16,23 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Runs random exactly-once operations under one fault for each seed. The seeds are spread over the
- * back ends; {@code -Drondo.allSeeds=true} runs all of them on each.
- */
-@QuietMachine
+/** Runs random exactly-once operations under one fault for each seed. */
 @ParameterizedClass(name = "{0}")
 @MethodSource("clusters")
 class ExactlyOnceHistoryTest {
   private static final int CLIENTS = 8;
-  private static final int SEEDS = Lengths.of(20, 200);
-  private static final boolean RUNS_ALL_SEEDS = Boolean.getBoolean("rondo.allSeeds");
+  private static final int SEEDS = Lengths.of(SurvivableFault.values().length, 200);
 
   @Parameter SharedCluster given;
 
-  private static List<EtcdBackend> backends() {
-    return RUNS_ALL_SEEDS ? EtcdBackend.partitionable() : Lengths.partitionable();
-  }
-
   static Stream<SharedCluster> clusters() {
-    return backends().stream().map(SurvivableFault::cluster);
+    return EtcdBackend.partitionable().stream().map(SurvivableFault::cluster);
   }
 
   @TestFactory
   Stream<DynamicTest> noCallFailsAndAllAreLinearizable() {
-    List<String> backends = backends().stream().map(EtcdBackend::toString).toList();
+
     return IntStream.range(0, SEEDS)
-        .filter(
-            seed ->
-                RUNS_ALL_SEEDS
-                    || backends.get(seed * backends.size() / SEEDS).equals(given.toString()))
         .mapToObj(
             seed -> DynamicTest.dynamicTest("seed " + seed + ", " + fault(seed), () -> run(seed)));
   }

@@ -53,7 +53,7 @@ class KvLimitsTest {
   }
 
   @Test
-  void k6_compactingForgetsWhatCameBefore() {
+  void compactingForgetsWhatCameBefore() {
     Revision first = kv.put(key, "1").header().revision();
     Revision second = kv.put(key, "2").header().revision();
     kv.put(key, "3");
@@ -71,7 +71,7 @@ class KvLimitsTest {
   }
 
   @Test
-  void k6_compactingTwiceIsRefused() {
+  void compactingTwiceIsRefused() {
     Revision revision = kv.put(key, "1").header().revision();
     kv.compact(revision, compact -> compact.physical());
 
@@ -83,7 +83,7 @@ class KvLimitsTest {
   }
 
   @Test
-  void k6_theFutureIsNeitherReadNorCompacted() {
+  void theFutureIsNeitherReadNorCompacted() {
     Revision future = Revision.of(kv.put(key, "1").header().revision().value() + 1000);
 
     EtcdException compacting = catchThrowableOfType(EtcdException.class, () -> kv.compact(future));
@@ -94,7 +94,7 @@ class KvLimitsTest {
   }
 
   @Test
-  void k6_noRevisionCannotBeCompacted() {
+  void noRevisionCannotBeCompacted() {
     assertThatThrownBy(() -> kv.compact(Revision.NONE))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("revision must be at least 1, was 0");
@@ -106,7 +106,7 @@ class KvLimitsTest {
    */
   @ParameterizedTest
   @ValueSource(ints = {MEBIBYTE * 3 / 2 + 1, MEBIBYTE * 3, MEBIBYTE * 20})
-  void k1_k15_aRequestThatIsTooLargeIsRefused(int size) {
+  void aRequestThatIsTooLargeIsRefused(int size) {
     EtcdException failure =
         catchThrowableOfType(
             EtcdException.class, () -> kv.put(Bytes.utf8(key), Bytes.of(new byte[size])));
@@ -118,7 +118,7 @@ class KvLimitsTest {
   }
 
   @Test
-  void k1_aFullStoreIsReadAndDeletedFromAndNotWrittenTo() {
+  void aFullStoreIsReadAndDeletedFromAndNotWrittenTo() {
     try (EtcdCluster cluster = etcd.backend().cluster().quota(4 * MEBIBYTE).start();
         Etcd client = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       KvClient full = client.kv();

@@ -99,7 +99,7 @@ class KvReadTest {
   }
 
   @Test
-  void k4_aRangeIsOneKeyAPrefixAnIntervalOrEverythingFromAKeyOn() {
+  void aRangeIsOneKeyAPrefixAnIntervalOrEverythingFromAKeyOn() {
     for (String name : List.of("a", "ab", "b", "c")) {
       put(name, name);
     }
@@ -112,7 +112,7 @@ class KvReadTest {
   }
 
   @Test
-  void k4_allMeansEveryKeyThereIs() {
+  void allMeansEveryKeyThereIs() {
     Bytes first = Bytes.of((byte) 0);
     Bytes last = Bytes.of((byte) 0xff, (byte) 0xff);
     kv.put(first, Bytes.EMPTY);
@@ -127,7 +127,7 @@ class KvReadTest {
   }
 
   @Test
-  void k4_aPrefixMayEndInTheLargestByte() {
+  void aPrefixMayEndInTheLargestByte() {
     Bytes start = Bytes.utf8(prefix).append(Bytes.of((byte) 0xff));
     Bytes inside = start.append(Bytes.of((byte) 0xff, (byte) 1));
     Bytes outside = Bytes.utf8(prefix).append(Bytes.of((byte) 0xfe));
@@ -141,7 +141,7 @@ class KvReadTest {
   }
 
   @Test
-  void k4_aLimitCutsTheAnswerAndNotTheCount() {
+  void aLimitCutsTheAnswerAndNotTheCount() {
     for (String name : List.of("a", "b", "c")) {
       put(name, name);
     }
@@ -157,7 +157,7 @@ class KvReadTest {
   }
 
   @Test
-  void k4_aRevisionIsReadAsItWas() {
+  void aRevisionIsReadAsItWas() {
     put("a", "1");
     Revision before = put("b", "1");
     put("a", "2");
@@ -174,7 +174,7 @@ class KvReadTest {
   /** Sorts three keys that have a different order by each target. */
   @ParameterizedTest
   @CsvSource({"KEY, abc", "CREATE, bca", "MOD, cab", "VERSION, cba", "VALUE, acb"})
-  void k4_anAnswerIsSortedByAnyTargetInEitherOrder(SortTarget target, String order) {
+  void anAnswerIsSortedByAnyTargetInEitherOrder(SortTarget target, String order) {
     put("b", "x");
     put("c", "2");
     put("a", "x");
@@ -195,7 +195,7 @@ class KvReadTest {
   }
 
   @Test
-  void k4_keysOnlyLeavesOutTheValues() {
+  void keysOnlyLeavesOutTheValues() {
     Revision written = put("a", "1");
 
     KeyValue found = kv.get(all(), get -> get.keysOnly()).kvs().get(0);
@@ -206,7 +206,7 @@ class KvReadTest {
   }
 
   @Test
-  void k4_countOnlyLeavesOutTheKeys() {
+  void countOnlyLeavesOutTheKeys() {
     put("a", "1");
     put("b", "1");
 
@@ -217,7 +217,7 @@ class KvReadTest {
   }
 
   @Test
-  void k8_countOnlyWinsOverKeysOnly() {
+  void countOnlyWinsOverKeysOnly() {
     put("a", "1");
 
     RangeResult counted = kv.get(all(), get -> get.keysOnly().countOnly());
@@ -227,7 +227,7 @@ class KvReadTest {
   }
 
   @Test
-  void k4_boundsOfRevisionsLeaveOutKeysAndNotTheirCount() {
+  void boundsOfRevisionsLeaveOutKeysAndNotTheirCount() {
     Revision first = put("a", "1");
     Revision second = put("b", "1");
     Revision third = put("c", "1");
@@ -269,7 +269,7 @@ class KvReadTest {
   }
 
   @Test
-  void k15_anAnswerMayBeLargerThanAnyRequest() {
+  void anAnswerMayBeLargerThanAnyRequest() {
     Bytes mebibyte = Bytes.of(new byte[1 << 20]);
     for (int i = 0; i < 6; i++) {
       kv.put(Bytes.utf8(prefix + i), mebibyte);
@@ -281,7 +281,7 @@ class KvReadTest {
   }
 
   @Test
-  void k15_anAnswerLargerThanTheClientTakesIsRefused() {
+  void anAnswerLargerThanTheClientTakesIsRefused() {
     try (Etcd small =
         Etcd.builder().endpoints(etcd.cluster().endpoints()).maxResponseBytes(1000).build()) {
       put("a", "x".repeat(2000));

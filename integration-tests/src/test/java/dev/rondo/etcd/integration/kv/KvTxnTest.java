@@ -64,7 +64,7 @@ class KvTxnTest {
   }
 
   @Test
-  void k18_allOperationsAreDoneAtOneRevision() {
+  void allOperationsAreDoneAtOneRevision() {
     kv.put(c, "old");
     KeyValue old = kv.get(c).orElseThrow();
 
@@ -97,7 +97,7 @@ class KvTxnTest {
   }
 
   @Test
-  void k18_theOtherBranchIsDoneWhereAConditionFails() {
+  void theOtherBranchIsDoneWhereAConditionFails() {
     kv.put(a, "1");
 
     TxnResult done =
@@ -164,7 +164,7 @@ class KvTxnTest {
   }
 
   @Test
-  void k18_aComparisonOverARangeHoldsForEveryKey() {
+  void aComparisonOverARangeHoldsForEveryKey() {
     kv.put(a, "1");
     kv.put(b, "1");
     kv.put(b, "1");
@@ -178,7 +178,7 @@ class KvTxnTest {
   }
 
   @Test
-  void k18_aComparisonOverNoKeysIsMadeAsForOneThatDoesNotExist() {
+  void aComparisonOverNoKeysIsMadeAsForOneThatDoesNotExist() {
     KeyRange range = KeyRange.prefix(prefix);
 
     assertThat(holds(missing(range))).isTrue();
@@ -196,7 +196,7 @@ class KvTxnTest {
   }
 
   @Test
-  void k18_aTransactionInsideAnotherTakesItsOwnBranch() {
+  void aTransactionInsideAnotherTakesItsOwnBranch() {
     kv.put(a, "1");
     Txn inner = Txn.when(value(a).isEqualTo("0")).then(put(b, "then")).orElse(get(a), put(b, "2"));
 
@@ -213,7 +213,7 @@ class KvTxnTest {
   }
 
   @Test
-  void k18_aTransactionInsideAnotherComparesTheStoreAsItWasBefore() {
+  void aTransactionInsideAnotherComparesTheStoreAsItWasBefore() {
     Txn inner = Txn.when(missing(a)).then(put(b, "missing")).orElse(put(b, "there"));
 
     kv.txn(Txn.of(put(a, "1"), Op.txn(inner)));
@@ -234,7 +234,7 @@ class KvTxnTest {
   }
 
   @Test
-  void k18_aKeyIsWrittenOnceAtMost() {
+  void aKeyIsWrittenOnceAtMost() {
     EtcdException twice =
         catchThrowableOfType(EtcdException.class, () -> kv.txn(Txn.of(put(a, "1"), put(a, "2"))));
     EtcdException putAndDelete =
@@ -250,7 +250,7 @@ class KvTxnTest {
   }
 
   @Test
-  void k18_aTransactionHasALargestNumberOfOperations() {
+  void aTransactionHasALargestNumberOfOperations() {
     TxnResult most = kv.txn(Txn.of(puts(128)));
     EtcdException failure =
         catchThrowableOfType(EtcdException.class, () -> kv.txn(Txn.of(puts(129))));
@@ -266,7 +266,7 @@ class KvTxnTest {
   }
 
   @Test
-  void k18_nothingIsDoneIfOneOperationIsRefused() {
+  void nothingIsDoneIfOneOperationIsRefused() {
     EtcdException failure =
         catchThrowableOfType(
             EtcdException.class,

@@ -73,7 +73,7 @@ class KvWriteTest {
   }
 
   @Test
-  void k2_aKeyGoesWithItsLease() {
+  void aKeyGoesWithItsLease() {
     LeaseId lease = etcd.leases().grant(LONG).id();
     kv.put(key, "1", put -> put.lease(lease));
     assertThat(found().lease()).isEqualTo(lease);
@@ -84,7 +84,7 @@ class KvWriteTest {
   }
 
   @Test
-  void k2_aPutWithoutLeaseDetachesTheKey() {
+  void aPutWithoutLeaseDetachesTheKey() {
     LeaseId lease = etcd.leases().grant(LONG).id();
     kv.put(key, "1", put -> put.lease(lease));
 
@@ -96,7 +96,7 @@ class KvWriteTest {
   }
 
   @Test
-  void k2_ignoreValueChangesTheLeaseAlone() {
+  void ignoreValueChangesTheLeaseAlone() {
     LeaseId lease = etcd.leases().grant(LONG).id();
     kv.put(key, "1");
 
@@ -108,7 +108,7 @@ class KvWriteTest {
   }
 
   @Test
-  void k2_ignoreLeaseChangesTheValueAlone() {
+  void ignoreLeaseChangesTheValueAlone() {
     LeaseId lease = etcd.leases().grant(LONG).id();
     kv.put(key, "1", put -> put.lease(lease));
 
@@ -119,7 +119,7 @@ class KvWriteTest {
   }
 
   @Test
-  void k2_thereIsNothingToKeepOfAKeyThatDoesNotExist() {
+  void thereIsNothingToKeepOfAKeyThatDoesNotExist() {
     EtcdException noValue =
         catchThrowableOfType(EtcdException.class, () -> kv.put(key, "", put -> put.ignoreValue()));
     EtcdException noLease =
@@ -135,7 +135,7 @@ class KvWriteTest {
   }
 
   @Test
-  void k1_aLeaseThatDoesNotExistIsRefused() {
+  void aLeaseThatDoesNotExistIsRefused() {
     EtcdException failure =
         catchThrowableOfType(
             EtcdException.class, () -> kv.put(key, "1", put -> put.lease(LeaseId.of(12345))));
@@ -152,7 +152,7 @@ class KvWriteTest {
   }
 
   @Test
-  void k1_anEmptyKeyIsRefusedBeforeItIsSent() {
+  void anEmptyKeyIsRefusedBeforeItIsSent() {
     assertThatThrownBy(() -> kv.put("", "1"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("a key must have at least one byte, was empty");

@@ -7,12 +7,11 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.integration.FaultSchedule;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.history.History;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,9 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs random operations while members fail, and checks that all responses are linearizable. */
-@QuietMachine
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#partitionable")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
 @Timeout(300)
 class LinearizabilityTest {
   private static final int CLIENTS = 8;

@@ -55,7 +55,7 @@ class NestedOperationsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Guarded#backends")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
   void whatARoleForbidsIsRefused(EtcdBackend backend) {
     try (Guarded guarded = Guarded.start(backend);
         Etcd root = guarded.root();
@@ -98,7 +98,7 @@ class NestedOperationsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Guarded#processes")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void theProxyOfEtcdServesNoOldValue(EtcdBackend backend) {
     try (EtcdCluster cluster = backend.cluster().start();
         GrpcProxy proxy = GrpcProxy.start(cluster);

@@ -15,6 +15,7 @@ import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs clients in a small heap, with the direct memory that a buildpack gives them. */
 @ParameterizedClass
-@MethodSource("dev.rondo.etcd.integration.SingleMember#ofSome")
+@MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
+@FullRun.Heavy
 class SmallMemoryTest {
   private static final int SMALL_VALUES = 12_000;
   private static final int LARGE_VALUES = 700;

@@ -2,17 +2,18 @@ package dev.rondo.etcd.integration.kv;
 
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.Connection;
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.ProcessImage;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.Polling;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.etcd.Nginx;
 import dev.rondo.etcd.testing.etcd.RepeatingProxy;
 import dev.rondo.etcd.testing.etcd.RepeatingProxy.FirstTry;
 import dev.rondo.etcd.testing.history.Operation;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(600)
 @ParameterizedClass(name = "{0}")
 @MethodSource("clusters")
+@FullRun.Faults
 class SurroundingsHistoryTest {
   private static final int CLIENTS = 6;
   private static final AtomicInteger NAMESPACES = new AtomicInteger();
@@ -53,7 +55,7 @@ class SurroundingsHistoryTest {
   private KvClient direct;
 
   static Stream<SharedCluster> clusters() {
-    return Lengths.etcds().stream()
+    return EtcdBackend.processes().stream()
         .map(backend -> new SharedCluster(backend, backend.cluster().members(3).start()));
   }
 
@@ -123,7 +125,7 @@ class SurroundingsHistoryTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.rondo.etcd.integration.Lengths#seeds")
+  @MethodSource("dev.rondo.etcd.testing.run.Lengths#seeds")
   void throughAProxyThatRepeatsCalls(long seed) {
     Random random = new Random(seed);
     RandomHistory history = new RandomHistory(direct, random);
@@ -152,7 +154,7 @@ class SurroundingsHistoryTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.rondo.etcd.integration.Lengths#seeds")
+  @MethodSource("dev.rondo.etcd.testing.run.Lengths#seeds")
   void withATwinOfEachClient(long seed) {
     RandomHistory history = new RandomHistory(direct, new Random(seed));
     try (RepeatingProxy proxy = new RepeatingProxy(cluster.members())) {
@@ -187,7 +189,7 @@ class SurroundingsHistoryTest {
    * each client has read that when its first transaction commits.
    */
   @ParameterizedTest(name = "seed {0}")
-  @MethodSource("dev.rondo.etcd.integration.Lengths#seeds")
+  @MethodSource("dev.rondo.etcd.testing.run.Lengths#seeds")
   void acrossARestore(long seed, @TempDir Path folder) {
     Random random = new Random(seed);
     List<KvClient> kvs = clients(cluster.endpoints());

@@ -10,7 +10,6 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.Blocking;
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.SingleMember;
 import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.AsyncKvClient;
@@ -18,6 +17,8 @@ import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.transact.Transaction;
 import dev.rondo.etcd.testing.Polling;
 import dev.rondo.etcd.testing.RequestCounter;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
 import java.time.Duration;
@@ -36,7 +37,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that a burst of transactions slows down, and does not collapse. */
 @Timeout(180)
 @ParameterizedClass
-@MethodSource("dev.rondo.etcd.integration.SingleMember#ofSome")
+@MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
+@FullRun.Heavy
 class TransactLoadTest {
   private static final Duration LONG_WAIT = Duration.ofMinutes(2);
 

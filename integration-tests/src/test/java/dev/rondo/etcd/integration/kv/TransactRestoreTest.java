@@ -33,7 +33,7 @@ class TransactRestoreTest {
   private static final Map<String, Integer> FOLDERS = Map.of("one/", 1, "few/", 3, "many/", 100);
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Guarded#processes")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void aKeyThatTheRestoreHasBroughtBackIsAConflict(EtcdBackend backend, @TempDir Path folder) {
     try (EtcdCluster cluster = backend.cluster().start();
         Etcd etcd =

@@ -10,10 +10,10 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.cluster.auth.Permission;
 import dev.rondo.etcd.integration.Guarded;
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.GrpcProxy;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests keys that are bound to a living lease, and that others change. */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
 @Timeout(120)
 class BoundKeyTest {
   private static final Duration TTL = ofSeconds(60);

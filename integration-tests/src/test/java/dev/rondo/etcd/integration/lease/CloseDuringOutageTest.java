@@ -10,13 +10,12 @@ import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.Session;
-import dev.rondo.etcd.integration.FullRun;
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.SelfHealingLease;
 import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,14 +69,8 @@ class CloseDuringOutageTest {
 
   @BeforeAll
   static void start() {
-    List<EtcdBackend> backends = Lengths.backends();
-    cluster =
-        backends.stream()
-            .filter(EtcdBackend::isReal)
-            .findFirst()
-            .orElse(backends.get(0))
-            .cluster()
-            .start();
+
+    cluster = EtcdBackend.any().cluster().start();
   }
 
   @AfterAll
@@ -98,7 +91,7 @@ class CloseDuringOutageTest {
   }
 
   @Test
-  @FullRun
+  @FullRun.Lengthy
   void closingIsShortWhileTheNetworkDropsEverything() {
     closesInTime("dropped", proxy::blackhole);
   }

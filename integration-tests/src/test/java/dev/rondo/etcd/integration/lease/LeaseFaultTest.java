@@ -17,6 +17,7 @@ import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.lease.LeaseState;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,7 +71,7 @@ class LeaseFaultTest {
   }
 
   @Test
-  void l2_aLeaseOutlivesTheRestartOfItsOnlyEndpoint() {
+  void aLeaseOutlivesTheRestartOfItsOnlyEndpoint() {
     var member = cluster.followers().get(0);
     var leases = LeaseClient.over(connect(member));
     var lease = leases.keep(ofSeconds(5));
@@ -94,7 +95,7 @@ class LeaseFaultTest {
   }
 
   @Test
-  void l10_aLeaseOutlivesALossOfTheQuorumThatIsShorterThanItsTime() {
+  void aLeaseOutlivesALossOfTheQuorumThatIsShorterThanItsTime() {
     var leases = LeaseClient.over(connect());
     var lease = leases.keep(ofSeconds(10));
     var states = statesOf(lease);
@@ -113,7 +114,8 @@ class LeaseFaultTest {
   }
 
   @Test
-  void l12_keepingALeaseNeverHangsWhileThereIsNoQuorum() {
+  @Measured
+  void keepingALeaseNeverHangsWhileThereIsNoQuorum() {
     var leases = LeaseClient.over(connect()).with(call -> call.timeout(ofSeconds(3)));
     var before = leases.keep(ofSeconds(60));
     var lost = List.of(cluster.leader(), cluster.followers().get(0));
@@ -142,7 +144,7 @@ class LeaseFaultTest {
   }
 
   @Test
-  void l13_renewalsLeaveAMemberThatSeesNoLeader() {
+  void renewalsLeaveAMemberThatSeesNoLeader() {
     var cutOff = cluster.followers().get(0);
     var other = cluster.followers().get(1);
     var connection = connect(cutOff);
@@ -165,7 +167,7 @@ class LeaseFaultTest {
   }
 
   @Test
-  void l14_whatWasJustGrantedIsFoundThroughEveryMember() {
+  void whatWasJustGrantedIsFoundThroughEveryMember() {
     var grants = LeaseClient.over(connect(cluster.leader()));
     var others =
         cluster.members().stream().map(member -> LeaseClient.over(connect(member))).toList();
@@ -187,7 +189,7 @@ class LeaseFaultTest {
   }
 
   @Test
-  void l14_aKeyBelongsToTheLeaseItWasPutWithLast() {
+  void aKeyBelongsToTheLeaseItWasPutWithLast() {
     var connection = connect();
     var leases = LeaseClient.over(connection);
     var kv = KvClient.over(connection);
@@ -204,7 +206,7 @@ class LeaseFaultTest {
   }
 
   @Test
-  void l14_leasesAndTheirKeysAreThereAfterAllMembersWereRestarted() {
+  void leasesAndTheirKeysAreThereAfterAllMembersWereRestarted() {
     var connection = connect();
     var leases = LeaseClient.over(connection);
     var kv = KvClient.over(connection);

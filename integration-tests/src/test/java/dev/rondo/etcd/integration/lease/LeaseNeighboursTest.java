@@ -14,18 +14,17 @@ import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Session;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.Guarded;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.RawMember;
 import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseGrant;
 import dev.rondo.etcd.lease.LeaseState;
-import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdVersion;
 import dev.rondo.etcd.testing.etcd.GrpcProxy;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.LeaseTimeToLiveRequest;
 import java.time.Duration;
@@ -54,19 +53,14 @@ class LeaseNeighboursTest {
 
   /** Returns those that refuse to renew a lease with keys that the user may not write. */
   static List<EtcdBackend> refusing() {
-    return MissingPrerequisite.ifNone(
-        Guarded.backends().stream()
-            .filter(
-                etcd -> {
-                  EtcdVersion version = etcd.version();
-                  return version.isAtLeast(3, 6)
-                      ? version.compareTo(new EtcdVersion(3, 6, 9)) >= 0
-                      : version.isAtLeast(3, 5)
-                          ? version.compareTo(new EtcdVersion(3, 5, 28)) >= 0
-                          : version.compareTo(new EtcdVersion(3, 4, 42)) >= 0;
-                })
-            .toList(),
-        "a newer etcd (.ci/newest-etcd)");
+    return EtcdBackend.ofVersions(
+        "3.6.9 or newer",
+        version ->
+            version.isAtLeast(3, 6)
+                ? version.compareTo(new EtcdVersion(3, 6, 9)) >= 0
+                : version.isAtLeast(3, 5)
+                    ? version.compareTo(new EtcdVersion(3, 5, 28)) >= 0
+                    : version.compareTo(new EtcdVersion(3, 4, 42)) >= 0);
   }
 
   @ParameterizedTest
@@ -103,7 +97,7 @@ class LeaseNeighboursTest {
    * a thousand in a second.
    */
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void aLeaseThatWaitsForItsRevocationTakesNoOtherWithIt(EtcdBackend backend) {
     try (var cluster = backend.cluster().start();
         var member = new RawMember(cluster.member(0));
@@ -129,7 +123,7 @@ class LeaseNeighboursTest {
 
   /** A follower passes renewals on to its leader, and waits for it until the election timeout. */
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void existingLeasesAreTakenUpOverSharedStreamsBesideAMemberThatCannotRenew(EtcdBackend backend) {
     RequestCounter streams = RequestCounter.ofCalls(LeaseGrpc.getLeaseKeepAliveMethod());
     try (var cluster =
@@ -171,9 +165,9 @@ class LeaseNeighboursTest {
   }
 
   /** The proxy's delay leaves a lease of 3 s only 250 ms before it is at risk. */
-  @QuietMachine
+  @FullRun.Faults
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void noLeaseIsAtRiskThroughAProxyThatAnswersLate(EtcdBackend backend) {
     try (var cluster = backend.cluster().members(1).start();
         GrpcProxy proxy = GrpcProxy.start(cluster);

@@ -6,8 +6,6 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.companion.CompanionCluster;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.PutResult;
@@ -15,7 +13,10 @@ import dev.rondo.etcd.lease.AsyncLeaseClient;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.lease.LeaseState;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Keeps very many leases, then closes their client. */
-@QuietMachine
 @Timeout(300)
+@FullRun.Heavy
+@Measured
 class LeaseScaleTest {
   private static final Duration TTL = Lengths.of(Duration.ofSeconds(5), Duration.ofSeconds(30));
   private static final Duration KEPT = Lengths.of(Duration.ofSeconds(8), Duration.ofSeconds(75));
@@ -60,8 +62,7 @@ class LeaseScaleTest {
 
       await().atMost(TTL.plusSeconds(30)).until(() -> count(kv) == 0);
       var late = Duration.ofNanos(System.nanoTime() - closed).minus(TTL);
-      new Figure("all keys gone after the time to live", Duration.ofSeconds(2))
-          .check(late, Duration.ZERO);
+      new Figure("all keys gone after the time to live", Duration.ofSeconds(2)).check(late);
     }
   }
 

@@ -7,8 +7,6 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
@@ -18,6 +16,8 @@ import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.etcd.EtcdVersion;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,9 +35,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Keeps very many leases while one member fails. */
-@QuietMachine
+@FullRun.Faults
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#processes")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
 @Timeout(300)
 class LeaseSurvivalTest {
   private static final Duration SHORT = ofSeconds(5);

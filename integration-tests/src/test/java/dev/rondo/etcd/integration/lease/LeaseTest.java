@@ -1,5 +1,7 @@
 package dev.rondo.etcd.integration.lease;
 
+import dev.rondo.etcd.testing.timing.Measured;
+import dev.rondo.etcd.testing.timing.Timed;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofSeconds;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -13,7 +15,6 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.Connection;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
@@ -26,6 +27,7 @@ import dev.rondo.etcd.lease.LeaseState;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +60,8 @@ class LeaseTest {
 
   @ParameterizedTest
   @MethodSource("backends")
-  void l1_l9_grantsTellsRenewsAndRevokes(EtcdBackend backend) {
+  @Measured
+  void grantsTellsRenewsAndRevokes(EtcdBackend backend) {
     try (var cluster = backend.cluster().start();
         var connection = connect(cluster)) {
       var leases = LeaseClient.over(connection);
@@ -70,7 +73,7 @@ class LeaseTest {
 
       assertThat(grant.ttl()).isEqualTo(ofSeconds(60));
       assertThat(found.granted()).isEqualTo(ofSeconds(60));
-      assertThat(found.remaining()).isBetween(ofSeconds(50), ofSeconds(60));
+      assertThat(found.remaining()).isBetween(ofSeconds(60).minus(Timed.limit(ofSeconds(10))), ofSeconds(60));
       assertThat(found.keys()).containsExactly(Bytes.utf8("key"));
       assertThat(leases.timeToLive(grant.id()).orElseThrow().keys()).isEmpty();
       assertThat(leases.list()).containsExactly(grant.id());
@@ -91,8 +94,8 @@ class LeaseTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#backends")
-  @QuietMachine
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
+  @FullRun.Faults
   void keepsAThousandLeasesThroughTheLossOfTheLeader(EtcdBackend backend) {
     try (var cluster = backend.cluster().members(3).start();
         var connection = connect(cluster)) {
@@ -149,7 +152,7 @@ class LeaseTest {
 
   @ParameterizedTest
   @MethodSource("backends")
-  void l3_hearsThatALeaseWasRevokedElsewhereAndKeepsTheOthers(EtcdBackend backend) {
+  void hearsThatALeaseWasRevokedElsewhereAndKeepsTheOthers(EtcdBackend backend) {
     try (var cluster = backend.cluster().start();
         var connection = connect(cluster)) {
       var leases = LeaseClient.over(connection);
@@ -167,8 +170,8 @@ class LeaseTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#backends")
-  void l6_l8_saysThatTheTimeIsOverAndThenThatTheLeaseIsGone(EtcdBackend backend) {
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
+  void saysThatTheTimeIsOverAndThenThatTheLeaseIsGone(EtcdBackend backend) {
     try (var cluster = backend.cluster().proxied().start();
         var connection = connect(cluster);
         var past = Connection.builder().endpoints(cluster.member(0).directEndpoint()).build()) {
@@ -190,7 +193,7 @@ class LeaseTest {
 
   @ParameterizedTest
   @MethodSource("backends")
-  void l4_l11_nothingIsGrantedOrRenewedOnceTheConnectionIsClosed(EtcdBackend backend) {
+  void nothingIsGrantedOrRenewedOnceTheConnectionIsClosed(EtcdBackend backend) {
     try (var cluster = backend.cluster().start()) {
       var connection = connect(cluster);
       var leases = LeaseClient.over(connection);
@@ -209,7 +212,7 @@ class LeaseTest {
   }
 
   @Test
-  void l5_renewalsGoOnWhateverListenersDo() throws InterruptedException {
+  void renewalsGoOnWhateverListenersDo() throws InterruptedException {
     try (var cluster = EtcdBackend.any().cluster().proxied().start();
         var connection = connect(cluster)) {
       var leases = LeaseClient.over(connection);
@@ -312,7 +315,7 @@ class LeaseTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#backends")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
   void negativeIdsWorkAndTheFirstGrantOfOneIsLogged(EtcdBackend backend) {
     try (var cluster = backend.cluster().start();
         var granting = connect(cluster);

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Timeout;
@@ -16,10 +16,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Stops a JVM for longer than its leases live. */
 @Timeout(120)
-@QuietMachine // a JVM that has just started must keep leases of three seconds
+@FullRun.Faults // a JVM that has just started must keep leases of three seconds
 class PausedProcessTest {
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void nothingSeemsAliveRightAfterThePause(EtcdBackend backend) throws IOException {
     try (var cluster = backend.cluster().start();
         var etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {

@@ -5,10 +5,10 @@ import static dev.rondo.etcd.integration.Guarded.ALICE_PASSWORD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.Etcd;
-import dev.rondo.etcd.integration.FullRun;
 import dev.rondo.etcd.integration.Guarded;
-import dev.rondo.etcd.integration.QuietMachine;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.run.FullRun;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import java.nio.charset.StandardCharsets;
@@ -25,9 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a fleet can log in at once, with etcd's default cost of a hash. */
-@FullRun
-@QuietMachine
 @Timeout(400)
+@FullRun.Heavy
 class LoginBurstTest {
   private static final int CLIENTS = 200;
   private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -42,7 +41,8 @@ class LoginBurstTest {
   @ParameterizedTest(name = "{0} members, jetcd''s API: {1}")
   @CsvSource({"1, false", "3, false", "1, true", "3, true"})
   void allAreServedForLittleMoreThanOneHashEach(int members, boolean isJetcd) {
-    try (Guarded guarded = Guarded.guard(Guarded.etcd(7).cluster().members(members).start())) {
+    try (Guarded guarded =
+        Guarded.guard(EtcdBackend.ofVersion("3.7").cluster().members(members).start())) {
       EtcdCluster cluster = guarded.cluster;
       double needed =
           cpuSeconds(

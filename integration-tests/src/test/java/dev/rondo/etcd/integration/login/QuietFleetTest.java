@@ -9,10 +9,7 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.Tls;
 import dev.rondo.etcd.integration.BackgroundLoad;
-import dev.rondo.etcd.integration.FullRun;
 import dev.rondo.etcd.integration.Guarded;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
@@ -20,6 +17,8 @@ import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +39,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that clients with a narrow role neither fill etcd's log nor raise its alerts. */
-@QuietMachine
+@FullRun.Faults
 @Timeout(180)
 class QuietFleetTest {
   private static final int CLIENTS = Lengths.of(4, 20);
@@ -58,12 +57,13 @@ class QuietFleetTest {
   @TempDir private Path folder;
 
   static Stream<Arguments> setups() {
-    EtcdBackend secretive = EtcdBackend.release("3.6.8");
+    EtcdBackend secretive = EtcdBackend.ofVersion("3.6.8");
     if (!Lengths.areFull()) {
       return Stream.of(
-          Arguments.of(secretive, false, true), Arguments.of(Guarded.etcd(7), true, false));
+          Arguments.of(secretive, false, true),
+          Arguments.of(EtcdBackend.ofVersion("3.7"), true, false));
     }
-    return Stream.of(Guarded.etcd(5), secretive, Guarded.etcd(7))
+    return Stream.of(EtcdBackend.ofVersion("3.5"), secretive, EtcdBackend.ofVersion("3.7"))
         .flatMap(
             etcd -> IntStream.range(0, 4).mapToObj(i -> Arguments.of(etcd, i % 2 == 1, i >= 2)));
   }
@@ -115,9 +115,9 @@ class QuietFleetTest {
   }
 
   @Test
-  @FullRun
+  @FullRun.Lengthy
   void theLosersOfLateReadsDoNotCountAsFailed() {
-    try (EtcdCluster cluster = Guarded.etcd(5).cluster().members(3).start();
+    try (EtcdCluster cluster = EtcdBackend.ofVersion("3.5").cluster().members(3).start();
         Etcd etcd =
             Etcd.builder().endpoints(cluster.endpoints()).liveness(PATIENCE, PATIENCE).build();
         BackgroundLoad load = BackgroundLoad.start(etcd.kv(), "a/", 4, 0)) {

@@ -35,7 +35,12 @@ class UnknownTokensTest {
   @Test
   void writesResumeAfterAnOutageInWhichTheTokenHasExpired() throws IOException {
     Duration ttl = Duration.ofSeconds(8);
-    var builder = Guarded.etcd(7).cluster().members(3).proxied().flag(JwtKey.in(folder).flag(ttl));
+    var builder =
+        EtcdBackend.ofVersion("3.7")
+            .cluster()
+            .members(3)
+            .proxied()
+            .flag(JwtKey.in(folder).flag(ttl));
     try (Guarded guarded = Guarded.start(builder);
         Etcd alice = alice(guarded)) {
       EtcdMember survivor = guarded.cluster.followers().get(0);
@@ -57,8 +62,8 @@ class UnknownTokensTest {
 
   @Test
   void oneLoginSufficesInTheMiddleOfAnUpgrade() {
-    EtcdBackend next = Guarded.etcd(5);
-    try (Guarded guarded = Guarded.start(Guarded.etcd(4).cluster().members(3))) {
+    EtcdBackend next = EtcdBackend.ofVersion("3.5");
+    try (Guarded guarded = Guarded.start(EtcdBackend.ofVersion("3.4").cluster().members(3))) {
       EtcdMember upgraded = guarded.cluster.followers().get(0);
 
       upgraded.restartAs(next);
@@ -69,7 +74,7 @@ class UnknownTokensTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Guarded#processes")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void oneLoginSufficesWhileTheKeyOfTokensIsReplaced(EtcdBackend backend) throws IOException {
     JwtKey key = JwtKey.in(folder);
     try (Guarded guarded =
@@ -112,7 +117,8 @@ class UnknownTokensTest {
 
   @Test
   void aTokenThatWasJustIssuedIsRetriedAtAMemberThatLagsBehind() {
-    try (Guarded guarded = Guarded.start(Guarded.etcd(5).cluster().members(3).partitionable())) {
+    try (Guarded guarded =
+        Guarded.start(EtcdBackend.ofVersion("3.5").cluster().members(3).partitionable())) {
       EtcdMember leader = guarded.cluster.leader();
       EtcdMember behind = guarded.cluster.followers().get(0);
       guarded.cluster.link(leader, behind).delay(Duration.ofMillis(300));

@@ -2,10 +2,10 @@ package dev.rondo.etcd.integration.messages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.Ports;
 import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.program.OutsideProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,12 +20,11 @@ class LanguageTest {
 
   @Test
   void adviceDoesNotDependOnTheTextsOfTheOperatingSystem(@TempDir Path locales) throws Exception {
-    if (Command.find("localedef").isEmpty()
-        || !Files.exists(Path.of("/usr/share/locale/de/LC_MESSAGES/libc.mo"))
+    if (!Files.exists(Path.of("/usr/share/locale/de/LC_MESSAGES/libc.mo"))
         || !Files.exists(Path.of("/usr/share/i18n/locales/de_DE"))) {
       throw new MissingPrerequisite("German texts of the C library (Debian: locales libc-l10n)");
     }
-    Command.run("localedef", "-i", "de_DE", "-f", "UTF-8", locales.resolve(GERMAN).toString());
+    OutsideProgram.LOCALEDEF.run("-i", "de_DE", "-f", "UTF-8", locales.resolve(GERMAN).toString());
     int closed = Ports.take();
 
     List<String> lines;

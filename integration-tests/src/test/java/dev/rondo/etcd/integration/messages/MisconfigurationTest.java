@@ -12,7 +12,6 @@ import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.Tls;
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.DnsRecords;
 import dev.rondo.etcd.testing.DnsServer;
@@ -30,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 class MisconfigurationTest {
   private static final String LOOPBACK = "127.0.0.1";
 
-  private final EtcdBackend backend = Lengths.backends().get(Lengths.backends().size() - 1);
+  private final EtcdBackend backend = EtcdBackend.any();
   @AutoClose private final HostileServer web = HostileServer.plainHttp();
 
   private static ConnectionBuilder<Etcd> at(String... endpoints) {

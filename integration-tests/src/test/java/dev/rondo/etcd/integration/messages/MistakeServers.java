@@ -3,7 +3,6 @@ package dev.rondo.etcd.integration.messages;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.integration.Guarded;
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.Closing;
 import dev.rondo.etcd.testing.DnsRecords;
@@ -39,7 +38,7 @@ final class MistakeServers implements AutoCloseable {
   }
 
   static Stream<MistakeServers> all() {
-    return Lengths.etcds().stream().map(MistakeServers::new);
+    return EtcdBackend.processes().stream().map(MistakeServers::new);
   }
 
   @Override

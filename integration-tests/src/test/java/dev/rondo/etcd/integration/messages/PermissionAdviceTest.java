@@ -12,10 +12,10 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.UserPassword;
 import dev.rondo.etcd.integration.Guarded;
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.testing.Command;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -36,7 +36,7 @@ class PermissionAdviceTest {
   @Parameter Guarded guarded;
 
   static Stream<Guarded> clusters() {
-    return Lengths.etcds().stream().map(Guarded::start);
+    return EtcdBackend.processes().stream().map(Guarded::start);
   }
 
   @TestFactory
@@ -92,9 +92,11 @@ class PermissionAdviceTest {
   }
 
   private void paste(String command) {
+    var etcdctl = EtcdBackend.any().etcdctl().program();
     var shell =
         List.of(
             "env",
+            "PATH=" + etcdctl.getParent() + ":" + System.getenv("PATH"),
             "ETCDCTL_ENDPOINTS=" + guarded.cluster.endpoints().get(0),
             "ETCDCTL_USER=" + Guarded.ROOT + ":" + Guarded.ROOT_PASSWORD,
             "bash",

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests the reason that a contender gives if something happens while it waits for the holder. */
 @Timeout(120)
 class WaitingContenderTest {
-  private final EtcdBackend backend = Lengths.backends().get(Lengths.backends().size() - 1);
+  private final EtcdBackend backend = EtcdBackend.any();
 
   @Test
   void itSaysThatTheClientWasClosedOrThatTheQuorumIsLost() {

@@ -36,7 +36,7 @@ class EtcdSurroundingsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void aWriteThatCommitsAfterTheQuorumIsBackWasNotCalledNotApplied(EtcdBackend backend) {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         RepeatingProxy proxy = new RepeatingProxy(List.of(cluster.leader()));
@@ -58,7 +58,7 @@ class EtcdSurroundingsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void aWriteThatIsTooLargeForNginxIsNotRetried(EtcdBackend backend) {
     try (EtcdCluster cluster = backend.cluster().start();
         Nginx nginx = Nginx.start(cluster, "off");
@@ -94,7 +94,7 @@ class EtcdSurroundingsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Guarded#processes")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void makeMirrorSurvivesTheCloseOfABusyClient(EtcdBackend backend) throws IOException {
     UnansweredAttempts attempts = new UnansweredAttempts();
     try (EtcdCluster source = backend.cluster().start();

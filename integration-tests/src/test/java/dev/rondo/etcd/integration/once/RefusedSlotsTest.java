@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(180)
 class RefusedSlotsTest {
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Guarded#backends")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
   void theFirstWriteNamesThePermissionThatSlotsNeed(EtcdBackend backend) {
     try (Guarded guarded = Guarded.start(backend)) {
       ConnectionBuilder<Etcd> alice =
@@ -82,7 +82,7 @@ class RefusedSlotsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void writesGoOnAfterARestore(EtcdBackend backend, @TempDir Path folder) {
     try (EtcdCluster cluster = backend.cluster().start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).exactlyOnce().build()) {

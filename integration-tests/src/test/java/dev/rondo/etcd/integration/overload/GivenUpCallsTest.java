@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(120)
 class GivenUpCallsTest {
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void noneStaysInFlight(EtcdBackend backend) {
     try (EtcdCluster cluster = backend.cluster().flag("--max-concurrent-streams=16").start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {

@@ -1,9 +1,9 @@
 package dev.rondo.etcd.integration.overload;
 
-import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.Polling;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.program.OutsideProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,13 +19,11 @@ final class SlowDisk implements AutoCloseable {
 
   /** Starts the fault. */
   SlowDisk(EtcdMember member, Duration delay) throws IOException {
-    Path program =
-        Command.find("strace")
-            .orElseThrow(() -> new MissingPrerequisite("strace (Debian: strace)"));
+
     trace = member.log().resolveSibling(member.name() + ".strace");
     strace =
         new ProcessBuilder(
-                program.toString(),
+                OutsideProgram.STRACE.require(),
                 "-f",
                 "-e",
                 "trace=fdatasync",

@@ -6,13 +6,12 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.BackgroundLoad;
-import dev.rondo.etcd.integration.Guarded;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -23,15 +22,13 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that writes wait for a leader whose disk is slow. */
-@CiOnly
+@FullRun.Faults
 @Timeout(180)
 class SlowDiskTest {
   static Stream<Arguments> disks() {
-    List<EtcdBackend> etcds = Guarded.processes();
-    return Lengths.areFull()
-        ? etcds.stream()
-            .flatMap(etcd -> Stream.of(Arguments.of(etcd, 450), Arguments.of(etcd, 800)))
-        : Stream.of(Arguments.of(etcds.get(etcds.size() - 1), 800));
+    List<Integer> delays = Lengths.areFull() ? List.of(450, 800) : List.of(800);
+    return EtcdBackend.processes().stream()
+        .flatMap(etcd -> delays.stream().map(delay -> Arguments.of(etcd, delay)));
   }
 
   @ParameterizedTest

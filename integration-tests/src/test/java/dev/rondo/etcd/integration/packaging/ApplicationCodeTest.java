@@ -63,7 +63,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @ExtendWith(CapturedLog.class)
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.SingleMember#ofSome")
+@MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
 class ApplicationCodeTest {
 
   private final SingleMember etcd;

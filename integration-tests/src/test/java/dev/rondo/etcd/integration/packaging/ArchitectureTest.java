@@ -29,7 +29,7 @@ import dev.rondo.etcd.companion.program.CompanionMain;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.LeaseClient;
-import dev.rondo.etcd.testing.CiOnly;
+import dev.rondo.etcd.testing.run.CiOnly;
 import dev.rondo.etcd.wire.KVGrpc;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;

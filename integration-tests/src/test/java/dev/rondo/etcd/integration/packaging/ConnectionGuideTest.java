@@ -20,10 +20,9 @@ import dev.rondo.etcd.companion.CompanionTls;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
-import dev.rondo.etcd.testing.Command;
-import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.Ports;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.program.OutsideProgram;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
@@ -101,9 +100,7 @@ class ConnectionGuideTest {
 
   @Test
   void aClientConnectsThroughAnHttpProxy(@TempDir Path folder) throws IOException {
-    Path tinyproxy =
-        Command.find("tinyproxy")
-            .orElseThrow(() -> new MissingPrerequisite("tinyproxy (Debian: tinyproxy-bin)"));
+    Path tinyproxy = Path.of(OutsideProgram.TINYPROXY.require());
     int port = Ports.take();
     Path settings =
         Files.write(folder.resolve("settings"), List.of("Listen 127.0.0.1", "Port " + port));

@@ -3,9 +3,9 @@ package dev.rondo.etcd.integration.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.companion.CompanionCluster;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
+import dev.rondo.etcd.testing.run.CiOnly;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

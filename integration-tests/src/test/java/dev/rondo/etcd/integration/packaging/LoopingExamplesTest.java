@@ -10,10 +10,10 @@ import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.testing.CapturedLog;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
 import java.net.URL;
@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * examples/leader}, while etcd's leader is killed, and while the next one is frozen.
  */
 @Timeout(240)
-@CiOnly
+@FullRun.Programs
 class LoopingExamplesTest {
   private static final Pattern ENDLESS = Pattern.compile("while \\(|leadRepeatedly");
   private static final Pattern OVER_A_RANGE = Pattern.compile("for \\(|printAll");
@@ -137,7 +137,7 @@ class LoopingExamplesTest {
   }
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void allGoOnWhenTheLeaderIsKilledOrFrozen(EtcdBackend backend) throws Exception {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build();

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.integration.HelloProgram;
 import dev.rondo.etcd.integration.ProjectVersion;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.ManualPage;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
+import dev.rondo.etcd.testing.run.CiOnly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

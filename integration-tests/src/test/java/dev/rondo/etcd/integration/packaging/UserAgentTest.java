@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.integration.UserAgents;
-import dev.rondo.etcd.testing.CiOnly;
+import dev.rondo.etcd.testing.run.FullRun;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the user agent that a server receives. {@code ClassPathTest} has the shaded client. */
 @Timeout(120)
-@CiOnly
+@FullRun.Programs
 class UserAgentTest {
   @Test
   void beginsWithRondoAndItsVersion() throws Exception {

@@ -1,18 +1,13 @@
 package dev.rondo.etcd.integration.program;
 
 import dev.rondo.etcd.testing.Command;
-import dev.rondo.etcd.testing.MissingPrerequisite;
+import dev.rondo.etcd.testing.program.OutsideProgram;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Runs curl against one endpoint. Bodies are written with single quotes. */
 record Curl(String endpoint, List<String> flags) {
-  Curl {
-    if (Command.find("curl").isEmpty()) {
-      throw new MissingPrerequisite("curl (Debian: curl)");
-    }
-  }
 
   static Curl of(ServerProcess server, String... flags) throws IOException {
     return new Curl(server.endpoints().get(0), List.of(flags));
@@ -35,7 +30,13 @@ record Curl(String endpoint, List<String> flags) {
     var command =
         new ArrayList<>(
             List.of(
-                "curl", "-q", "-s", "--noproxy", "*", "-w", " HTTP/%{http_version} %{http_code}"));
+                OutsideProgram.CURL.require(),
+                "-q",
+                "-s",
+                "--noproxy",
+                "*",
+                "-w",
+                " HTTP/%{http_version} %{http_code}"));
     command.addAll(flags);
     command.addAll(List.of(more));
     command.add(endpoint + path);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.integration.BackgroundLoad;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.testing.CiOnly;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests the verdicts and exit codes of the program's drill. */
 @Timeout(400)
-@CiOnly
+@FullRun.Programs
 class DrillTest {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -45,7 +45,6 @@ class DrillTest {
   }
 
   @Test
-  @CiOnly
   void rondoWithItsDefaultsLeavesAnIsolatedLeaderAndASlowFollower() throws Exception {
     try (var drill =
             ServerProcess.start(

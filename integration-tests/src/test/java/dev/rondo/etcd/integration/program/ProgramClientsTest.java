@@ -3,10 +3,10 @@ package dev.rondo.etcd.integration.program;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.testing.Certificates;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.URI;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs etcdctl, curl and a Python client against the program. */
 @Timeout(300)
-@CiOnly
+@FullRun.Programs
 class ProgramClientsTest {
   private static final String PYTHON = "/usr/bin/python3";
 

@@ -2,21 +2,19 @@ package dev.rondo.etcd.integration.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Command;
-import dev.rondo.etcd.testing.MissingPrerequisite;
+import dev.rondo.etcd.testing.program.OutsideProgram;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Uses the console of the program from other languages, as the guide shows it. */
-@CiOnly
+@FullRun.Programs
 class ProgramConsoleTest {
   @Test
   void theExampleInPythonKillsTheLeaderWithTheTokenOfTheBanner() throws IOException {
-    if (Command.find("python3").isEmpty()) {
-      throw new MissingPrerequisite("Python (Debian: python3)");
-    }
+
     try (var server = ServerProcess.start("--members=3", "--console-port=0")) {
       var urlAndToken = server.banner("console").split("/#token=", 2);
 
@@ -24,7 +22,7 @@ class ProgramConsoleTest {
           Command.run(
               "env",
               "no_proxy=*",
-              "python3",
+              OutsideProgram.PYTHON3.require(),
               "../examples/python/kill_the_leader.py",
               urlAndToken[0],
               urlAndToken[1]);

@@ -2,8 +2,8 @@ package dev.rondo.etcd.integration.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Command;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how the program starts, refuses to start, and ends. */
 @Timeout(300)
-@CiOnly
+@FullRun.Programs
 class ProgramLifecycleTest {
   @TempDir private Path folder;
 

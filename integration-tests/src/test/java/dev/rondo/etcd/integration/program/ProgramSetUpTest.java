@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.testing.Certificates;
-import dev.rondo.etcd.testing.CiOnly;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the program with what is written for etcd. */
 @Timeout(300)
-@CiOnly
+@FullRun.Programs
 class ProgramSetUpTest {
   @TempDir private Path folder;
 

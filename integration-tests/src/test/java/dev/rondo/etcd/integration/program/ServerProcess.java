@@ -50,10 +50,7 @@ final class ServerProcess implements AutoCloseable {
 
   /** Waits for the banner, and returns one of its rows. */
   String banner(String row) throws IOException {
-    await()
-        .atMost(LONG_WAIT)
-        .pollDelay(Duration.ZERO)
-        .until(() -> !isAlive() || output().contains(READY));
+    await().atMost(LONG_WAIT).until(() -> !isAlive() || output().contains(READY));
     assertThat(output()).contains(READY);
     return output().replaceFirst("(?s).*?\n  " + row + " +(\\V*).*", "$1");
   }

@@ -2,13 +2,11 @@ package dev.rondo.etcd.integration.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.integration.FullRun;
 import dev.rondo.etcd.integration.HelloProgram;
 import dev.rondo.etcd.integration.ProjectVersion;
-import dev.rondo.etcd.integration.QuietMachine;
-import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.ManualPage;
-import dev.rondo.etcd.testing.MissingPrerequisite;
+import dev.rondo.etcd.testing.program.OutsideProgram;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,10 +22,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Does what a new user does: with empty local repositories and an empty folder, copies the files
  * and commands from the README and from the page that it leads to, up to the first put.
  */
-@FullRun
-@QuietMachine
 @ParameterizedClass(name = "{0}")
 @EnumSource(FirstPutTest.RondoFrom.class)
+@FullRun.Release
 class FirstPutTest {
   enum RondoFrom {
     CLONE,
@@ -102,9 +99,7 @@ class FirstPutTest {
   @ParameterizedTest
   @ValueSource(strings = {"http", "https"})
   void withGradle(String scheme) throws Exception {
-    if (Command.find("gradle").isEmpty()) {
-      throw new MissingPrerequisite("Gradle 8.2 or newer");
-    }
+    OutsideProgram.GRADLE.require();
     run(scheme, "build.gradle.kts", start.block("kotlin", "plugins"), start.block("sh", "gradle"));
   }
 

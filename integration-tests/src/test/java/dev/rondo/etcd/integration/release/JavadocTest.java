@@ -2,17 +2,15 @@ package dev.rondo.etcd.integration.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.integration.FullRun;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.compatibility.PublicClasses;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Builds the Javadoc of all released modules, as the README says. */
-@FullRun
-@QuietMachine
+@FullRun.Release
 class JavadocTest {
   @Test
   void hasThePackagesForApplicationsAndNoOthers(@TempDir Path folder) throws Exception {

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.integration.release;
 
 import dev.rondo.etcd.testing.Command;
-import dev.rondo.etcd.testing.MissingPrerequisite;
+import dev.rondo.etcd.testing.program.OutsideProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,9 +17,7 @@ final class ReleaseOwner implements AutoCloseable {
   private final Path home;
 
   ReleaseOwner(Path home) throws IOException, InterruptedException {
-    if (Command.find("gpg").isEmpty()) {
-      throw new MissingPrerequisite("GnuPG (Debian: gnupg)");
-    }
+    OutsideProgram.GPG.require();
     this.home = home;
     withKey(Terminal.in(home))
         .run(

@@ -6,12 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import dev.rondo.etcd.integration.FullRun;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.compatibility.PublicClasses;
 import dev.rondo.etcd.testing.ManualPage;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,8 +33,7 @@ import org.w3c.dom.Document;
  * Releases the last commit twice, and checks the bundle by the requirements of Maven Central:
  * https://central.sonatype.org/publish/requirements/
  */
-@FullRun
-@QuietMachine
+@FullRun.Release
 class ReleaseTest {
   private static final List<String> BOMS = List.of("rondo-bom", "rondo-libraries-bom");
   private static final String GROUP = "dev.rondo";

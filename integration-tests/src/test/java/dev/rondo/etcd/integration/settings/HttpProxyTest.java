@@ -13,13 +13,12 @@ import dev.rondo.etcd.balancer.Tls;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.Closing;
-import dev.rondo.etcd.testing.Command;
-import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.Polling;
 import dev.rondo.etcd.testing.Ports;
 import dev.rondo.etcd.testing.SystemTexts;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.program.OutsideProgram;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -57,9 +56,7 @@ class HttpProxyTest {
 
   @BeforeAll
   static void start() throws IOException {
-    Path tinyproxy =
-        Command.find("tinyproxy")
-            .orElseThrow(() -> new MissingPrerequisite("tinyproxy (Debian: tinyproxy-bin)"));
+    Path tinyproxy = Path.of(OutsideProgram.TINYPROXY.require());
     certificates = Certificates.create();
     CLOSINGS.add(certificates::close);
     plain = endpoint(EtcdBackend.any().cluster().start());

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Connects with kinds of keys that etcd accepts, and that Netty's BoringSSL does not. */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
 class KeyAlgorithmsTest {
   @Parameter EtcdBackend backend;
 

@@ -39,10 +39,8 @@ class SavedSecretsTest {
 
   @BeforeAll
   static void start() {
-    var backends = Guarded.backends();
-    guarded =
-        Guarded.start(
-            backends.stream().filter(EtcdBackend::isReal).findFirst().orElse(backends.get(0)));
+
+    guarded = Guarded.start(EtcdBackend.any());
     root = guarded.root();
     addUser("shop", "sésame");
     addUser("spaces", " sésame ");

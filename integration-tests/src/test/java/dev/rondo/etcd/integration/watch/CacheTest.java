@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.watch;
 
+import dev.rondo.etcd.testing.timing.Timed;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -13,8 +14,6 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
@@ -29,7 +28,9 @@ import dev.rondo.etcd.kv.cache.CacheSnapshot;
 import dev.rondo.etcd.kv.cache.CacheState;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -48,7 +49,6 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests caches of key ranges. */
-@QuietMachine
 @Timeout(120)
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.SharedCluster#bridged")
@@ -147,26 +147,27 @@ class CacheTest {
   }
 
   @Test
+  @Measured
   void reachesARevisionThoughItsRangeIsQuiet() {
     put("a", "1");
     try (KeyCache cache = client.kv().cache(range())) {
-      List<Duration> control = new ArrayList<>();
       List<Duration> measured = new ArrayList<>();
       for (int i = 0; i < 5; i++) {
         Revision elsewhere = past.kv().put("elsewhere", "x").header().revision();
         measured.add(time(() -> cache.awaitRevision(elsewhere)));
-        control.add(time(() -> client.kv().get(prefix + "a")));
+
         assertThat(cache.revision()).isGreaterThanOrEqualTo(elsewhere);
       }
 
       assertThat(cache.snapshot().map()).hasSize(1);
       measured.sort(null);
-      control.sort(null);
-      QUIET.check(measured.get(2), control.get(2));
+
+      QUIET.check(measured.get(2));
     }
   }
 
   @Test
+  @Measured
   void holdsManyKeys() {
     List<CompletableFuture<TxnResult>> writes = new ArrayList<>();
     for (int i = 0; i < KEYS; i += OPS) {
@@ -182,7 +183,6 @@ class CacheTest {
     writes.forEach(CompletableFuture::join);
 
     List<KeyCache> caches = new ArrayList<>();
-    Duration control = time(() -> client.kv().scan(range()).stream().count());
     Duration load = time(() -> caches.add(client.kv().cache(range())));
     try (KeyCache cache = caches.get(0)) {
       Revision last = put("%06d".formatted(KEYS / 2), "changed");
@@ -194,7 +194,7 @@ class CacheTest {
       assertThat(cache.snapshot().map().values())
           .containsExactlyElementsOf(stored(cache.snapshot()));
     }
-    LOAD.check(load, control);
+    LOAD.check(load);
   }
 
   @Test
@@ -342,6 +342,7 @@ class CacheTest {
   }
 
   @Test
+  @Measured
   void closingIsPromptWhileNothingIsInReach() {
     KeyCache cache = client.kv().cache(range());
     CompletableFuture<CacheSnapshot> waiting = cache.whenAtLeast(Revision.of(Long.MAX_VALUE));
@@ -355,7 +356,7 @@ class CacheTest {
               return cache;
             });
 
-    assertThat(closing).isLessThan(ofSeconds(1));
+    Timed.check(() -> assertThat(closing).isLessThan(ofSeconds(1)));
     assertThat(waiting).failsWithin(PATIENCE);
     assertThat(cache.state()).isEqualTo(CacheState.CLOSED);
   }

@@ -11,8 +11,6 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.integration.FaultSchedule;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
@@ -23,6 +21,8 @@ import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,9 +48,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * clients.
  */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#partitionable")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
 @Timeout(300)
-@QuietMachine
+@FullRun.Faults
 class CacheUnderFaultsTest {
   private static final KeyRange RANGE = KeyRange.prefix("key-");
   private static final int WRITERS = 2;

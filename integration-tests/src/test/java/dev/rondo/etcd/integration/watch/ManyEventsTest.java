@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that etcd need not split many small events into fragments, which takes it minutes. */
 @ParameterizedClass
-@MethodSource("dev.rondo.etcd.integration.SingleMember#ofSome")
+@MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
 class ManyEventsTest {
   /** Their events take more than the 2 MiB at which etcd splits. */
   private static final int KEYS = 25_000;

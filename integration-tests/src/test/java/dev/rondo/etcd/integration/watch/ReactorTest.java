@@ -30,7 +30,7 @@ class ReactorTest {
   private static final int WRITES = 20; // more than the buffer and what Reactor prefetches
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#processes")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
   void eachChangeArrivesOnceThroughPausesAndTheLossOfItsMember(EtcdBackend backend) {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {

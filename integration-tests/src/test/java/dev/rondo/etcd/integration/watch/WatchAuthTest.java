@@ -18,12 +18,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(120)
 class WatchAuthTest {
   static List<EtcdBackend> backends() {
-    return Guarded.backends();
+    return EtcdBackend.all();
   }
 
   @ParameterizedTest
   @MethodSource("backends")
-  void w25_aWatchThatIsDeniedDisturbsNoOther(EtcdBackend backend) {
+  void aWatchThatIsDeniedDisturbsNoOther(EtcdBackend backend) {
     try (var guarded = Guarded.start(backend);
         var alice = guarded.alice()) {
       var heard = new RecordedEvents();

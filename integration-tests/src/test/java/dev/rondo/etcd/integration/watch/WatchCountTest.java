@@ -34,7 +34,7 @@ class WatchCountTest {
 
   @ParameterizedTest
   @MethodSource("backends")
-  void w16_closedWatchesAreGoneFromTheServer(EtcdBackend backend)
+  void closedWatchesAreGoneFromTheServer(EtcdBackend backend)
       throws IOException, InterruptedException {
     try (var cluster = backend.cluster().start();
         var client = Etcd.builder().endpoints(cluster.endpoints()).build()) {

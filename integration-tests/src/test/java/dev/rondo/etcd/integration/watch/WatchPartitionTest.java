@@ -13,6 +13,7 @@ import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchState;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(120)
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.SharedCluster#partitionable")
+@Measured
 class WatchPartitionTest {
 
   private final SharedCluster shared;
@@ -62,12 +64,12 @@ class WatchPartitionTest {
   }
 
   @Test
-  void c14_aWatchOnALeaderThatIsCutOffSaysSoAndHearsTheRestLater() {
+  void aWatchOnALeaderThatIsCutOffSaysSoAndHearsTheRestLater() {
     assertSaysSoAndHearsTheRestLater(shared.cluster().leader());
   }
 
   @Test
-  void c15_aWatchOnAFollowerThatIsCutOffSaysSoAndHearsTheRestLater() {
+  void aWatchOnAFollowerThatIsCutOffSaysSoAndHearsTheRestLater() {
     assertSaysSoAndHearsTheRestLater(shared.cluster().followers().get(0));
   }
 
@@ -88,11 +90,11 @@ class WatchPartitionTest {
     assertThat(heard.told()).startsWith(key + "=missed");
     assertThat(watch.end()).isEmpty();
     new Figure(shared + ", a watch on a member that is cut off reports it", ofSeconds(5))
-        .check(noticed, Duration.ZERO);
+        .check(noticed);
   }
 
   @Test
-  void c17_aWatchOnALeaderThatIsLostHearsTheNextChangeOnceFromAnother() {
+  void aWatchOnALeaderThatIsLostHearsTheNextChangeOnceFromAnother() {
     EtcdMember leader = shared.cluster().leader();
     Etcd client = connect(List.of(leader));
     Watch watch = watch(client);
@@ -110,6 +112,6 @@ class WatchPartitionTest {
     assertThat(heard.told()).containsExactly(key + "=once");
     assertThat(watch.end()).isEmpty();
     new Figure(shared + ", a watch on a leader that was lost receives a change", ofSeconds(7))
-        .check(told, Duration.ZERO);
+        .check(told);
   }
 }

@@ -7,12 +7,12 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchOptions;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ class WatchProgressTest {
   }
 
   static Stream<SharedCluster> clusters() {
-    return Lengths.backends().stream()
+    return EtcdBackend.all().stream()
         .map(backend -> new SharedCluster(backend, backend.cluster().flag(OFTEN).start()));
   }
 
@@ -94,7 +94,7 @@ class WatchProgressTest {
   }
 
   @Test
-  void w7_aQuietWatchIsToldOfProgressAtTheIntervalOfTheServer() {
+  void aQuietWatchIsToldOfProgressAtTheIntervalOfTheServer() {
     Revision now = put("other");
     long start = System.nanoTime();
     watch(options -> {});
@@ -106,7 +106,7 @@ class WatchProgressTest {
   }
 
   @Test
-  void w7_progressFollowsWhatIsWrittenWhetherTheWatchWantsItOrNot() {
+  void progressFollowsWhatIsWrittenWhetherTheWatchWantsItOrNot() {
     Watch watch = watch(options -> {});
 
     for (int i = 0; i < 5; i++) {
@@ -121,7 +121,7 @@ class WatchProgressTest {
   }
 
   @Test
-  void w9_progressIsToldOnceTheWatchHasCaughtUpAndNotBefore() {
+  void progressIsToldOnceTheWatchHasCaughtUpAndNotBefore() {
     Revision first = put(prefix + "0");
     Revision last = putMany(1_500);
 
@@ -134,7 +134,7 @@ class WatchProgressTest {
   }
 
   @Test
-  void w9_progressIsToldThoughNothingMatches() {
+  void progressIsToldThoughNothingMatches() {
     Revision first = put(prefix + "0");
     Revision last = putMany(1_500);
 
@@ -156,7 +156,7 @@ class WatchProgressTest {
   }
 
   @Test
-  void w10_whatWasToldAndItsProgressAreNotToldAgainByAMemberThatWasRestarted() {
+  void whatWasToldAndItsProgressAreNotToldAgainByAMemberThatWasRestarted() {
     watch(options -> {});
     put(prefix + "0");
     put(prefix + "1");

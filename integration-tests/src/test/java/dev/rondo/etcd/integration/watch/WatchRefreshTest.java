@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.integration.FullRun;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdVersion;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,21 +23,19 @@ import org.junit.jupiter.params.provider.MethodSource;
  * for every run. Unit tests of the watcher cover the same with fake time.
  */
 @Timeout(300)
-@FullRun
+@FullRun.Lengthy
 class WatchRefreshTest {
   private static final Duration A_MINUTE_AND_MORE = Duration.ofSeconds(90);
 
   /** Returns the back ends whose progress notifications do not overtake events. */
   static List<EtcdBackend> backends() {
     EtcdVersion first = new EtcdVersion(3, 5, 8);
-    return EtcdBackend.all().stream()
-        .filter(backend -> backend.version().compareTo(first) >= 0)
-        .toList();
+    return EtcdBackend.ofVersions("3.5.8 or newer", version -> version.compareTo(first) >= 0);
   }
 
   @ParameterizedTest
   @MethodSource("backends")
-  void w8_theProgressThatTheClientAsksForReachesOneWatchAndMany(EtcdBackend backend) {
+  void theProgressThatTheClientAsksForReachesOneWatchAndMany(EtcdBackend backend) {
     try (EtcdCluster cluster = backend.cluster().start();
         Etcd one = Etcd.builder().endpoints(cluster.endpoints()).build();
         Etcd many = Etcd.builder().endpoints(cluster.endpoints()).build()) {

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionMember;
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.WireMember;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.WatchCreateRequest;
 import io.grpc.StatusRuntimeException;
@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests very many watches, on streams that stay open when the leader is killed. */
-@QuietMachine
 @Timeout(300)
+@FullRun.Heavy
 class WatchScaleTest {
   private static final Duration LONG_WAIT = Duration.ofSeconds(60);
   private static final int KEYS = Lengths.of(1_000, 10_000);

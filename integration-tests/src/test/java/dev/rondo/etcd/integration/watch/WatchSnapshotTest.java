@@ -39,9 +39,9 @@ class WatchSnapshotTest {
   private static final String VALUE = "x".repeat(1_000);
 
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#processes")
-  void w24_aWatchOfOldRevisionsHearsAllFromAFollowerThatWasRestoredFromASnapshot(
-      EtcdBackend backend) throws IOException {
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
+  void aWatchOfOldRevisionsHearsAllFromAFollowerThatWasRestoredFromASnapshot(EtcdBackend backend)
+      throws IOException {
     var heard = new RecordedEvents();
     var later = new RecordedEvents();
     try (EtcdCluster cluster =

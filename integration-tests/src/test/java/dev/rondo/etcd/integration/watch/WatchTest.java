@@ -32,6 +32,7 @@ import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.kv.watch.WatchState;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -119,7 +120,7 @@ class WatchTest {
   }
 
   @Test
-  void w1_manyWatchesHearOfTheirRangesOnly() {
+  void manyWatchesHearOfTheirRangesOnly() {
     var heards = new ArrayList<RecordedEvents>();
     for (int i = 0; i < 20; i++) {
       var one = new RecordedEvents();
@@ -177,7 +178,7 @@ class WatchTest {
   }
 
   @Test
-  void w2_aCutConnectionLosesAndDoublesNothing() {
+  void aCutConnectionLosesAndDoublesNothing() {
     var watch = watch(options -> {});
 
     cutAll();
@@ -196,7 +197,7 @@ class WatchTest {
   }
 
   @Test
-  void w3_aWatchThatIsCancelledBeforeItIsCreatedHearsNothing() {
+  void aWatchThatIsCancelledBeforeItIsCreatedHearsNothing() {
     shared.cluster().members().forEach(member -> member.proxy().refuse());
     var created = client.kv().async().watch(KeyRange.prefix(prefix), heard);
 
@@ -209,7 +210,7 @@ class WatchTest {
   }
 
   @Test
-  void w3_aWatchThatIsClosedWhileItIsQuietHearsNothing() {
+  void aWatchThatIsClosedWhileItIsQuietHearsNothing() {
     var watch = watch(options -> {});
 
     watch.close();
@@ -221,7 +222,7 @@ class WatchTest {
   }
 
   @Test
-  void w3_aWatchThatIsClosedWhileChangesComeHearsNoMoreOfThem() throws InterruptedException {
+  void aWatchThatIsClosedWhileChangesComeHearsNoMoreOfThem() throws InterruptedException {
     var watch = watch(options -> {});
     var iterated = client.kv().watchIterator(KeyRange.prefix(prefix));
     var writer =
@@ -269,7 +270,7 @@ class WatchTest {
   }
 
   @Test
-  void w4_aWatchHearsAllThatItMissedWhileAllMembersWereOutOfReach() {
+  void aWatchHearsAllThatItMissedWhileAllMembersWereOutOfReach() {
     var watch = watch(options -> {});
     put("key", "0");
     heard.awaitChanges(1);
@@ -288,7 +289,7 @@ class WatchTest {
   }
 
   @Test
-  void w5_aCompactedStartEndsTheWatchAndSaysWhatIsLeft() {
+  void aCompactedStartEndsTheWatchAndSaysWhatIsLeft() {
     Revision first = put("key", "0");
     Revision last = put("key", "1");
     compact(last);
@@ -301,7 +302,7 @@ class WatchTest {
   }
 
   @Test
-  void w5_aCompactedStartIsResyncedIfThatIsWanted() {
+  void aCompactedStartIsResyncedIfThatIsWanted() {
     Revision first = put("a", "0");
     put("b", "1");
     Revision last = put("a", "2");
@@ -323,7 +324,7 @@ class WatchTest {
   }
 
   @Test
-  void w6_aWatchThatWasCutOffForTooLongTellsWhatItHadAndEnds() {
+  void aWatchThatWasCutOffForTooLongTellsWhatItHadAndEnds() {
     watch(options -> {});
     put("key", "0");
     heard.awaitChanges(1);
@@ -340,7 +341,7 @@ class WatchTest {
   }
 
   @Test
-  void w11_afterTheCloseOfTheClientWatchesAreOverAndNewOnesRefused() {
+  void afterTheCloseOfTheClientWatchesAreOverAndNewOnesRefused() {
     var watch = watch(options -> {});
     var iterated = client.kv().watchIterator(KeyRange.prefix(prefix));
 
@@ -366,7 +367,7 @@ class WatchTest {
   }
 
   @Test
-  void w12_theLossOfTheLeaderLosesNothing() {
+  void theLossOfTheLeaderLosesNothing() {
     var watch = watch(options -> {});
     put("key", "0");
     EtcdMember leader = shared.cluster().awaitLeader();
@@ -388,7 +389,7 @@ class WatchTest {
   }
 
   @Test
-  void w13_filtersAreTheServers() {
+  void filtersAreTheServers() {
     var deletes = new RecordedEvents();
     watch(WatchOptions::noDeletes);
     client.kv().watch(KeyRange.prefix(prefix), WatchOptions::noPuts, deletes);
@@ -405,7 +406,7 @@ class WatchTest {
   }
 
   @Test
-  void w14_aWatchIsCreatedOnceForItsUserAndEachBreakIsTold() {
+  void aWatchIsCreatedOnceForItsUserAndEachBreakIsTold() {
     var created = new AtomicInteger();
     var future = client.kv().async().watch(KeyRange.prefix(prefix), heard);
     var counted = future.thenAccept(watch -> created.incrementAndGet());
@@ -425,7 +426,7 @@ class WatchTest {
   }
 
   @Test
-  void w15_onlyWatchesThatRequestPreviousValuesReceiveThem() {
+  void onlyWatchesThatRequestPreviousValuesReceiveThem() {
     var plain = new RecordedEvents();
     watch(WatchOptions::prevKv);
     client.kv().watch(KeyRange.prefix(prefix), plain);
@@ -463,7 +464,7 @@ class WatchTest {
   }
 
   @Test
-  void w17_watchesThatComeAndGoWhileConnectionsAreCutEndCleanly() throws InterruptedException {
+  void watchesThatComeAndGoWhileConnectionsAreCutEndCleanly() throws InterruptedException {
     watch(options -> {});
     var threads = new ArrayList<Thread>();
     for (int t = 0; t < 4; t++) {
@@ -492,7 +493,7 @@ class WatchTest {
   }
 
   @Test
-  void w18_closingAWatchAndThenTheClientIsNoFailure() {
+  void closingAWatchAndThenTheClientIsNoFailure() {
     for (int i = 0; i < 20; i++) {
       try (var other = Etcd.builder().endpoints(shared.cluster().endpoints()).build()) {
         var watch = other.kv().watch(KeyRange.prefix(prefix), heard);
@@ -507,7 +508,7 @@ class WatchTest {
   }
 
   @Test
-  void w19_manyWatchesThatComeBackWhileTheyAreClosedAreAllOver() {
+  void manyWatchesThatComeBackWhileTheyAreClosedAreAllOver() {
     var heards = new ArrayList<RecordedEvents>();
     var watches = new ArrayList<Watch>();
     for (int i = 0; i < 400; i++) {
@@ -544,7 +545,8 @@ class WatchTest {
   }
 
   @Test
-  void w20_closingIsPromptWhileNothingIsInReach() {
+  @Measured
+  void closingIsPromptWhileNothingIsInReach() {
     var watch = watch(options -> {});
     shared.cluster().members().forEach(member -> member.proxy().refuse());
     await().until(() -> watch.state() == WatchState.DISCONNECTED);
@@ -560,7 +562,7 @@ class WatchTest {
   }
 
   @Test
-  void w21_aBatchThatIsLargerThanAnyMessageArrivesWhole() {
+  void aBatchThatIsLargerThanAnyMessageArrivesWhole() {
     String large = "x".repeat(1_000_000);
     Revision first = put("0", large);
     for (int i = 1; i < 8; i++) {
@@ -584,7 +586,7 @@ class WatchTest {
 
   /** etcd sends one event in one message, whatever its size. */
   @Test
-  void w21_anEventThatIsLargerThanTheClientTakesEndsItsWatchAndNoOther() {
+  void anEventThatIsLargerThanTheClientTakesEndsItsWatchAndNoOther() {
     var others = new ArrayList<RecordedEvents>();
     try (var small =
         Connection.builder()
@@ -616,7 +618,7 @@ class WatchTest {
    * earlier.
    */
   @Test
-  void w21_aHistoryInFragmentsThatAreLargerThanTheClientTakesEndsTheWatch() {
+  void aHistoryInFragmentsThatAreLargerThanTheClientTakesEndsTheWatch() {
     Revision first = put("0", "x".repeat(400_000));
     for (int i = 1; i < 8; i++) {
       put(Integer.toString(i), "x".repeat(400_000));
@@ -637,7 +639,7 @@ class WatchTest {
   }
 
   @Test
-  void w22_aRevisionThatNeverComesIsAcceptedAtOnceAndDisturbsNobody() {
+  void aRevisionThatNeverComesIsAcceptedAtOnceAndDisturbsNobody() {
     var never = new RecordedEvents();
     watch(options -> {});
 
@@ -661,7 +663,7 @@ class WatchTest {
   }
 
   @Test
-  void w22_aTransactionIsOneBatchAndAFutureRevisionIsAwaited() {
+  void aTransactionIsOneBatchAndAFutureRevisionIsAwaited() {
     Revision now = put("key", "0");
     watch(options -> options.startRevision(Revision.of(now.value() + 2)));
 
@@ -677,7 +679,7 @@ class WatchTest {
   }
 
   @Test
-  void w23_aSlowListenerHoldsWhatItsBufferTakesAndLosesNothing() {
+  void aSlowListenerHoldsWhatItsBufferTakesAndLosesNothing() {
     var goOn = new CountDownLatch(1);
     var quick = new RecordedEvents();
     var slow =
@@ -705,7 +707,7 @@ class WatchTest {
   }
 
   @Test
-  void r4_whatIsIteratedOverIsTheHistory() {
+  void whatIsIteratedOverIsTheHistory() {
     Revision first = put("key", "0");
     try (var changes =
         client

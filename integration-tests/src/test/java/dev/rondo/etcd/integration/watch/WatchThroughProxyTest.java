@@ -14,7 +14,6 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.integration.HeldResponses;
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.kv.cache.CacheState;
@@ -22,6 +21,7 @@ import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.testing.TcpProxy;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.etcd.GrpcProxy;
@@ -54,7 +54,7 @@ class WatchThroughProxyTest {
 
   /** Returns a cluster of each etcd that runs as a process, because only these have a proxy. */
   static Stream<SharedCluster> clusters() {
-    return Lengths.etcds().stream()
+    return EtcdBackend.processes().stream()
         .map(backend -> new SharedCluster(backend, backend.cluster().members(3).start()));
   }
 

@@ -8,7 +8,6 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.integration.AllConnected;
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.Op;
@@ -22,6 +21,7 @@ import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * the leader, are killed, frozen or isolated one after the other.
  */
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.Lengths#processes")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
 @Timeout(600)
 class WatchUnderFaultsTest {
   private static final Duration LONG_WAIT = Duration.ofSeconds(60);

@@ -8,12 +8,13 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Subscription;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.program.OutsideProgram;
+import dev.rondo.etcd.testing.run.FullRun;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -33,8 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests both directions against a program that uses etcd's own Go packages, on real etcd. */
 @Slow
-@CiOnly
 @Timeout(600)
+@FullRun.Programs
 class GoNamingTest {
   /** Has the versions of the newest etcd's modules. */
   private static final String GO_MODULE = "../../.ci/etcd";
@@ -47,14 +48,15 @@ class GoNamingTest {
   @BeforeAll
   static void buildThePeer() throws IOException, InterruptedException {
     String source = Path.of("src/test/go/peer.go").toAbsolutePath().toString();
-    if (Command.find("go").isEmpty() || go("mod", "download", "go.etcd.io/etcd/client/v3") != 0) {
+    if (go("mod", "download", "go.etcd.io/etcd/client/v3") != 0) {
       throw new MissingPrerequisite("a Go that can build etcd");
     }
     assertThat(go("build", "-o", folder.resolve("peer").toString(), source)).isZero();
   }
 
   private static int go(String... arguments) throws IOException, InterruptedException {
-    return new ProcessBuilder(Stream.concat(Stream.of("go"), Stream.of(arguments)).toList())
+    return new ProcessBuilder(
+            Stream.concat(Stream.of(OutsideProgram.GO.require()), Stream.of(arguments)).toList())
         .directory(new File(GO_MODULE))
         .redirectError(ProcessBuilder.Redirect.INHERIT)
         .start()

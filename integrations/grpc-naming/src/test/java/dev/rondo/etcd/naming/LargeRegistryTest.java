@@ -11,10 +11,11 @@ import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,9 +34,9 @@ import org.junit.jupiter.api.Test;
  * bytes, which do not depend on the machine, and prints the times.
  */
 @Slow
-@CiOnly
+@FullRun.Heavy
 class LargeRegistryTest {
-  private static final int ROUNDS = Boolean.getBoolean("rondo.long") ? 15 : 3;
+  private static final int ROUNDS = Lengths.of(3, 15);
   private static final int CHANGES = 50;
 
   @AutoClose private final EtcdCluster cluster = EtcdBackend.real().get(0).cluster().start();

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TcpProxy;
+import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
 import java.util.List;
 import java.util.Set;
@@ -71,6 +72,7 @@ class CloudRefreshTest {
   }
 
   @Test
+  @Measured
   void refreshesOpenNoConnectionAndMissNoChange() {
     try (TcpProxy proxy = store.newProxy()) {
       try (Shop shop =

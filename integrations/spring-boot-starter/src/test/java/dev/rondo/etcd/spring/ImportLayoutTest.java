@@ -92,7 +92,7 @@ class ImportLayoutTest {
 
   @Test
   void aHundredMegabytesStopOnlyTheApplicationThatOwnsThem() {
-    try (EtcdCluster real = EtcdBackend.onPath().cluster().members(1).start();
+    try (EtcdCluster real = EtcdBackend.processes().get(0).cluster().members(1).start();
         Etcd operator = Etcd.builder().endpoints(real.endpoints()).build()) {
       for (int i = 0; i < 100; i++) {
         operator.kv().put("config/shop-admin/no name " + i, Bytes.copyOf(new byte[1_000_000]));

@@ -10,6 +10,7 @@ import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -134,6 +135,7 @@ class ImportOutageTest {
   }
 
   @Test
+  @Measured
   void pollingFindsAChangeWhileTheEndpointOfTheWatchesIsSilent() {
     try (TcpProxy other = store.newProxy()) {
       other.refuse(); // so that the watches are at the first one
@@ -160,6 +162,7 @@ class ImportOutageTest {
   }
 
   @Test
+  @Measured
   void shutdownDoesNotWaitForAnEtcdThatIsGone() {
     Shop shop = Shop.start(shop());
     proxy.blackhole();
@@ -178,7 +181,7 @@ class ImportOutageTest {
 
   @Test
   void followsAClusterThatWasRestoredFromABackup(@TempDir Path folder) {
-    try (EtcdCluster real = EtcdBackend.onPath().cluster().members(1).start();
+    try (EtcdCluster real = EtcdBackend.processes().get(0).cluster().members(1).start();
         Shop shop = Shop.start(Shop.importing(real.endpoints()))) {
       real.etcdctl("put", "config/shop/limits.max", "5");
       Path backup = real.backUp(folder.resolve("backup"));

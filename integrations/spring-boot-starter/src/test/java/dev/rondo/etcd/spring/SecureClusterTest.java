@@ -84,7 +84,8 @@ class SecureClusterTest {
     String frames = "io.grpc.netty.NettyClientHandler";
     String password = HexFormat.of().formatHex("secret".getBytes(StandardCharsets.UTF_8));
     // Not the companion, whose server would write the credentials into the same log.
-    try (EtcdCluster real = EtcdBackend.onPath().cluster().flag("--bcrypt-cost=4").start();
+    try (EtcdCluster real =
+            EtcdBackend.processes().get(0).cluster().flag("--bcrypt-cost=4").start();
         Etcd root = Etcd.builder().endpoints(real.endpoints()).user("root", "root").build()) {
       enableLogins(root.auth());
 

@@ -5,7 +5,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import dev.rondo.etcd.testing.CiOnly;
+import dev.rondo.etcd.testing.run.CiOnly;
 import org.junit.jupiter.api.Test;
 
 @CiOnly

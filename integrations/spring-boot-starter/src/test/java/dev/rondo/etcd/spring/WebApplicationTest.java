@@ -14,6 +14,7 @@ import dev.rondo.etcd.companion.Timings;
 import dev.rondo.etcd.companion.activity.CallRecording;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -97,6 +98,7 @@ class WebApplicationTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("faults")
+  @Measured
   void healthIsDownWithoutAMajorityButTheProbesAreNot(
       String fault, Consumer<CompanionMember> begin, Consumer<CompanionMember> end) {
     CompanionMember leader = etcd.cluster().awaitLeader();
@@ -118,6 +120,7 @@ class WebApplicationTest {
   /** One of them has the watches, and one is the leader. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
+  @Measured
   void aChangeArrivesWithinASecondAlsoThroughTheLossOfAMember(int member) {
     change("change", 20 + member);
 
@@ -132,6 +135,7 @@ class WebApplicationTest {
   }
 
   @Test
+  @Measured
   void theReadsOfTheImportAreNoTraces() {
     change("change", 40);
 

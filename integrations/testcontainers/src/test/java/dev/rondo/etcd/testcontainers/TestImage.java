@@ -3,6 +3,7 @@ package dev.rondo.etcd.testcontainers;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.NotFoundException;
 import dev.rondo.etcd.testing.Command;
+import dev.rondo.etcd.testing.program.OutsideProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ final class TestImage {
     if (!DockerClientFactory.instance().isDockerAvailable()) {
       return Optional.of("a container engine (Debian: docker.io)");
     }
-    if (GIVEN.isEmpty() && !(OS.LINUX.isCurrentOs() && Command.find("etcd").isPresent())) {
+    if (GIVEN.isEmpty() && !(OS.LINUX.isCurrentOs() && OutsideProgram.ETCD.find().isPresent())) {
       return Optional.of("etcd on Linux (Debian: etcd-server), or -Detcd.image");
     }
     return Optional.empty();
@@ -42,14 +43,14 @@ final class TestImage {
     if (!GIVEN.isEmpty()) {
       return GIVEN;
     }
-    String etcd = Command.find("etcd").orElseThrow().toString();
+    String etcd = OutsideProgram.ETCD.require();
     String version = Command.run(etcd, "--version").lines().findFirst().orElseThrow();
     return built(version.substring(version.lastIndexOf(' ') + 1), etcd, "/usr/local/bin/etcd");
   }
 
   /** Returns an image that has a program, but no etcd. */
   static String withoutEtcd() {
-    return built("missing", Command.find("true").orElseThrow().toString(), "/true");
+    return built("missing", "/bin/true", "/true");
   }
 
   private static synchronized String built(String tag, String program, String place) {

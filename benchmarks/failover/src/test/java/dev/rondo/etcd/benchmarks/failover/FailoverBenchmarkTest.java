@@ -6,8 +6,8 @@ import dev.rondo.etcd.benchmarks.Contestant;
 import dev.rondo.etcd.benchmarks.rondo.ExactlyOnceUnderFaults;
 import dev.rondo.etcd.benchmarks.rondo.RondoLocks;
 import dev.rondo.etcd.benchmarks.rondo.RondoUnderFaults;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests that the benchmark still works. It checks no times. */
 @Timeout(120)
 @Slow
-@CiOnly
+@FullRun.Programs
 class FailoverBenchmarkTest {
   private static final Path BENCHMARKS = Path.of("..");
 

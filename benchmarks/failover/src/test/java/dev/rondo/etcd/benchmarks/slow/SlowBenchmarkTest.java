@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.benchmarks.Contestant;
 import dev.rondo.etcd.benchmarks.rondo.RondoUnderFaults;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests that the benchmark still works. It checks no times. */
 @Timeout(120)
 @Slow
-@CiOnly
+@FullRun.Programs
 class SlowBenchmarkTest {
   private static final List<Contestant> RONDO =
       List.of(

@@ -2,8 +2,8 @@ package dev.rondo.etcd.benchmarks.throughput;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests that the benchmark still works. It checks no times. */
 @Timeout(120)
 @Slow
-@CiOnly
+@FullRun.Programs
 class ThroughputBenchmarkTest {
   @Test
   void measuresPutsAndGets() throws Exception {

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.benchmarks.Contestant;
 import dev.rondo.etcd.benchmarks.watches.WatchBenchmark;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the watch benchmark still works. It checks no speed. */
 @Slow
-@CiOnly
+@FullRun.Programs
 class WatchBenchmarkTest {
   @Test
   void measuresRondoAndTheStub() throws Exception {

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.internal.time;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.testing.FakeTime;
@@ -45,7 +46,7 @@ class ElasticExecutorTest {
     }
     begin.countDown();
 
-    assertThat(done.await(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(done.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
     assertThat(used).hasSizeLessThanOrEqualTo(FREE_WORKERS);
   }
 
@@ -58,7 +59,7 @@ class ElasticExecutorTest {
       executor.execute(() -> await(all));
     }
 
-    all.await(10, TimeUnit.SECONDS);
+    all.await(PATIENCE.toSeconds(), TimeUnit.SECONDS);
   }
 
   @Test
@@ -88,7 +89,7 @@ class ElasticExecutorTest {
       executor.execute(() -> await(free));
     }
 
-    free.await(10, TimeUnit.SECONDS); // without any time having passed
+    free.await(PATIENCE.toSeconds(), TimeUnit.SECONDS); // without any time having passed
     end.countDown();
   }
 
@@ -127,7 +128,7 @@ class ElasticExecutorTest {
       executor.execute(() -> await(all));
     }
 
-    all.await(10, TimeUnit.SECONDS);
+    all.await(PATIENCE.toSeconds(), TimeUnit.SECONDS);
   }
 
   private static void runAll(ElasticExecutor executor, int count) throws InterruptedException {
@@ -139,7 +140,7 @@ class ElasticExecutorTest {
             done.countDown();
           });
     }
-    assertThat(done.await(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(done.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
   }
 
   private static void await(CountDownLatch latch) {

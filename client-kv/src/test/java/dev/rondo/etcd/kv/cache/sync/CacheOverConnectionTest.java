@@ -1,7 +1,7 @@
 package dev.rondo.etcd.kv.cache.sync;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofMillis;
-import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -55,7 +55,7 @@ class CacheOverConnectionTest {
     given.put("b");
 
     assertThat(cache.awaitRevision(Revision.of(3)).map()).hasSize(2);
-    await().atMost(ofSeconds(20)).until(() -> cache.state() == CacheState.ACTIVE);
+    await().until(() -> cache.state() == CacheState.ACTIVE);
     assertThat(cache.disconnectedFor()).isEmpty();
   }
 
@@ -70,7 +70,7 @@ class CacheOverConnectionTest {
           slow.add(batch);
           threads.add(Thread.currentThread());
           assertThat(given.kv.get("a")).isPresent();
-          await().atMost(ofSeconds(30)).until(() -> goOn.getCount() == 0);
+          await().until(() -> goOn.getCount() == 0);
         });
     cache.onChange(quick::add);
 
@@ -78,13 +78,13 @@ class CacheOverConnectionTest {
     given.put("b");
     given.put("c");
     cache.awaitRevision(Revision.of(4));
-    await().atMost(ofSeconds(20)).until(() -> quick.size() == 3);
-    await().atMost(ofSeconds(20)).until(() -> !threads.isEmpty());
+    await().until(() -> quick.size() == 3);
+    await().until(() -> !threads.isEmpty());
 
     assertThat(slow).hasSize(1);
     assertThat(threads).allMatch(thread -> thread.getName().startsWith("rondo-"));
     goOn.countDown();
-    await().atMost(ofSeconds(20)).until(() -> slow.size() == 3);
+    await().until(() -> slow.size() == 3);
     assertThat(slow).isEqualTo(quick);
   }
 
@@ -100,7 +100,7 @@ class CacheOverConnectionTest {
     cache.awaitRevision(Revision.of(2));
     given.put("b");
 
-    assertThat(blocked).succeedsWithin(ofSeconds(20)).isEqualTo(3L);
+    assertThat(blocked).succeedsWithin(PATIENCE).isEqualTo(3L);
   }
 
   @Test
@@ -122,8 +122,8 @@ class CacheOverConnectionTest {
 
     given.connection.close();
 
-    assertThat(ended).succeedsWithin(ofSeconds(20)).isEqualTo(new CacheEnd.ConnectionClosed());
-    assertThat(waiting).failsWithin(ofSeconds(20));
+    assertThat(ended).succeedsWithin(PATIENCE).isEqualTo(new CacheEnd.ConnectionClosed());
+    assertThat(waiting).failsWithin(PATIENCE);
     assertThat(cache.end()).contains(new CacheEnd.ConnectionClosed());
     assertThatThrownBy(() -> cache.get("a"))
         .isInstanceOfSatisfying(
@@ -161,7 +161,7 @@ class CacheOverConnectionTest {
               }
             });
     thread.start();
-    await().atMost(ofSeconds(20)).until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+    await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
 
     thread.interrupt();
     thread.join();
@@ -187,7 +187,7 @@ class CacheOverConnectionTest {
               }
             });
     thread.start();
-    await().atMost(ofSeconds(20)).until(() -> !given.calls().isEmpty());
+    await().until(() -> !given.calls().isEmpty());
 
     thread.interrupt();
     thread.join();
@@ -195,7 +195,7 @@ class CacheOverConnectionTest {
     assertThat(failure.get())
         .isInstanceOfSatisfying(
             EtcdException.class, thrown -> assertThat(thrown.code()).isEqualTo(Code.CANCELLED));
-    await().atMost(ofSeconds(20)).until(() -> given.open() == 0);
+    await().until(() -> given.open() == 0);
   }
 
   @Test

@@ -62,7 +62,7 @@ class WatchOverConnectionTest {
   }
 
   private void awaitChanges(int count) {
-    await().atMost(ofSeconds(20)).until(() -> changes().size() >= count);
+    await().until(() -> changes().size() >= count);
   }
 
   private List<Long> changes() {
@@ -80,7 +80,7 @@ class WatchOverConnectionTest {
 
     given.put("a");
 
-    await().atMost(ofSeconds(20)).until(() -> batches.size() == 2);
+    await().until(() -> batches.size() == 2);
   }
 
   static Stream<Arguments> ends() {
@@ -149,7 +149,7 @@ class WatchOverConnectionTest {
     disturb(given.busy(), breaking);
     given.put("b");
     awaitChanges(2);
-    await().atMost(ofSeconds(20)).until(() -> given.open() >= 1);
+    await().until(() -> given.open() >= 1);
     given.put("c");
     awaitChanges(3);
 
@@ -172,7 +172,7 @@ class WatchOverConnectionTest {
     assertThat(watch.revision()).isEqualTo(Revision.of(2));
     given.put("later");
     awaitChanges(1);
-    await().atMost(ofSeconds(20)).until(() -> neighbour.size() >= 2);
+    await().until(() -> neighbour.size() >= 2);
 
     assertThat(changes()).containsExactly(3L);
     assertThat(neighbour).as("without a break").allMatch(WatchEvent.Put.class::isInstance);
@@ -200,9 +200,9 @@ class WatchOverConnectionTest {
         var failure =
             catchThrowableOfType(
                 WatchEndedException.class, () -> changes.forEachRemaining(it -> {}));
-        await().atMost(ofSeconds(20)).until(() -> others.stream().allMatch(it -> isActive(it)));
+        await().until(() -> others.stream().allMatch(it -> isActive(it)));
         small.delete("a");
-        await().atMost(ofSeconds(20)).until(() -> deletions(told) == 5);
+        await().until(() -> deletions(told) == 5);
 
         assertThat(failure.code()).isEqualTo(Code.RESPONSE_TOO_LARGE);
         assertThat(failure.end()).isEqualTo(new WatchEnd.TooLarge(Revision.of(3)));
@@ -231,7 +231,7 @@ class WatchOverConnectionTest {
 
     given.put("a");
 
-    await().atMost(ofSeconds(20)).until(found::isDone);
+    await().until(found::isDone);
     assertThat(found.join()).isFalse();
   }
 
@@ -271,7 +271,7 @@ class WatchOverConnectionTest {
 
     assertThat(failure.code()).isEqualTo(Code.DEADLINE_EXCEEDED);
     assertThat(failure).hasMessageContaining("not created within PT0.1S");
-    await().atMost(ofSeconds(20)).until(() -> given.open() == 0);
+    await().until(() -> given.open() == 0);
   }
 
   @Test
@@ -283,13 +283,13 @@ class WatchOverConnectionTest {
             () ->
                 failure.set(catchThrowableOfType(EtcdException.class, () -> watch(options -> {}))));
     caller.start();
-    await().atMost(ofSeconds(20)).until(() -> given.open() == 1);
+    await().until(() -> given.open() == 1);
 
     caller.interrupt();
     caller.join();
 
     assertThat(failure.get().code()).isEqualTo(Code.CANCELLED);
-    await().atMost(ofSeconds(20)).until(() -> given.open() == 0);
+    await().until(() -> given.open() == 0);
   }
 
   @Test
@@ -310,7 +310,7 @@ class WatchOverConnectionTest {
 
     given.connection.close();
 
-    await().atMost(ofSeconds(20)).until(end::isDone);
+    await().until(end::isDone);
     assertThat(end.join()).isEqualTo(new WatchEnd.ConnectionClosed());
     assertThat(watch.state()).isEqualTo(WatchState.ENDED);
     var late = catchThrowableOfType(EtcdException.class, () -> watch(options -> {}));
@@ -338,7 +338,7 @@ class WatchOverConnectionTest {
       assertThat(changes.watch().revision()).isEqualTo(Revision.of(4));
       assertThat(changes.watch().state()).isEqualTo(WatchState.ACTIVE);
     }
-    await().atMost(ofSeconds(20)).until(() -> given.open() == 0);
+    await().until(() -> given.open() == 0);
   }
 
   @Test
@@ -347,7 +347,7 @@ class WatchOverConnectionTest {
     var result = new AtomicReference<Boolean>();
     var waiting = new Thread(() -> result.set(changes.hasNext()));
     waiting.start();
-    await().atMost(ofSeconds(20)).until(() -> waiting.getState() == Thread.State.TIMED_WAITING);
+    await().until(() -> waiting.getState() == Thread.State.TIMED_WAITING);
 
     changes.close();
     waiting.join();

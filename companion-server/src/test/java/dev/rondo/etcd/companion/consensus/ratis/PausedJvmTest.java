@@ -3,16 +3,16 @@ package dev.rondo.etcd.companion.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Stops all members at once, as the garbage collector or a debugger does. */
 @Slow
-@CiOnly
+@FullRun.Heavy
 final class PausedJvmTest {
   private static final int PAUSES = 3;
 

@@ -11,8 +11,8 @@ import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
 import dev.rondo.etcd.companion.consensus.KnownLeader;
 import dev.rondo.etcd.companion.consensus.NotProposedException;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -149,7 +149,7 @@ final class RaftElectionTest {
   }
 
   @Test
-  @CiOnly
+  @FullRun.Heavy
   void aLeaderIsNotLostUnderLoad() throws Exception {
     try (var cluster = cluster().startVoters(3)) {
       cluster.leaderOf(cluster.members());

@@ -14,6 +14,8 @@ import dev.rondo.etcd.companion.consensus.NotProposedException;
 import dev.rondo.etcd.companion.consensus.NotProposedException.NotProposedReason;
 import dev.rondo.etcd.companion.consensus.ProposalOutcomeUnknownException;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.timing.Measured;
+import dev.rondo.etcd.testing.timing.Timed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -52,6 +54,7 @@ final class RatisProposalTest {
   }
 
   @Test
+  @Measured
   void followersHearOfACommitAtOnceAndNotWithTheNextHeartbeat() throws Exception {
     var slow = Duration.ofSeconds(10);
     var consensusTimings =
@@ -59,7 +62,9 @@ final class RatisProposalTest {
     try (var cluster = new TestCluster(consensusTimings).startVoters(3)) {
       get(cluster.leader().propose(ENTRY));
 
-      await().atMost(slow.dividedBy(2)).untilAsserted(() -> cluster.awaitLedgersOfSize(1));
+      await()
+          .atMost(Timed.limit(slow.dividedBy(2)))
+          .untilAsserted(() -> cluster.awaitLedgersOfSize(1));
     }
   }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.companion.Timings;
 import dev.rondo.etcd.examples.etcd34.StoreLoad.Commits;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 /** Runs the programs briefly, and checks that each feature makes the difference that it is for. */
 @Timeout(120)
 @Slow
-@CiOnly
+@FullRun.Programs
 class FeaturesTest {
   @Test
   void writesDoNotWaitForReads() {

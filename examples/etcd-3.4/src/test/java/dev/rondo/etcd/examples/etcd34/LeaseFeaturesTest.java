@@ -3,8 +3,8 @@ package dev.rondo.etcd.examples.etcd34;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.examples.failover.Story;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 /** Runs the programs about leases, which mostly wait, beside those of {@link FeaturesTest}. */
 @Timeout(120)
 @Slow
-@CiOnly
+@FullRun.Programs
 class LeaseFeaturesTest {
   /** Times are in whole seconds, and nobody counts down while there is no leader. */
   private static final long TOLERANCE_SECONDS = 2;

@@ -11,6 +11,7 @@ import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +36,7 @@ class KilledLeaderTest {
   private KvClient kv;
 
   static List<String> servers() {
-    return Boolean.getBoolean("rondo.long") ? List.of("companion", "etcd") : List.of("companion");
+    return Lengths.areFull() ? List.of("companion", "etcd") : List.of("companion");
   }
 
   @BeforeEach

@@ -11,14 +11,16 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEvent;
-import dev.rondo.etcd.testing.CiOnly;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -37,9 +39,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * under each fault, and the outage lasts a minute.
  */
 @Slow
-@CiOnly
+@FullRun.Programs
 class ServiceRestartTest {
-  private static final boolean IS_LONG = Boolean.getBoolean("rondo.long");
+  private static final boolean IS_LONG = Lengths.areFull();
   private static final Duration TTL = ofSeconds(10);
 
   /**
@@ -62,9 +64,7 @@ class ServiceRestartTest {
   private final Map<String, Long> leftAt = new ConcurrentHashMap<>();
 
   static Stream<EtcdBackend> etcds() {
-    return EtcdBackend.real().stream()
-        .filter(EtcdBackend::isPartitionable)
-        .limit(IS_LONG ? Long.MAX_VALUE : 1);
+    return EtcdBackend.processes().stream();
   }
 
   @Test
@@ -85,6 +85,7 @@ class ServiceRestartTest {
   @ParameterizedTest
   @MethodSource("etcds")
   @Timeout(600)
+  @Measured
   void noRequestFailsOnEtcd(EtcdBackend backend) throws Exception {
     try (EtcdCluster cluster = backend.cluster().members(3).partitionable().start();
         Deployment deployment = new Deployment(cluster.endpoints())) {
@@ -120,7 +121,7 @@ class ServiceRestartTest {
         new Figure(
                 load.name() + " chose an instance that had left, leader " + fault.name(),
                 fault.goal())
-            .check(load.chosenAfter(leftAt.remove(load.name()), instance), Duration.ZERO);
+            .check(load.chosenAfter(leftAt.remove(load.name()), instance));
       }
       fault.end().accept(leader);
       cluster.awaitHealthy(ofMinutes(1));
@@ -193,7 +194,7 @@ class ServiceRestartTest {
                   load.chosenAfter(System.nanoTime() - ofSeconds(1).toNanos(), instance.name())
                       .isZero());
       new Figure(load.name() + " chose a crashed instance", TTL)
-          .check(load.chosenAfter(crashedAt, instance.name()), Duration.ZERO);
+          .check(load.chosenAfter(crashedAt, instance.name()));
     }
   }
 }

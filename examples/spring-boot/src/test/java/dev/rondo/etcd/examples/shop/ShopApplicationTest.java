@@ -6,15 +6,14 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.spring.test.WithEtcd;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.web.servlet.client.RestTestClient;
 
 @Slow
-@EnabledIf(value = "isFullRun", disabledReason = "needs a full run (mvn verify -Pci -Plong)")
 @SpringBootTest(
     webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
     properties = {
@@ -23,13 +22,10 @@ import org.springframework.test.web.servlet.client.RestTestClient;
       "logging.level.root=warn"
     })
 @WithEtcd(keys = "config/shop/limits.max-items=5")
+@FullRun.Programs
 class ShopApplicationTest {
   @Autowired private Etcd etcd;
   @LocalServerPort private int port;
-
-  static boolean isFullRun() {
-    return Boolean.getBoolean("rondo.long");
-  }
 
   @Test
   void acceptsALargeOrderOnceTheLimitIsRaised() {

@@ -1,8 +1,8 @@
 package dev.rondo.etcd.integration.jetcd.faults;
 
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.jetcd.faults.ClusterFault.Mishap;
 import dev.rondo.etcd.integration.jetcd.faults.ClusterFault.Victims;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

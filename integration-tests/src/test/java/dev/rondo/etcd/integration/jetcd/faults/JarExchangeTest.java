@@ -2,8 +2,6 @@ package dev.rondo.etcd.integration.jetcd.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.integration.Lengths;
-import dev.rondo.etcd.integration.QuietMachine;
 import dev.rondo.etcd.integration.classpath.JetcdJars;
 import dev.rondo.etcd.integration.jetcd.CompiledPrograms;
 import dev.rondo.etcd.integration.jetcd.faults.program.Note;
@@ -13,6 +11,8 @@ import dev.rondo.etcd.integration.jetcd.faults.program.Topic;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.program.JavaProgram;
+import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that exchanging jetcd's jar for ours is never for the worse, with and without exactly-once
  * writes. {@code -Drondo.seed} repeats the calls and the faults of a run.
  */
-@QuietMachine
+@FullRun.Faults
 @Timeout(1200)
 class JarExchangeTest {
   @TempDir private static Path classes;
@@ -53,7 +53,7 @@ class JarExchangeTest {
   }
 
   static Stream<Arguments> plans() {
-    return Lengths.etcds().stream()
+    return EtcdBackend.processes().stream()
         .flatMap(backend -> FaultPlan.all().stream().map(plan -> Arguments.of(backend, plan)));
   }
 
@@ -103,7 +103,7 @@ class JarExchangeTest {
 
   /** Justifies the only failure that may be ours alone. */
   @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.integration.Lengths#etcds")
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void jetcdTooFailsThePlainWritesThatEtcdHasLost(EtcdBackend backend) throws Exception {
     CompiledPrograms writes = CompiledPrograms.of(PlainWritesProgram.class, folder);
     try (EtcdCluster cluster = backend.cluster().members(3).start()) {

@@ -3,12 +3,12 @@ package dev.rondo.etcd.integration.jetcd.faults;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.jetcd.faults.ClusterFault.Mishap;
 import dev.rondo.etcd.integration.jetcd.faults.ClusterFault.Victims;
 import dev.rondo.etcd.integration.jetcd.faults.program.RoundStep;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,7 +97,6 @@ final class LockstepRun implements AutoCloseable {
 
   private long term() {
     return await()
-        .pollDelay(Duration.ZERO)
         .atMost(Duration.ofMinutes(1))
         .ignoreException(IllegalStateException.class)
         .until(() -> cluster.leader().status().getRaftTerm(), term -> term > 0);

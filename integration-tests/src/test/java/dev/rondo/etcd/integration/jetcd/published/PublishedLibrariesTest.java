@@ -2,13 +2,12 @@ package dev.rondo.etcd.integration.jetcd.published;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.integration.FullRun;
-import dev.rondo.etcd.integration.Lengths;
 import dev.rondo.etcd.integration.OpenSockets;
 import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * docs/coming-from-jetcd.md}, which has a table of them.
  */
 @Timeout(900)
-@FullRun
+@FullRun.Programs
 class PublishedLibrariesTest {
   /** Longer than Rondo's default timeout, and shorter than the leases of the libraries. */
   private static final Duration STALL = Duration.ofSeconds(12);
@@ -37,7 +36,7 @@ class PublishedLibrariesTest {
   @TempDir private Path folder;
 
   static Stream<Arguments> libraries() {
-    return Lengths.etcds().stream()
+    return EtcdBackend.processes().stream()
         .limit(1)
         .flatMap(
             etcd -> Stream.of(PublishedLibrary.values()).map(each -> Arguments.of(each, etcd)));

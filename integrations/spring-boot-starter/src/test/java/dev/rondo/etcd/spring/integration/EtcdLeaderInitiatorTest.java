@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TcpProxy;
+import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
 import java.time.Duration;
 import java.util.List;
@@ -65,6 +66,7 @@ class EtcdLeaderInitiatorTest {
   }
 
   @Test
+  @Measured
   void aLeaderThatIsCutOffStepsDownBeforeTheNextIsGranted() {
     TcpProxy network = store.newProxy();
     var first =

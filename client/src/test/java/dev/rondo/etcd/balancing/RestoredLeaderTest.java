@@ -1,8 +1,9 @@
-package dev.rondo.etcd.kv;
+package dev.rondo.etcd.balancing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.SimulatedMember;

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.kv.slow;
+package dev.rondo.etcd.balancing;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofNanos;
@@ -6,9 +6,9 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import dev.rondo.etcd.balancing.SimulatedReaders.Period;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
-import dev.rondo.etcd.kv.slow.SimulatedReaders.Period;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;

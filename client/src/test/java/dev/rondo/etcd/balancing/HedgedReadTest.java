@@ -1,4 +1,4 @@
-package dev.rondo.etcd.kv.slow;
+package dev.rondo.etcd.balancing;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;

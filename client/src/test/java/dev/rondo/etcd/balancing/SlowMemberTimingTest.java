@@ -1,4 +1,4 @@
-package dev.rondo.etcd.kv.slow;
+package dev.rondo.etcd.balancing;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
@@ -10,9 +10,9 @@ import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancing.SimulatedReaders.Period;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
-import dev.rondo.etcd.kv.slow.SimulatedReaders.Period;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.SimulatedMember;

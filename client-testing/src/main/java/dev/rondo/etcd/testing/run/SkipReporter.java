@@ -1,5 +1,6 @@
-package dev.rondo.etcd.testing;
+package dev.rondo.etcd.testing.run;
 
+import dev.rondo.etcd.testing.MissingPrerequisite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

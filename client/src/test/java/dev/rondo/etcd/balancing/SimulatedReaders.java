@@ -1,4 +1,4 @@
-package dev.rondo.etcd.kv.slow;
+package dev.rondo.etcd.balancing;
 
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.member.SimulatedMember;

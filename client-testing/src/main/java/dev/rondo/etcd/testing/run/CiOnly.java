@@ -1,6 +1,5 @@
-package dev.rondo.etcd.integration;
+package dev.rondo.etcd.testing.run;
 
-import dev.rondo.etcd.testing.CiOnly;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -8,11 +7,10 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Marks tests that measure times or load the machine. They run after all others, three classes at a
- * time. Maven skips them without {@code -Pci}.
+ * Marks checks of the project itself: its architecture, its pages and its compatibility. Like the
+ * lint, they run with {@code -Pci}.
  */
-@Tag("quiet")
-@CiOnly
+@Tag("ci")
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
-public @interface QuietMachine {}
+public @interface CiOnly {}

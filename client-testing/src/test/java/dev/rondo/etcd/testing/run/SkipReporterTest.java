@@ -1,8 +1,9 @@
-package dev.rondo.etcd.testing;
+package dev.rondo.etcd.testing.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import dev.rondo.etcd.testing.MissingPrerequisite;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.kv.slow;
+package dev.rondo.etcd.balancing;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
+import dev.rondo.etcd.balancing.SimulatedReaders.Period;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
-import dev.rondo.etcd.kv.slow.SimulatedReaders.Period;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import io.grpc.Status;

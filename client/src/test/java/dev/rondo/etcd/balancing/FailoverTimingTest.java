@@ -1,4 +1,4 @@
-package dev.rondo.etcd.kv;
+package dev.rondo.etcd.balancing;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.simulation.SimulatedCluster;

@@ -1,7 +1,8 @@
-package dev.rondo.etcd.kv;
+package dev.rondo.etcd.balancing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import java.time.Duration;

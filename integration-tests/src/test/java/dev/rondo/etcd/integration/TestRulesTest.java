@@ -1,0 +1,92 @@
+package dev.rondo.etcd.integration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.testing.Command;
+import dev.rondo.etcd.testing.run.CiOnly;
+import dev.rondo.etcd.testing.run.FullRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Checks the rules of {@code CONTRIBUTING.md} for tests, as far as their sources show them. */
+@CiOnly
+class TestRulesTest {
+  private static final List<SourceStatement> statements = new ArrayList<>();
+
+  /** The text between two semicolons, without white space. */
+  private record SourceStatement(Path file, String text) {}
+
+  @BeforeAll
+  static void readTests() throws IOException {
+    try (Stream<Path> files = Files.walk(Path.of(".."))) {
+      for (Path file : files.filter(TestRulesTest::isAnotherTest).toList()) {
+        for (String text : Files.readString(file).replaceAll("\\s+", "").split(";", -1)) {
+          statements.add(new SourceStatement(file.getFileName(), text));
+        }
+      }
+    }
+    assertThat(statements).hasSizeGreaterThan(10_000);
+  }
+
+  private static boolean isAnotherTest(Path file) {
+    String name = file.toString();
+    return name.endsWith(".java") && name.contains("/src/test/java/") && !file.endsWith("TestRulesTest.java");
+  }
+
+  private static List<SourceStatement> containing(String regex) {
+    var isFound = Pattern.compile(regex).asPredicate();
+    return statements.stream().filter(statement -> isFound.test(statement.text())).toList();
+  }
+
+  @Test
+  void noWaitIsShorterThanThePatienceOfAll() {
+    assertThat(containing("\\.(atMost|succeedsWithin|failsWithin)\\((Duration\\.)?of(Millis|Seconds\\([12]?\\d\\))"))
+        .as("waits that need PATIENCE or Timed.limit")
+        .isEmpty();
+  }
+
+  @Test
+  void onlyTimedChecksLimitTheWallClock() {
+    assertThat(containing("assertThat\\(.*(System\\.nanoTime|timeOf)\\(.*\\.is(LessThan|Between|CloseTo)"))
+        .isNotEmpty()
+        .allMatch(statement -> statement.text().contains("Timed.check("));
+  }
+
+  @Test
+  void noStaticFieldNeedsAnOutsideProgram() {
+    assertThat(containing("staticfinal[\\w<>]+=[^\"]*(OutsideProgram|EtcdBackend|DnsServer)\\."))
+        .as("fields that make their class fail where it should be skipped")
+        .isEmpty();
+  }
+
+  @Test
+  void noNameBeginsWithACode() {
+    assertThat(containing("void[a-z]\\d+_")).isEmpty();
+  }
+
+  @Test
+  void theFullRunSelectsEachOfItsMarks() throws IOException {
+    String script = Files.readString(Path.of("../.ci/full"));
+
+    assertThat(Stream.of(FullRun.class.getClasses()).flatMap(mark -> Stream.of(mark.getAnnotationsByType(Tag.class))))
+        .extracting(Tag::value)
+        .filteredOn(tag -> !tag.equals("full"))
+        .isNotEmpty()
+        .allSatisfy(tag -> assertThat(script).containsPattern("(tests|one_at_a_time|\\|) '?" + tag));
+  }
+
+  @Test
+  void contributingNamesEachPartOfTheFullRun() throws IOException {
+    List<String> parts = Command.run("../.ci/full", "--list").lines().map("`%s`"::formatted).toList();
+
+    assertThat(Path.of("../CONTRIBUTING.md")).content().contains(parts);
+  }
+}
