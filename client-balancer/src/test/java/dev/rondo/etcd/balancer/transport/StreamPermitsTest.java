@@ -9,9 +9,8 @@ import org.junit.jupiter.api.Test;
 class StreamPermitsTest {
   private final StreamPermits permits = new StreamPermits(5); // of which calls may use two
 
-  private static CallAttempt attempt(Kind kind) {
-    return new CallAttempt(
-        new PickRequest(RequiredMember.ANY, 0, Set.of(), null, true, endpoint -> true), kind);
+  static CallAttempt attempt(Kind kind) {
+    return new CallAttempt(new PickRequest(RequiredMember.ANY, 0, Set.of(), null, true, endpoint -> true), kind);
   }
 
   @Test
