@@ -103,7 +103,7 @@ public final class DnsSrv {
       String name = Required.text("domain", domain).replaceFirst("\\.$", "");
       if (name.length() > LONGEST_NAME || !DOMAIN.matcher(name).matches()) {
         throw new IllegalArgumentException(
-            "domain must be a name such as example.com, was \"" + domain + "\"");
+            "domain must be a name such as example.com, was " + Required.quoted(domain));
       }
       this.domain = name;
       this.isWholeName = isWholeName;
@@ -123,7 +123,8 @@ public final class DnsSrv {
       String name = Required.text("serviceName", serviceName);
       if (!SERVICE_NAME.matcher(name).matches()) {
         throw new IllegalArgumentException(
-            "serviceName must be 1 to 40 letters, digits and hyphens, was \"" + serviceName + "\"");
+            "serviceName must be 1 to 40 letters, digits and hyphens, was "
+                + Required.quoted(serviceName));
       }
       this.serviceName = name;
       return this;

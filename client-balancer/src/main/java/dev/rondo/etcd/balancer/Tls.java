@@ -283,7 +283,8 @@ public final class Tls {
       String host = Required.text("serverName", name);
       if (!HOST_NAME.matcher(host).matches() && !isIpV6Address(host)) {
         throw new IllegalArgumentException(
-            "serverName must be a host name or an IP address without a port, was \"" + name + '"');
+            "serverName must be a host name or an IP address without a port, was "
+                + Required.quoted(name));
       }
       serverName = host;
       return this;

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -7,9 +8,15 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.testing.Polling;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.parser.ParserContract;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -17,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class EndpointTest {
+class EndpointTest extends ParserContract {
   @ParameterizedTest
   @CsvSource({
     "http://10.0.0.1:2379, http://10.0.0.1:2379, 10.0.0.1:2379",
@@ -67,6 +74,7 @@ class EndpointTest {
         "http://[fe80::1%]:2379|must be a URL",
         "http://[fe80::1%25a/b]:2379|must be a URL",
         "http://[10.0.0.1%25eth0]:2379|must be a URL",
+        "http://[fe80::1%1%25eth0]:2379|at most one zone",
         "http://|must be a URL",
         "http://10.0.0.1 :2379|must be a URL",
         "unix://|name a socket file",
@@ -242,5 +250,59 @@ class EndpointTest {
                 + url);
     Tls named = Tls.builder().serverName("localhost").build();
     Connection.builder().endpoints(url).tls(named).build().close();
+  }
+
+  @Override
+  protected List<byte[]> samples() {
+    return utf8(lists().map(list -> (String) list.get()[0]).toArray(String[]::new));
+  }
+
+  @Override
+  protected void check(byte[] input) {
+    String text = new String(input, UTF_8);
+    assertThat(lettersAndDigits(String.join("", EndpointText.split(text))))
+        .isEqualTo(lettersAndDigits(text));
+    try {
+      assertThat(Endpoints.parse(List.of(text), false).list()).isNotEmpty().doesNotHaveDuplicates();
+    } catch (IllegalArgumentException e) {
+      assertThat(e).hasMessageStartingWith("endpoint");
+    }
+
+    String withPassword = "a:1, http://root:secret" + text + "secret@b:2";
+    assertThatThrownBy(() -> Endpoints.parse(List.of(withPassword), false))
+        .isInstanceOf(IllegalArgumentException.class)
+        .message()
+        .doesNotContain("secret");
+  }
+
+  private static String lettersAndDigits(String text) {
+    return text.replaceAll("\\W", "");
+  }
+
+  @Property(seed = SEED, tries = 100)
+  void splitsAListAtAnySeparators(
+      @ForAll("urls") List<String> urls,
+      @ForAll("separators") String separator,
+      @ForAll boolean hasBrackets) {
+    String list = String.join(separator, urls);
+
+    assertThat(EndpointText.split(separator + (hasBrackets ? "[" + list + "]" : list) + separator))
+        .isEqualTo(urls);
+  }
+
+  @Provide
+  Arbitrary<List<String>> urls() {
+    return Arbitraries.of(
+            "http://a:1", "HTTPS://[::1]", "unix:///Al's files/a,b.sock", "unixs:b.sock")
+        .list()
+        .ofMaxSize(4);
+  }
+
+  @Provide
+  Arbitrary<String> separators() {
+    return Arbitraries.strings()
+        .withChars(",; \t\r\n\"'\uFEFF\u00A0\u201C")
+        .ofMinLength(1)
+        .ofMaxLength(3);
   }
 }

@@ -4,6 +4,7 @@ import static dev.rondo.etcd.balancer.ConnectionTest.GET;
 import static dev.rondo.etcd.balancer.GuardedServers.PASSWORD;
 import static dev.rondo.etcd.balancer.GuardedServers.USER;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.EtcdException;
@@ -97,6 +98,17 @@ class SecrecyTest {
     all.add(log.text());
     assertThat(all)
         .allSatisfy(text -> assertThat(text).doesNotContain(USER, PASSWORD, "pass-word", "token-"));
+  }
+
+  @Test
+  void aUrlInPlaceOfANameIsRefusedWithoutItsPassword() {
+    String url = "https://root:secret@etcd.invalid";
+    String hidden = "was \"***@etcd.invalid\"";
+
+    assertThatThrownBy(() -> DnsSrv.builder(url)).hasMessageEndingWith(hidden);
+    assertThatThrownBy(() -> DnsSrv.builder("etcd.invalid").serviceName(url))
+        .hasMessageEndingWith(hidden);
+    assertThatThrownBy(() -> Tls.builder().serverName(url)).hasMessageEndingWith(hidden);
   }
 
   @Test

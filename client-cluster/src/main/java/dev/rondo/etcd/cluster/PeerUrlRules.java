@@ -45,12 +45,12 @@ final class PeerUrlRules {
 
   private static String checked(URI url) {
     String authority = url.getRawAuthority();
-    if (authority != null && authority.contains("@")) {
+    int at = url.toString().lastIndexOf('@'); // a slash in a password ends the authority early
+    if (at >= 0) {
       throw new IllegalArgumentException(
           "a peer URL must have no user info, was \""
-              + url.getScheme()
-              + "://***"
-              + authority.substring(authority.lastIndexOf('@'))
+              + (hasScheme(url) ? url.getScheme() + "://***" : "***")
+              + url.toString().substring(at)
               + '"');
     }
     if (authority == null || !hasScheme(url) || !hasHostAndPort(forServer(authority))) {

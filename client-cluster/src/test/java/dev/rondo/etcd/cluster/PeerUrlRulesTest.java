@@ -61,7 +61,12 @@ class PeerUrlRulesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"http://me:secret@10.0.0.1:2380", "http://secret@10.0.0.1:2380"})
+  @ValueSource(
+      strings = {
+        "http://me:secret@10.0.0.1:2380",
+        "http://secret@10.0.0.1:2380",
+        "http://me:top/secret@10.0.0.1:2380"
+      })
   void refusesUserInfoWithoutRepeatingIt(String url) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> PeerUrlRules.checked(URI.create(url)))

@@ -24,17 +24,25 @@ record PemBlock(String label, byte[] content, boolean isOldEncryption, boolean h
       Pattern.compile(
           "-----BEGIN ([^-]+)-----(.*?)(?:-----END (\\1)-----|-----|\\z)", Pattern.DOTALL);
 
+  /** Messages show labels. If the dashes after a label are missing, the key follows it directly. */
+  private static final Pattern LABEL = Pattern.compile(".{1,40}");
+
   /**
    * Returns all blocks. Ignores the text between them.
    *
-   * @throws IllegalArgumentException if a block has no end, for example because the file is still
-   *     being written
+   * @throws IllegalArgumentException if a block has a damaged first line or no end, for example
+   *     because the file is still being written
    */
   static List<PemBlock> all(Path file, byte[] content) {
     List<PemBlock> blocks = new ArrayList<>();
     Matcher matcher = BLOCK.matcher(new String(content, FileText.charset(content)));
     while (matcher.find()) {
       String label = matcher.group(1);
+      if (!LABEL.matcher(label).matches()) {
+        throw new IllegalArgumentException(
+            file
+                + " must hold whole PEM blocks, but a BEGIN line does not end with a label and -----");
+      }
       if (matcher.group(3) == null) {
         throw new IllegalArgumentException(
             file + " must hold whole PEM blocks, but one has no end (BEGIN " + label + ")");

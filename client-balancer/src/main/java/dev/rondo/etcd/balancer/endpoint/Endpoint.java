@@ -147,6 +147,9 @@ public record Endpoint(Scheme scheme, String host, int port) {
     String host;
     if (authority.startsWith("[")) {
       host = authority.substring(1, authority.indexOf(']'));
+      if (host.contains("%")) { // the last zone was already removed
+        throw refused("a URL with at most one zone, such as http://[fe80::1%25eth0]:2379", url);
+      }
     } else {
       int colon = authority.indexOf(':');
       host = colon < 0 ? authority : authority.substring(0, colon);

@@ -4,7 +4,6 @@ import com.google.gson.Gson;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonSyntaxException;
 import com.google.gson.TypeAdapter;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
@@ -53,10 +52,10 @@ final class AddressCodec implements Codec<ServiceAddress> {
           && reader.peek() == JsonToken.END_DOCUMENT) {
         return entry;
       }
-      throw new JsonSyntaxException("an entry must be a JSON object");
     } catch (IOException e) {
-      throw new JsonSyntaxException(e);
+      // Reported below, without this cause: Gson quotes parts of the entry, which may be secret.
     }
+    throw new IllegalArgumentException("an entry must be a JSON object");
   }
 
   private static String text(JsonElement value) {

@@ -61,6 +61,14 @@ class ServiceAddressTest {
     assertThatThrownBy(() -> decode(json)).isInstanceOf(DecodingException.class);
   }
 
+  @Test
+  void refusesMalformedJsonLikeAnyCodecAndWithoutQuotingIt() {
+    assertThatThrownBy(() -> CODEC.decode(Bytes.utf8("{\"Metadata\":{\"secret\":")))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessage("an entry must be a JSON object")
+        .hasNoCause();
+  }
+
   private static ServiceAddress decode(String json) {
     return Bytes.utf8(json.replace('\'', '"')).as(CODEC);
   }

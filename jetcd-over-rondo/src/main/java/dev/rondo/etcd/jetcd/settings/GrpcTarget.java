@@ -90,6 +90,9 @@ public record GrpcTarget(String scheme, String authority, String path) {
 
   /** Returns the endpoints without a scheme, unless this {@link #isSrv}. */
   public List<String> addresses() {
+    if (path.contains("@")) {
+      return List.of(path); // a password may have commas, and messages can hide it only as a whole
+    }
     boolean needsPort = isDns() && !path.matches(".*:\\d+");
     return needsPort
         ? List.of(path + ":443") // the default of gRPC, not of etcd
