@@ -99,8 +99,9 @@
       <groupId>org.jetbrains.lincheck</groupId>
       <artifactId>lincheck</artifactId>
       <scope>provided</scope>
-      <!-- Not needed to compile, and they ask for other versions of Kotlin. -->
+      <!-- Not needed to compile, and their versions do not converge. -->
       <exclusions>
+        <exclusion><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></exclusion>
         <exclusion><groupId>org.jetbrains.kotlinx</groupId><artifactId>*</artifactId></exclusion>
       </exclusions>
     </dependency>

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Whoever ends the future, nothing is left running or held, and observers see one end. */
 @Tag("races")
 public class OperationFutureRacesTest {
-  private static final EtcdException CLOSED =
+  private final EtcdException closed =
       EtcdException.of(Code.CANCELLED, WriteOutcome.NOT_APPLIED, "lock", "closed", null);
 
   private final OperationFuture<String> future =
@@ -71,7 +71,7 @@ public class OperationFutureRacesTest {
   }
 
   public void abort() {
-    future.abort(() -> CLOSED);
+    future.abort(() -> closed);
   }
 
   public void cancel() {

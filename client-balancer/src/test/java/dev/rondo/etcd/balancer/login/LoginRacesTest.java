@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("races")
 @ExtendWith(CapturedLog.class)
 public class LoginRacesTest {
-  private static final EtcdException WRONG_PASSWORD =
+  private final EtcdException wrongPassword =
       EtcdException.of(Code.AUTH_FAILED, WriteOutcome.NOT_APPLIED, "login", "refused", null);
 
   private final FakeTime time = new FakeTime();
@@ -76,7 +76,7 @@ public class LoginRacesTest {
 
   public void renewAndRefuse() {
     renew();
-    response.completeExceptionally(WRONG_PASSWORD);
+    response.completeExceptionally(wrongPassword);
   }
 
   public void close() {
