@@ -97,8 +97,8 @@
     <!-- Whether tests that are marked CONCURRENT, because they only wait, do so beside the others of their class. -->
     <test.concurrent>false</test.concurrent>
 
-    <!-- For the JVMs of tests, which end before the optimizing compiler pays off. -->
-    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m ${test.pages}</test.jvm>
+    <!-- For the JVMs of tests, which end before the optimizing compiler or a concurrent collector pays off. -->
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=256m ${test.pages}</test.jvm>
     <test.pages/>
 
     <!-- Whether faults last their full time; see the profile "long". -->
@@ -631,6 +631,7 @@
                 <arg>${lint.arguments}</arg>
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
+                <!-- See .ci/mvn-with-lint. -->
                 <arg>-XDprocloader=SharedLoader</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>

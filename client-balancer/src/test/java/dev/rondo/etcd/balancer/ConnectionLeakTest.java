@@ -13,6 +13,7 @@ import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TcpProxy;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.Timeout;
 class ConnectionLeakTest {
   @Test
   @Timeout(180)
+  @FullRun.Heavy
   void twoHundredConnectionsLeaveNoThreadAndNoSocket() {
     try (ScriptedServer server = ScriptedServer.start();
         TcpProxy bridge = TcpProxy.to("127.0.0.1", server.port())) {

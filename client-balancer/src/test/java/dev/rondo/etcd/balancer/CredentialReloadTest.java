@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer;
 
-import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;

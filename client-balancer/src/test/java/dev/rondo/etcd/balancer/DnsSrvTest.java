@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer;
 
-import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -41,7 +41,6 @@ class DnsSrvTest {
   private static final String SECURE = "_etcd-client-ssl._tcp.etcd.test";
   private static final String CLEAR = "_etcd-client._tcp.etcd.test";
   private static final DnsSrv IN_THE_CLEAR = DnsSrv.builder("etcd.test").plaintext(true).build();
-
 
   private final List<ConnectionEvent> events = new CopyOnWriteArrayList<>();
   private final DnsServer dns = DnsServer.start(new DnsRecords());
@@ -256,7 +255,12 @@ class DnsSrvTest {
         case SILENT -> dns.pause();
       }
 
-      await().until(() -> !failures().isEmpty());
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(failures())
+                      .as("after %d queries and %s", dns.servicesAsked(CLEAR), events)
+                      .isNotEmpty());
 
       assertThat(failures().get(0).source()).isEqualTo("DNS");
       assertThat(failures().get(0).reason())

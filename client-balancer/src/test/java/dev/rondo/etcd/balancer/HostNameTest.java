@@ -1,12 +1,8 @@
 package dev.rondo.etcd.balancer;
 
-import dev.rondo.etcd.testing.timing.Measured;
-import dev.rondo.etcd.testing.timing.Figure;
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
-import static dev.rondo.etcd.testing.timing.Timed.timeOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.internal.Blocking;
@@ -16,6 +12,8 @@ import dev.rondo.etcd.testing.DnsServer;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TcpProxy;
+import dev.rondo.etcd.testing.timing.Figure;
+import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
@@ -63,16 +61,15 @@ class HostNameTest {
         TcpProxy moved = old.onOtherAddress("127.0.0.2", "127.0.0.1", elsewhere.port());
         Connection connection = connect(dns, HOST, old.port())) {
       get(connection);
-      
 
       dns.records(new DnsRecords().host(HOST, "127.0.0.2"));
-      new Figure("a host that moved is followed", FOLLOWED).check(
+      new Figure("a host that moved is followed", FOLLOWED)
+          .check(
               () -> {
                 old.refuse();
                 get(connection);
               });
 
-      
       assertThat(moved.accepted()).isEqualTo(1);
       assertThat(elsewhere.received(KVGrpc.getRangeMethod())).hasSize(1);
     }

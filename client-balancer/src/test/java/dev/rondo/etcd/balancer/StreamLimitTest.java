@@ -144,8 +144,8 @@ class StreamLimitTest {
   private List<CompletableFuture<PutResponse>> putSlowly(Calls over) {
     leader.on(KVGrpc.getPutMethod(), (request, call) -> {});
     List<CompletableFuture<PutResponse>> puts = put(over);
-leader.awaitReceived(KVGrpc.getPutMethod(), LIMIT - 4); // all but the stream and three probes
-int probes = leader.received(MaintenanceGrpc.getStatusMethod()).size();
+    leader.awaitReceived(KVGrpc.getPutMethod(), LIMIT - 4); // all but the stream and three probes
+    int probes = leader.received(MaintenanceGrpc.getStatusMethod()).size();
     leader.awaitReceived(MaintenanceGrpc.getStatusMethod(), probes + 2);
     return puts;
   }

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.testing;
 
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
+
 import dev.rondo.etcd.testing.program.OutsideProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,7 +10,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 

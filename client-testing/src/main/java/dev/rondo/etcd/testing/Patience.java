@@ -25,7 +25,7 @@ public final class Patience {
       Awaitility.setDefaultTimeout(PATIENCE);
       // A delay would hide that a condition holds before the state that the test needs.
       Awaitility.setDefaultPollDelay(Duration.ZERO);
-      Awaitility.setDefaultPollInterval(Duration.ofMillis(20));
+      Awaitility.setDefaultPollInterval(Duration.ofMillis(50));
     }
   }
 }

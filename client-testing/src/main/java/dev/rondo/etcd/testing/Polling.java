@@ -16,11 +16,17 @@ public final class Polling {
    * as false.
    */
   public static void await(String what, Duration atMost, Callable<Boolean> condition) {
+    await(what, atMost, INTERVAL, condition);
+  }
+
+  /** Waits likewise, for a condition that is expensive to check. */
+  public static void await(
+      String what, Duration atMost, Duration interval, Callable<Boolean> condition) {
     Awaitility.await(what)
         .pollInSameThread()
         .atMost(atMost)
         .pollDelay(Duration.ZERO)
-        .pollInterval(INTERVAL)
+        .pollInterval(interval)
         .ignoreExceptions()
         .until(condition);
   }

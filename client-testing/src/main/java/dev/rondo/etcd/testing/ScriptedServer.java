@@ -1,6 +1,7 @@
 package dev.rondo.etcd.testing;
 
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
+
 import dev.rondo.etcd.wire.MaintenanceGrpc;
 import io.grpc.HandlerRegistry;
 import io.grpc.InsecureServerCredentials;
@@ -20,7 +21,6 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.testing;
 
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -47,7 +48,6 @@ public final class TcpProxy implements AutoCloseable {
       return bytesPerSecond != Long.MAX_VALUE;
     }
   }
-
 
   private final InetSocketAddress address;
   private final boolean ownsPort;

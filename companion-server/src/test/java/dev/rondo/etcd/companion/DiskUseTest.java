@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.CompactionRequest;
 import dev.rondo.etcd.wire.DefragmentRequest;
 import java.io.File;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Large values: a journal of few entries takes much space. */
 @Timeout(120)
 @Slow
+@FullRun.Heavy
 class DiskUseTest {
   private static final int MB = 1 << 20;
 

@@ -38,7 +38,9 @@ class TestRulesTest {
 
   private static boolean isAnotherTest(Path file) {
     String name = file.toString();
-    return name.endsWith(".java") && name.contains("/src/test/java/") && !file.endsWith("TestRulesTest.java");
+    return name.endsWith(".java")
+        && name.contains("/src/test/java/")
+        && !file.endsWith("TestRulesTest.java");
   }
 
   private static List<SourceStatement> containing(String regex) {
@@ -48,14 +50,18 @@ class TestRulesTest {
 
   @Test
   void noWaitIsShorterThanThePatienceOfAll() {
-    assertThat(containing("\\.(atMost|succeedsWithin|failsWithin)\\((Duration\\.)?of(Millis|Seconds\\([12]?\\d\\))"))
+    assertThat(
+            containing(
+                "\\.(atMost|succeedsWithin|failsWithin)\\((Duration\\.)?of(Millis|Seconds\\([12]?\\d\\))"))
         .as("waits that need PATIENCE or Timed.limit")
         .isEmpty();
   }
 
   @Test
   void onlyTimedChecksLimitTheWallClock() {
-    assertThat(containing("assertThat\\(.*(System\\.nanoTime|timeOf)\\(.*\\.is(LessThan|Between|CloseTo)"))
+    assertThat(
+            containing(
+                "assertThat\\(.*(System\\.nanoTime|timeOf)\\(.*\\.is(LessThan|Between|CloseTo)"))
         .isNotEmpty()
         .allMatch(statement -> statement.text().contains("Timed.check("));
   }
@@ -76,16 +82,20 @@ class TestRulesTest {
   void theFullRunSelectsEachOfItsMarks() throws IOException {
     String script = Files.readString(Path.of("../.ci/full"));
 
-    assertThat(Stream.of(FullRun.class.getClasses()).flatMap(mark -> Stream.of(mark.getAnnotationsByType(Tag.class))))
+    assertThat(
+            Stream.of(FullRun.class.getClasses())
+                .flatMap(mark -> Stream.of(mark.getAnnotationsByType(Tag.class))))
         .extracting(Tag::value)
         .filteredOn(tag -> !tag.equals("full"))
         .isNotEmpty()
-        .allSatisfy(tag -> assertThat(script).containsPattern("(tests|one_at_a_time|\\|) '?" + tag));
+        .allSatisfy(
+            tag -> assertThat(script).containsPattern("(tests|one_at_a_time|\\|) '?" + tag));
   }
 
   @Test
   void contributingNamesEachPartOfTheFullRun() throws IOException {
-    List<String> parts = Command.run("../.ci/full", "--list").lines().map("`%s`"::formatted).toList();
+    List<String> parts =
+        Command.run("../.ci/full", "--list").lines().map("`%s`"::formatted).toList();
 
     assertThat(Path.of("../CONTRIBUTING.md")).content().contains(parts);
   }

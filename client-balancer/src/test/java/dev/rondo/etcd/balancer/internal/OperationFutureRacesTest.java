@@ -12,14 +12,14 @@ import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
 import dev.rondo.etcd.balancer.observer.CallStart;
 import dev.rondo.etcd.testing.FakeTime;
 import dev.rondo.etcd.testing.races.Races;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jetbrains.lincheck.datastructures.Validate;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whoever ends the future, nothing is left running or held, and observers see one end. */
-@Tag("races")
+@FullRun.ModelChecking
 public class OperationFutureRacesTest {
   private final EtcdException closed =
       EtcdException.of(Code.CANCELLED, WriteOutcome.NOT_APPLIED, "lock", "closed", null);

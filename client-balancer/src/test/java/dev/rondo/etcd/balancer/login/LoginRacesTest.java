@@ -11,18 +11,18 @@ import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.FakeTime;
 import dev.rondo.etcd.testing.races.Races;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jetbrains.lincheck.datastructures.Validate;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Calls share one login, none waits forever, and no token outlives the close. */
-@Tag("races")
+@FullRun.ModelChecking
 @ExtendWith(CapturedLog.class)
 public class LoginRacesTest {
   private final EtcdException wrongPassword =

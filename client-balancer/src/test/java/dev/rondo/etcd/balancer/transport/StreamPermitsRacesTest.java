@@ -1,17 +1,17 @@
 package dev.rondo.etcd.balancer.transport;
 
 import dev.rondo.etcd.balancer.transport.CallAttempt.Kind;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.Param;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lincheck draws the operations, and compares their results with those of a single thread. */
-@Tag("races")
+@FullRun.ModelChecking
 @Param(name = "attempt", gen = IntGen.class, conf = "0:2")
 public class StreamPermitsRacesTest {
   private static final List<CallAttempt> ATTEMPTS =

@@ -15,6 +15,7 @@ import dev.rondo.etcd.kv.write.WriteSender;
 import dev.rondo.etcd.simulation.FakeCalls;
 import dev.rondo.etcd.testing.FakeTime;
 import dev.rondo.etcd.testing.races.Races;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.PutResponse;
 import dev.rondo.etcd.wire.ResponseOp;
@@ -31,11 +32,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jetbrains.lincheck.datastructures.Validate;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Callers give up while a batch of two puts is sent. Each call ends once, with a true outcome. */
-@Tag("races")
+@FullRun.ModelChecking
 public class BatchRacesTest {
   private static final ResponseOp PUT_DONE =
       ResponseOp.newBuilder().setResponsePut(PutResponse.getDefaultInstance()).build();

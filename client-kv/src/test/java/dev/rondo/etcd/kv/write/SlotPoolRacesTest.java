@@ -8,6 +8,7 @@ import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
 import dev.rondo.etcd.simulation.FakeCalls;
 import dev.rondo.etcd.testing.FakeTime;
 import dev.rondo.etcd.testing.races.Races;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,11 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import org.jetbrains.lincheck.datastructures.Validate;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** In a pool with one slot left, no slot is given to two writes, and none is lost. */
-@Tag("races")
+@FullRun.ModelChecking
 public class SlotPoolRacesTest {
   private final SlotPool pool = SlotPool.of(new InlineCalls());
   private final List<WriteSlot> held = new ArrayList<>();

@@ -120,7 +120,8 @@ public final class EtcdCluster implements AutoCloseable {
    */
   public void awaitHealthy(Duration atMost) {
     try {
-      Polling.await("healthy cluster", atMost, this::isHealthyOrFailed);
+      // Each look connects to every member.
+      Polling.await("healthy cluster", atMost, Duration.ofMillis(100), this::isHealthyOrFailed);
     } catch (ConditionTimeoutException e) {
       throw new IllegalStateException("not healthy after " + atMost + ", see " + folder.path(), e);
     }

@@ -14,14 +14,14 @@ public final class FullRun {
   private FullRun() {}
 
   /**
-   * Faults that take long, or whose outcome depends on a machine that keeps up with short deadlines
-   * and leases. They run on each back end.
+   * Scenarios on clusters that take long, or whose outcome depends on a machine that keeps up with
+   * short deadlines and leases. They run on each back end.
    */
   @Tag("full")
-  @Tag("faults")
+  @Tag("scenarios")
   @Target({ElementType.TYPE, ElementType.METHOD})
   @Retention(RetentionPolicy.RUNTIME)
-  public @interface Faults {}
+  public @interface Scenarios {}
 
   /** Tests that load the processors or fill a heap. They run one at a time. */
   @Tag("full")
@@ -36,6 +36,13 @@ public final class FullRun {
   @Target({ElementType.TYPE, ElementType.METHOD})
   @Retention(RetentionPolicy.RUNTIME)
   public @interface Lengthy {}
+
+  /** Tests with Lincheck, whose agent slows the JVM down for all others. */
+  @Tag("full")
+  @Tag("races")
+  @Target({ElementType.TYPE, ElementType.METHOD})
+  @Retention(RetentionPolicy.RUNTIME)
+  public @interface ModelChecking {}
 
   /** Tests of class paths, of packaged programs and in the browser. Each starts JVMs or builds. */
   @Tag("full")

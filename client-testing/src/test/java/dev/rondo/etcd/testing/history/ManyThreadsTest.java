@@ -3,6 +3,7 @@ package dev.rondo.etcd.testing.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.util.ArrayList;
 import java.util.Queue;
 import java.util.Random;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Slow
+@FullRun.Heavy
 class ManyThreadsTest {
   private static final int THREADS = 8;
   private static final int OPERATIONS = 1_000;

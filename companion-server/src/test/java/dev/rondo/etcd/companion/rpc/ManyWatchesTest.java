@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.sun.management.OperatingSystemMXBean;
 import dev.rondo.etcd.companion.storage.Change;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.Event;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 /** A watch on each of ten thousand keys and one on all of them, under writes at full speed. */
 @Timeout(300)
 @Slow
+@FullRun.Heavy
 class ManyWatchesTest {
   private static final ByteString OPEN = ByteString.copyFrom(new byte[1]);
   private static final int KEYS = 10_000;

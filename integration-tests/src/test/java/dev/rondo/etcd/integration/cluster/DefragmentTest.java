@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
 @Timeout(300)
-@FullRun.Faults
+@FullRun.Scenarios
 class DefragmentTest {
   private static final int CALLERS = 4;
   private static final int MEBIBYTES = Lengths.of(48, 256);

@@ -12,6 +12,7 @@ import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionMember;
 import dev.rondo.etcd.companion.Timings;
 import dev.rondo.etcd.integration.WireMember;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
 import dev.rondo.etcd.wire.MemberPromoteRequest;
 import dev.rondo.etcd.wire.MoveLeaderRequest;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests companion members that join a running cluster, and learners. */
 @Timeout(180)
+@FullRun.Scenarios
 class JoiningTest {
   private static final Duration LONG_WAIT = Duration.ofSeconds(60);
   private static final int KEYS = 100_000;

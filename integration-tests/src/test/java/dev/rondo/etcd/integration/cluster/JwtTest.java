@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests tokens that expire: JSON Web Tokens, which every member can verify. */
-@FullRun.Faults
+@FullRun.Scenarios
 @Timeout(120)
 class JwtTest {
   private static final String PROCESSES = "dev.rondo.etcd.testing.etcd.EtcdBackend#processes";

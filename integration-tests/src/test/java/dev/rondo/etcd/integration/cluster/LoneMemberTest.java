@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Stops or freezes the only member while calls are in flight, and closes clients. */
-@FullRun.Faults
+@FullRun.Scenarios
 @Timeout(120)
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
 @Timeout(600)
-@FullRun.Faults
+@FullRun.Scenarios
 class MemberReplacementTest {
   private static final Duration LONG_WAIT = Duration.ofSeconds(60);
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Restarts all members one after the other, and replaces the endpoint list, under load. */
-@FullRun.Faults
+@FullRun.Scenarios
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
 @Timeout(180)

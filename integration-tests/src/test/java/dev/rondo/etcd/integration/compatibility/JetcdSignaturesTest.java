@@ -3,7 +3,7 @@ package dev.rondo.etcd.integration.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.integration.classpath.JetcdJars;
-import dev.rondo.etcd.testing.run.CiOnly;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that {@code jetcd-over-rondo} has the public classes of jetcd, and is not larger. */
-@CiOnly
+@FullRun.Programs
 class JetcdSignaturesTest {
   @ParameterizedTest
   @ValueSource(strings = {JetcdJars.VERSION, "0.7.7"})

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.testkit.engine.EngineTestKit;
 
-/** Uses the console's page in a real browser. The guide's pictures are those of a full run. */
+/** Uses the console's page in a real browser. The guide's pictures are those of a long run. */
 @Timeout(300)
 @FullRun.Programs
 class ConsolePageTest {

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Somebody deletes the keys of locks and registrations again and again while members fail, and two
  * clients compare what they believe. Their leases outlive every fault, and so reveal nothing.
  */
-@FullRun.Faults
+@FullRun.Scenarios
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
 @Timeout(600)

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs an election among five processes while each leader in turn fails. */
-@FullRun.Faults
+@FullRun.Scenarios
 @Timeout(300)
 @Measured
 class ElectionUnderFaultsTest {

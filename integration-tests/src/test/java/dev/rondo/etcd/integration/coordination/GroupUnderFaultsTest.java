@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Restarts the members of a group, and those of the cluster. */
-@FullRun.Faults
+@FullRun.Scenarios
 @Measured
 class GroupUnderFaultsTest {
   private static final int MEMBERS = 100;

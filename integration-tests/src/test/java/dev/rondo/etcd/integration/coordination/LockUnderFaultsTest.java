@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Clients add elements to a set that is the value of one key, under a lock, while members fail and
  * sessions end in the middle of a change.
  */
-@FullRun.Faults
+@FullRun.Scenarios
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
 @Timeout(600)

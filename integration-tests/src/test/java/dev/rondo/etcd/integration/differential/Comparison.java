@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * started again after a program that could not run to its end. Used by one thread.
  */
 final class Comparison implements AutoCloseable {
-  
 
   private final Supplier<Side> left;
   private final Supplier<Side> right;
@@ -142,7 +141,6 @@ final class Comparison implements AutoCloseable {
       try {
         Awaitility.await()
             .pollInSameThread()
-            
             .pollInterval(Duration.ofMillis(5))
             .until(() -> Objects.equals(left.watched(), right.watched()));
       } catch (ConditionTimeoutException e) {

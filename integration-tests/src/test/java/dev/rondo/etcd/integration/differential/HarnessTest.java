@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.Message;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
-import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.Event.EventType;
 import dev.rondo.etcd.wire.RangeResponse;
 import dev.rondo.etcd.wire.WatchResponse;
@@ -26,9 +25,11 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /** Tests that the comparison finds a deviation of one of two equal clusters. */
-@FullRun.Heavy
+@Tag("full") // jqwik does not read the marks of FullRun
+@Tag("heavy")
 class HarnessTest {
   private static final int STEPS = 200;
 

@@ -59,12 +59,12 @@ class LoginDifferentialTest {
     return LoginPrograms.of(Lengths.of(50, 200), 3);
   }
 
-  /** 15, or 500 in a long run: each login takes its time. */
+  /** 4, or 200 in a long run: each login takes its time. */
   static final class SomeTries implements AroundPropertyHook {
     @Override
     public PropertyExecutionResult aroundProperty(
         PropertyLifecycleContext context, PropertyExecutor property) {
-      return DifferentialTest.execute(context, property, Lengths.of(15, 200));
+      return DifferentialTest.execute(context, property, Lengths.of(4, 200));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.integration.differential;
 
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
+
 import com.google.protobuf.Message;
 import dev.rondo.etcd.wire.Event;
 import dev.rondo.etcd.wire.WatchCancelRequest;
@@ -27,7 +28,7 @@ import java.util.function.UnaryOperator;
  * <p>How events are spread over responses depends on timing and is not recorded.
  */
 final class Watches implements StreamObserver<WatchResponse> {
-  
+
   private static final Duration ASK_AGAIN = Duration.ofMillis(20);
   private static final long EVERY_WATCH = -1;
 

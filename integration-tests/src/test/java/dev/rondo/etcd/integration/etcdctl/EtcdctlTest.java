@@ -3,6 +3,7 @@ package dev.rondo.etcd.integration.etcdctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#comparable")
 @Timeout(120)
+@FullRun.Scenarios
 class EtcdctlTest {
   @Parameter private EtcdBackend real;
   private Console companion;

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests a connected member that becomes unresponsive: its connection stays open, but no data
  * passes. The client first knows only this member, then another one as well.
  */
-@FullRun.Faults
+@FullRun.Scenarios
 @Timeout(120)
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.SharedCluster#bridged")

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Replaces all certificates by those of another CA, step by step and under load, as operators do.
  */
-@FullRun.Faults
+@FullRun.Scenarios
 @Timeout(180)
 class CertificateRotationTest {
   private static final int CALLERS_OF_A_KIND = 8;

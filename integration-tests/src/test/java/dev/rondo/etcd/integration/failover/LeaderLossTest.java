@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Kills the leader while writers are active. */
-@FullRun.Faults
+@FullRun.Scenarios
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
 @Timeout(120)

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * learner refuses reads with a status that differs from the errors of a cluster without a leader.
  */
 @Timeout(120)
-@FullRun.Faults
+@FullRun.Scenarios
 class LeaderLossWithLearnerTest {
   private static final int WRITERS = 4;
 

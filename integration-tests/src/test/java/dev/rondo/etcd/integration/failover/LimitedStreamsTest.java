@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests members that allow fewer streams on a connection than the client has calls in flight. */
 @Timeout(120)
-@FullRun.Faults
+@FullRun.Scenarios
 class LimitedStreamsTest {
   private static final int LIMIT = 20;
   private static final int PUTS = 100;

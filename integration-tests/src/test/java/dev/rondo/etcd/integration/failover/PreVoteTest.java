@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * deposes the leader. It then cannot win, but each of its campaigns restarts the timers of those
  * that could, so the election may take longer than the default timeout of a call.
  */
-@FullRun.Faults
+@FullRun.Scenarios
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
 @Timeout(180)

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Tests a client that has watches but makes no calls, while its connections fail without a sign.
  */
-@FullRun.Faults
+@FullRun.Scenarios
 @Timeout(120)
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.SharedCluster#bridged")

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests members that keep their connections open but do not respond, while readers and writers are
  * active.
  */
-@FullRun.Faults
+@FullRun.Scenarios
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
 @Timeout(300)
@@ -317,7 +317,7 @@ class SilentMemberTest {
 
     kind.begin(leader);
     long elected = awaitElection(members, leader, fault);
-    // in a full run, longer than etcd's own timeout
+    // in a long run, longer than etcd's own timeout
     long end = after(Lengths.of(Duration.ofSeconds(3), Duration.ofSeconds(9)));
     kind.end(leader);
     List<BackgroundLoad.LoadCall> loadCalls = callers.stop();

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
 @Timeout(300)
-@FullRun.Faults
+@FullRun.Scenarios
 class SlowLineTest {
   private static final int MEGABYTE = 1_000_000;
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests what a program written for jetcd gains when only its jars are exchanged. */
-@FullRun.Faults
+@FullRun.Scenarios
 @Timeout(180)
 @Measured
 class FrozenFollowerTest {

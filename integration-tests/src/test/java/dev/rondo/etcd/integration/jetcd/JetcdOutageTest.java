@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that programs for jetcd outlast what they outlast on jetcd, and learn of the rest. */
 @Timeout(180)
-@FullRun.Faults
+@FullRun.Scenarios
 class JetcdOutageTest {
   private static final ByteSequence KEY = ByteSequence.from("key", UTF_8);
   private static final Duration LONG_WAIT = Duration.ofSeconds(90);

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(600)
 @ParameterizedClass(name = "{0}")
 @MethodSource("clusters")
-@FullRun.Faults
+@FullRun.Scenarios
 class SurroundingsHistoryTest {
   private static final int CLIENTS = 6;
   private static final AtomicInteger NAMESPACES = new AtomicInteger();

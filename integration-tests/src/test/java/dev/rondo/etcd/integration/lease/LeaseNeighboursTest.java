@@ -165,7 +165,7 @@ class LeaseNeighboursTest {
   }
 
   /** The proxy's delay leaves a lease of 3 s only 250 ms before it is at risk. */
-  @FullRun.Faults
+  @FullRun.Scenarios
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void noLeaseIsAtRiskThroughAProxyThatAnswersLate(EtcdBackend backend) {

@@ -1,7 +1,5 @@
 package dev.rondo.etcd.integration.lease;
 
-import dev.rondo.etcd.testing.timing.Measured;
-import dev.rondo.etcd.testing.timing.Timed;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofSeconds;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -28,6 +26,8 @@ import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.timing.Measured;
+import dev.rondo.etcd.testing.timing.Timed;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -73,7 +73,8 @@ class LeaseTest {
 
       assertThat(grant.ttl()).isEqualTo(ofSeconds(60));
       assertThat(found.granted()).isEqualTo(ofSeconds(60));
-      assertThat(found.remaining()).isBetween(ofSeconds(60).minus(Timed.limit(ofSeconds(10))), ofSeconds(60));
+      assertThat(found.remaining())
+          .isBetween(ofSeconds(60).minus(Timed.limit(ofSeconds(10))), ofSeconds(60));
       assertThat(found.keys()).containsExactly(Bytes.utf8("key"));
       assertThat(leases.timeToLive(grant.id()).orElseThrow().keys()).isEmpty();
       assertThat(leases.list()).containsExactly(grant.id());
@@ -95,7 +96,7 @@ class LeaseTest {
 
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
-  @FullRun.Faults
+  @FullRun.Scenarios
   void keepsAThousandLeasesThroughTheLossOfTheLeader(EtcdBackend backend) {
     try (var cluster = backend.cluster().members(3).start();
         var connection = connect(cluster)) {

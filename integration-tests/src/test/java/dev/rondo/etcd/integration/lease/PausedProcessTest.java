@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Stops a JVM for longer than its leases live. */
 @Timeout(120)
-@FullRun.Faults // a JVM that has just started must keep leases of three seconds
+@FullRun.Scenarios // a JVM that has just started must keep leases of three seconds
 class PausedProcessTest {
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that clients with a narrow role neither fill etcd's log nor raise its alerts. */
-@FullRun.Faults
+@FullRun.Scenarios
 @Timeout(180)
 class QuietFleetTest {
   private static final int CLIENTS = Lengths.of(4, 20);

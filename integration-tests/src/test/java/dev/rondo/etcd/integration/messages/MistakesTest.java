@@ -47,7 +47,7 @@ class MistakesTest {
   @Parameter MistakeServers servers;
 
   /**
-   * Many mistakes only wait. A full run makes one at a time, so that the printed times are true.
+   * Many mistakes only wait. A long run makes one at a time, so that the printed times are true.
    */
   @AutoClose("shutdownNow")
   private final ExecutorService threads =

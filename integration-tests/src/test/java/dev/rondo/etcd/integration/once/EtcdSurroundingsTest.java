@@ -18,6 +18,7 @@ import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.etcd.Nginx;
 import dev.rondo.etcd.testing.etcd.RepeatingProxy;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests exactly-once writes with the bugs and the tools of real etcd. */
 @Timeout(180)
+@FullRun.Scenarios
 class EtcdSurroundingsTest {
   private static final Duration LONG_WAIT = Duration.ofMinutes(1);
 

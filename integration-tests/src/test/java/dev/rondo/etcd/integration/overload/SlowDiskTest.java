@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that writes wait for a leader whose disk is slow. */
-@FullRun.Faults
+@FullRun.Scenarios
 @Timeout(180)
 class SlowDiskTest {
   static Stream<Arguments> disks() {

@@ -15,6 +15,7 @@ import dev.rondo.etcd.companion.Timings;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +42,7 @@ import org.junit.platform.testkit.engine.EngineTestKit;
 /** Tests the JUnit extension as {@code docs/guide/testing.md} describes it. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(60)
+@FullRun.Programs
 class CompanionExtensionTest {
   @RegisterExtension static final CompanionExtension etcd = CompanionExtension.members(3);
 

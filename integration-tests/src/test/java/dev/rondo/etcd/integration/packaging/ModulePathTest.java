@@ -7,14 +7,14 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.program.ProgramResult;
-import dev.rondo.etcd.testing.run.CiOnly;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs the quick start with all modules on the module path, and nothing on the class path. */
 @Timeout(120)
-@CiOnly
+@FullRun.Programs
 class ModulePathTest {
   @Test
   void theQuickStartRunsOnTheModulePath() throws Exception {

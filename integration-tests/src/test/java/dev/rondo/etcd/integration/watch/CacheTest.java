@@ -1,6 +1,5 @@
 package dev.rondo.etcd.integration.watch;
 
-import dev.rondo.etcd.testing.timing.Timed;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -31,6 +30,7 @@ import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.testing.timing.Figure;
 import dev.rondo.etcd.testing.timing.Measured;
+import dev.rondo.etcd.testing.timing.Timed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

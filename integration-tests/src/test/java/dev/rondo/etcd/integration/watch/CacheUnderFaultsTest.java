@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
 @Timeout(300)
-@FullRun.Faults
+@FullRun.Scenarios
 class CacheUnderFaultsTest {
   private static final KeyRange RANGE = KeyRange.prefix("key-");
   private static final int WRITERS = 2;

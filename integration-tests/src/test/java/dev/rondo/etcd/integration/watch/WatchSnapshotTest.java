@@ -11,6 +11,7 @@ import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * leader.
  */
 @Timeout(120)
+@FullRun.Scenarios
 class WatchSnapshotTest {
   private static final Duration LONG_WAIT = Duration.ofSeconds(60);
 

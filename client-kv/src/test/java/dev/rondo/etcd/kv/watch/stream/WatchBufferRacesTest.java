@@ -10,17 +10,17 @@ import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.testing.races.Races;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jetbrains.lincheck.datastructures.Validate;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Events arrive once and in order, and a watch that found no room is notified when there is. */
-@Tag("races")
+@FullRun.ModelChecking
 public class WatchBufferRacesTest {
   private static final WatchEvent FIRST = event(1);
   private static final WatchEvent SECOND = event(2);

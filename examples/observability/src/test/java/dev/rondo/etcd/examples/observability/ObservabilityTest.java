@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import org.junit.jupiter.api.Test;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests what the example prints. */
 @Timeout(120)
 @Slow
+@FullRun.Programs
 class ObservabilityTest {
   private static String output() throws Exception {
     PrintStream console = System.out;

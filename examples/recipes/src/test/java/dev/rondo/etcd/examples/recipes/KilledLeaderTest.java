@@ -11,6 +11,7 @@ import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.run.Lengths;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,10 +23,11 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs each program while etcd loses its leader: on the companion, and in a full run on etcd. */
+/** Runs each program while etcd loses its leader: on the companion, and in a long run on etcd. */
 @Slow
 @ParameterizedClass
 @MethodSource("servers")
+@FullRun.Scenarios
 class KilledLeaderTest {
   @Parameter String server;
 

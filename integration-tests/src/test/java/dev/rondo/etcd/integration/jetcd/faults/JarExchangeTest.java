@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that exchanging jetcd's jar for ours is never for the worse, with and without exactly-once
  * writes. {@code -Drondo.seed} repeats the calls and the faults of a run.
  */
-@FullRun.Faults
+@FullRun.Scenarios
 @Timeout(1200)
 class JarExchangeTest {
   @TempDir private static Path classes;
