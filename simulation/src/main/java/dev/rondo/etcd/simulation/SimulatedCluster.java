@@ -4,6 +4,7 @@ import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.simulation.member.ClusterSetup;
 import dev.rondo.etcd.simulation.member.ConsensusModel;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.member.StoreHistory;
@@ -14,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * Three members of etcd and their clients, in one thread and on simulated time. The same seed gives
- * the same history. Time passes only while the test waits: here, or in a blocking call of a client.
+ * Members of etcd and their clients, in one thread and on simulated time. The same seed gives the
+ * same history. Time passes only while the test waits: here, or in a blocking call of a client.
  *
  * <pre>{@code
  * try (SimulatedCluster cluster = new SimulatedCluster(1)) {
@@ -34,15 +35,20 @@ public final class SimulatedCluster implements AutoCloseable {
   private final List<Connection> connections = new ArrayList<>();
   private int processes;
 
-  /** Starts a cluster that has a leader, and reports a recent version of etcd. */
+  /** Starts three members that have a leader, and report a recent version of etcd. */
   public SimulatedCluster(long seed) {
     this(new EventLoop(seed), "3.6.5");
   }
 
-  /** Starts a cluster that has a leader. The version changes only what members report. */
+  /** Starts three members that have a leader. The version changes only what members report. */
   public SimulatedCluster(EventLoop loop, String version) {
+    this(loop, ClusterSetup.of(version));
+  }
+
+  /** Starts a cluster that has a leader. */
+  public SimulatedCluster(EventLoop loop, ClusterSetup setup) {
     this.loop = loop;
-    this.consensus = new ConsensusModel(loop, version);
+    this.consensus = new ConsensusModel(loop, setup);
   }
 
   public EventLoop loop() {

@@ -30,6 +30,14 @@ import java.util.function.BooleanSupplier;
 public final class SimulatedProcess {
   private static final Duration FOREVER = Duration.ofHours(1);
 
+  /** The size that gRPC reports for each message, which saves it from serializing them. */
+  private static final int MESSAGE_BYTES = 100;
+
+  static {
+    // A request counts as sent once its size is reported. Without that, no write is taken for lost.
+    System.setProperty("GRPC_EXPERIMENTAL_SUPPORT_TRACING_MESSAGE_SIZES", "true");
+  }
+
   private final EventLoop loop;
   private final String name;
   private final Map<String, NetworkLink> links = new LinkedHashMap<>(); // by endpoint
@@ -134,7 +142,10 @@ public final class SimulatedProcess {
 
     @Override
     public ManagedChannelBuilder<?> newChannel(String target) {
-      var builder = InProcessChannelBuilder.forTarget(target).scheduledExecutorService(io);
+      var builder =
+          InProcessChannelBuilder.forTarget(target)
+              .scheduledExecutorService(io)
+              .assumedMessageSize(MESSAGE_BYTES);
       return new OrderlyChannel.Builder(builder, order);
     }
 

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.simulation.member;
 
 import com.google.protobuf.MessageLite;
+import dev.rondo.etcd.companion.error.EtcdErrorException;
 import io.grpc.Status;
 import java.util.function.Consumer;
 
@@ -35,6 +36,15 @@ public final class CallReply {
   void finish(MessageLite response) {
     send(response);
     end(Status.OK);
+  }
+
+  /** Runs {@code serve}, and ends the call with the error of etcd that it may throw. */
+  void endIfRefused(Runnable serve) {
+    try {
+      serve.run();
+    } catch (EtcdErrorException refusal) {
+      end(refusal.error().status());
+    }
   }
 
   boolean isEnded() {

@@ -10,7 +10,9 @@ import dev.rondo.etcd.wire.DeleteRangeRequest;
 import dev.rondo.etcd.wire.LeaseRevokeRequest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 public final class ConsensusModel {
   private static final Duration HEARTBEAT = Duration.ofMillis(100);
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
-  private static final int MEMBERS = 3;
 
   /** A cluster that has lived for a while. A client notices a restore by the lower term. */
   private static final long FIRST_TERM = 100;
@@ -36,24 +37,28 @@ public final class ConsensusModel {
   public record Backup(int entries) {}
 
   private final EventLoop loop;
+  private final ClusterSetup setup;
   private final Lane lane;
   private final StoreHistory history;
   private final List<SimulatedMember> members = new ArrayList<>();
   private final List<LogProposal> log = new ArrayList<>(); // committed
   private final List<LogProposal> uncommitted = new ArrayList<>(); // that the leader has accepted
+  private final Map<Long, Long> renewedAt = new HashMap<>(); // by lease
+  private Runnable onElection = () -> {};
   private StoreCopy committed;
   private @Nullable SimulatedMember leader;
   private long term = FIRST_TERM;
 
-  /** Starts three members, one of which leads. */
-  public ConsensusModel(EventLoop loop, String version) {
+  /** Starts the members, one of which leads. */
+  public ConsensusModel(EventLoop loop, ClusterSetup setup) {
+    this.setup = setup;
     this.loop = loop;
     this.lane = new Lane(loop, "consensus", () -> false);
     this.history = new StoreHistory(loop);
-    this.committed = new StoreCopy(loop, 0);
+    this.committed = new StoreCopy(loop, setup, 0);
     committed.store.onCommit(history::committed);
-    for (int id = 1; id <= MEMBERS; id++) {
-      members.add(new SimulatedMember(loop, this, id, version));
+    for (int id = 1; id <= setup.members(); id++) {
+      members.add(new SimulatedMember(loop, this, id, setup));
     }
     elect(loop.oneOf(members));
     heartbeat();
@@ -84,12 +89,31 @@ public final class ConsensusModel {
         .toList();
   }
 
+  /** Returns when a leader last renewed a lease, in nanoseconds since the start. */
+  public Optional<Long> lastRenewal(long lease) {
+    return Optional.ofNullable(renewedAt.get(lease));
+  }
+
+  /** Renews a lease, and returns its time to live in seconds. */
+  long renew(long lease) {
+    long ttl = committed.leases.renew(lease);
+    renewedAt.put(lease, loop.now());
+    return ttl;
+  }
+
+  /** Runs {@code listener} after each election, in place of an earlier listener. */
+  public void onElection(Runnable listener) {
+    onElection = listener;
+  }
+
   /** Returns the leases, whose clock is that of the leader. */
   Lessor leases() {
     return committed.leases;
   }
 
-  List<LogProposal> log() {
+  long term() { return term; }
+
+List<LogProposal> log() {
     return log;
   }
 
@@ -107,7 +131,7 @@ public final class ConsensusModel {
     for (SimulatedMember member : members) {
       reachable += member.isReachable() ? 1 : 0;
     }
-    return reachable > MEMBERS / 2;
+    return reachable > members.size() / 2;
   }
 
   private void heartbeat() {
@@ -123,6 +147,14 @@ public final class ConsensusModel {
       committed.leases.expired(Integer.MAX_VALUE).forEach(this::revoke);
       commit();
     }
+  }
+
+  /** Makes up for the heartbeats that have waited while a throttled member did not run. */
+  void deliverHeartbeats() {
+    members.stream()
+        .filter(this::isInQuorum)
+        .forEach(member -> member.heardFrom(Objects.requireNonNull(leader), term));
+    commit();
   }
 
   /** As with pre-vote, a member that cannot win does not raise the term. */
@@ -148,6 +180,7 @@ public final class ConsensusModel {
     loop.note(member, "leads in term", term);
     committed.leases.becomeLeader(ELECTION_TIMEOUT);
     member.heardFrom(member, term);
+    onElection.run();
   }
 
   /** Takes a proposal at a member, and returns false if that does not lead. */
@@ -165,9 +198,10 @@ public final class ConsensusModel {
       log.addAll(uncommitted);
       uncommitted.clear();
       committed.apply(log, log.size());
-      members.stream().filter(SimulatedMember::isReachable).forEach(SimulatedMember::catchUp);
-    }
-  }
+      members.stream().filter(SimulatedMember::isReachable).forEach(this::replicateTo); } }
+
+/** Entries carry their term, so no member applies one of a term that it has not heard of. */
+private void replicateTo(SimulatedMember member) { if (member.term() == term) { member.catchUp(); } else { member.heardFrom(Objects.requireNonNull(leader), term); } }
 
   /** Has the leader compact the store, as etcd does by itself. */
   public void compact(long revision) {
@@ -209,7 +243,7 @@ public final class ConsensusModel {
     members.forEach(SimulatedMember::kill);
     log.subList(backup.entries(), log.size()).clear();
     uncommitted.clear();
-    committed = new StoreCopy(loop, 0);
+    committed = new StoreCopy(loop, setup, 0);
     committed.apply(log, log.size());
     loop.note("store: restored at revision", committed.store.revision());
     committed.leases.becomeLeader(ELECTION_TIMEOUT);

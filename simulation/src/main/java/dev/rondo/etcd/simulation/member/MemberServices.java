@@ -11,6 +11,7 @@ import dev.rondo.etcd.companion.watch.ServerWatchStream;
 import dev.rondo.etcd.companion.watch.WatchHub;
 import dev.rondo.etcd.companion.watch.WatchSettings;
 import dev.rondo.etcd.simulation.loop.Lane;
+import dev.rondo.etcd.wire.AuthenticateRequest;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
 import dev.rondo.etcd.wire.LeaseTimeToLiveRequest;
@@ -34,22 +35,29 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * The RPCs that a member serves between a start and a kill: keys, leases, watches and its status.
+ * The RPCs that a member serves between a start and a kill: keys, leases, watches, logins, its
+ * status and its health.
  */
 final class MemberServices {
   private final SimulatedMember member;
   private final StoreCopy copy;
   private final Lane lane;
   private final WatchHub hub;
+  private final int maxWatchBytes;
   private final List<CallReply> requiringLeader = new ArrayList<>(); // streams
   private final Set<Watches> watchStreams = new LinkedHashSet<>();
   private int renewals;
 
-  MemberServices(SimulatedMember member, StoreCopy copy, Lane lane) {
+  MemberServices(SimulatedMember member, StoreCopy copy, Lane lane, int maxWatchBytes) {
     this.member = member;
     this.copy = copy;
     this.lane = lane;
-    this.hub = new WatchHub(copy.store, lane, lane, copy.headers::at, WatchSettings.DEFAULT);
+    this.maxWatchBytes = maxWatchBytes;
+    var settings =
+        new WatchSettings(
+            WatchSettings.DEFAULT.progressInterval(),
+            Math.min(maxWatchBytes, WatchSettings.DEFAULT.fragmentBytes()));
+    this.hub = new WatchHub(copy.store, lane, lane, copy.headers::at, settings);
   }
 
   int renewals() {
@@ -65,46 +73,60 @@ final class MemberServices {
     requiringLeader.clear();
   }
 
-  CallReceiver open(MethodDescriptor<?, ?> method, boolean requiresLeader, CallReply reply) {
-    if (method.getType().clientSendsOneMessage()) {
-      return request -> member.load().admit(request, lane, () -> serve(request, reply));
+  CallReceiver open(MethodDescriptor<?, ?> method, CallHeaders headers, CallReply reply) {
+    if (method.equals(HealthMethod.CHECK)) {
+      return request -> reply.finish(HealthMethod.SERVING);
     }
-    if (requiresLeader) {
+    if (method.getType().clientSendsOneMessage()) {
+      return request ->
+          member
+              .load()
+              .admit(request, lane, () -> reply.endIfRefused(() -> serve(request, headers, reply)));
+    }
+    if (headers.requiresLeader()) {
       requiringLeader.add(reply);
     }
     return WatchGrpc.SERVICE_NAME.equals(method.getServiceName())
-        ? new Watches(reply)
-        : new Renewals(reply);
+        ? new Watches(headers, reply)
+        : new Renewals(headers, reply);
   }
 
-  private void serve(MessageLite request, CallReply reply) {
+  private void serve(MessageLite request, CallHeaders headers, CallReply reply) {
     if (request instanceof RangeRequest range) {
       read(
+          headers,
           reply,
           range.getSerializable(),
           () -> Ranges.range(new View.Newest(copy.store), range, copy.headers::at));
+    } else if (request.equals(TxnRequest.getDefaultInstance())) { // names no key, so needs no token
+      reply.finish(copy.txns.read(TxnRequest.getDefaultInstance()));
     } else if (request instanceof TxnRequest txn && Txns.isReadOnly(txn)) {
-      read(reply, Txns.isSerializable(txn), () -> copy.txns.read(txn));
+      read(headers, reply, Txns.isSerializable(txn), () -> copy.txns.read(txn));
     } else if (request instanceof LeaseTimeToLiveRequest lease) {
-      read(reply, false, () -> timeToLive(lease));
+      read(headers, reply, false, () -> timeToLive(lease));
     } else if (request instanceof StatusRequest) {
-      reply.finish(member.status());
+      copy.tokens.checkIfStrict(headers);
+      member.afterDisk(() -> reply.finish(member.status()));
+    } else if (request instanceof AuthenticateRequest) {
+      member.propose(request, reply);
     } else if (StoreCopy.isCommand(request)) {
+      copy.tokens.check(headers);
       member.propose(request, reply);
     } else {
       reply.end(Status.UNIMPLEMENTED.withDescription("not simulated"));
     }
   }
 
-  private void read(CallReply reply, boolean isSerializable, Supplier<MessageLite> read) {
+  /** As in etcd, a read is refused only after the leader has confirmed it. */
+  private void read(
+      CallHeaders headers, CallReply reply, boolean isSerializable, Supplier<MessageLite> read) {
     Runnable respond =
-        () -> {
-          try {
-            reply.finish(read.get());
-          } catch (EtcdErrorException refusal) {
-            reply.end(refusal.error().status());
-          }
-        };
+        () ->
+            reply.endIfRefused(
+                () -> {
+                  copy.tokens.check(headers);
+                  reply.finish(read.get());
+                });
     if (isSerializable) {
       respond.run();
     } else {
@@ -133,12 +155,13 @@ final class MemberServices {
   /** A stream of watches, which the companion serves. */
   private final class Watches implements CallReceiver, ResponseStream {
     private final CallReply reply;
-    private final ServerWatchStream stream = hub.open(this);
+    private final ServerWatchStream stream;
     private final Queue<String> creating = new ArrayDeque<>();
     private final Map<Long, String> keys = new HashMap<>(); // by watch id
 
-    Watches(CallReply reply) {
+    Watches(CallHeaders headers, CallReply reply) {
       this.reply = reply;
+      this.stream = hub.open(this, range -> copy.tokens.check(headers));
       watchStreams.add(this);
     }
 
@@ -170,7 +193,12 @@ final class MemberServices {
       if (response.getCanceled()) {
         keys.remove(response.getWatchId());
       }
-      reply.send(response);
+      if (response.getEventsCount() > 1 && response.getSerializedSize() > maxWatchBytes) {
+        reply.end(
+            Status.RESOURCE_EXHAUSTED.withDescription("trying to send message larger than max"));
+      } else {
+        reply.send(response);
+      }
     }
 
     @Override
@@ -184,11 +212,13 @@ final class MemberServices {
 
   /** A stream of renewals. As in etcd, each waits for the one before it. */
   private final class Renewals implements CallReceiver {
+    private final CallHeaders headers;
     private final CallReply reply;
     private final Queue<Long> ids = new ArrayDeque<>();
     private boolean isHalfClosed;
 
-    Renewals(CallReply reply) {
+    Renewals(CallHeaders headers, CallReply reply) {
+      this.headers = headers;
       this.reply = reply;
     }
 
@@ -217,7 +247,11 @@ final class MemberServices {
         return;
       }
       CallReply one = new CallReply(reply::send, this::renewed);
-      member.confirm(one, true, () -> one.finish(renew(ids.element())));
+      one.endIfRefused(
+          () -> {
+            copy.tokens.checkIfStrict(headers);
+            member.confirm(one, true, () -> one.finish(renew(ids.element())));
+          });
     }
 
     private void renewed(Status status) {
@@ -232,7 +266,7 @@ final class MemberServices {
     private LeaseKeepAliveResponse renew(long id) {
       var response = LeaseKeepAliveResponse.newBuilder().setHeader(copy.headers.now()).setID(id);
       try {
-        return response.setTTL(member.leadersLeases().renew(id)).build();
+        return response.setTTL(member.renewAtLeader(id)).build();
       } catch (EtcdErrorException notFound) {
         return response.build();
       }

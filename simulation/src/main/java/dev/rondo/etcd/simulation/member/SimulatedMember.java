@@ -51,7 +51,7 @@ public final class SimulatedMember {
   private final EventLoop loop;
   private final ConsensusModel consensus;
   private final int id;
-  private final String version;
+  private final ClusterSetup setup;
   private final List<PendingRead> reads = new ArrayList<>();
   private final MemberLoad load;
   private final Set<Runnable> onKill = new LinkedHashSet<>();
@@ -59,6 +59,7 @@ public final class SimulatedMember {
   private Life life = Life.RUNNING;
   private boolean isIsolated;
   private Duration lag = Duration.ZERO;
+  private Duration diskDelay = Duration.ZERO;
   private Duration clientDelay = Duration.ZERO;
   private Duration peerDelay = Duration.ZERO;
   private Consumer<CallReply> readTimeout = this::timeOut;
@@ -73,13 +74,18 @@ public final class SimulatedMember {
   private OptionalInt fixedPatience = OptionalInt.empty();
 
   @SuppressWarnings("NullAway.Init") // by loseData
-  SimulatedMember(EventLoop loop, ConsensusModel consensus, int id, String version) {
+  SimulatedMember(EventLoop loop, ConsensusModel consensus, int id, ClusterSetup setup) {
     this.loop = loop;
     this.consensus = consensus;
     this.id = id;
-    this.version = version;
+    this.setup = setup;
     this.load = new MemberLoad(loop);
     loseData();
+  }
+
+  /** Returns the id that the headers of its responses have. */
+  public long id() {
+    return id;
   }
 
   /** Returns the URL that clients use. No socket listens there. */
@@ -121,6 +127,14 @@ public final class SimulatedMember {
     lag = time;
   }
 
+  /**
+   * Has what is committed, and the status, wait this long for the disk. Health checks do not wait.
+   */
+  public void slowDisk(Duration time) {
+    loop.note(this, "waits for its disk for", time);
+    diskDelay = time;
+  }
+
   /** Has this member answer its clients this much later. */
   public void delayClients(Duration time) {
     loop.note(this, "answers clients late by", time);
@@ -159,6 +173,7 @@ public final class SimulatedMember {
           if (number == throttles && isFrozen()) {
             life = Life.RUNNING;
             loop.wake();
+            consensus.deliverHeartbeats();
           }
         });
     clock.after(period, () -> throttle(clock, number, running, period));
@@ -182,6 +197,7 @@ public final class SimulatedMember {
     }
     life = Life.RUNNING;
     isIsolated = false;
+    diskDelay = Duration.ZERO;
     lag = Duration.ZERO;
     clientDelay = Duration.ZERO;
     peerDelay = Duration.ZERO;
@@ -191,7 +207,7 @@ public final class SimulatedMember {
   }
 
   void loseData() {
-    copy = new StoreCopy(loop, id);
+    copy = new StoreCopy(loop, setup, id);
     copy.apply(consensus.log(), consensus.log().size());
     term = 1;
     copy.headers.term(term);
@@ -202,7 +218,8 @@ public final class SimulatedMember {
 
   private void start() {
     lane = new Lane(loop, toString(), this::isFrozen);
-    services = new MemberServices(this, copy, lane);
+    services = new MemberServices(this, copy, lane, setup.maxWatchBytes());
+    copy.tokens.forget();
     missedHeartbeats = 0;
   }
 
@@ -240,25 +257,39 @@ public final class SimulatedMember {
   }
 
   /** Begins a call. */
-  public CallReceiver open(MethodDescriptor<?, ?> method, boolean requiresLeader, CallReply reply) {
-    if (requiresLeader && leader == null) {
+  public CallReceiver open(MethodDescriptor<?, ?> method, CallHeaders headers, CallReply reply) {
+    if (headers.requiresLeader() && leader == null) {
       reply.end(EtcdError.NO_LEADER.status());
       return request -> {};
     }
-    return services.open(method, requiresLeader, reply);
+    return services.open(method, headers, reply);
+  }
+
+  void afterDisk(Runnable task) {
+    if (diskDelay.isZero()) {
+      task.run();
+    } else {
+      lane.after(diskDelay, task);
+    }
   }
 
   StatusResponse status() {
     return StatusResponse.newBuilder()
         .setHeader(copy.headers.now())
-        .setVersion(version)
+        .setVersion(setup.version())
         .setLeader(leader == null ? 0 : leader.id)
         .setRaftTerm(term)
         .build();
   }
 
-  Lessor leadersLeases() {
+  long term() { return term; }
+
+Lessor leadersLeases() {
     return consensus.leases();
+  }
+
+  long renewAtLeader(long lease) {
+    return consensus.renew(lease);
   }
 
   void heardFrom(SimulatedMember elected, long electedTerm) {
@@ -293,7 +324,7 @@ public final class SimulatedMember {
     int end = consensus.log().size();
     if (end > copy.applied()) {
       lane.after(
-          lag.plus(loop.millis(0.1, 3)),
+          lag.plus(diskDelay).plus(loop.millis(0.1, 3)),
           () -> {
             copy.apply(consensus.log(), end);
             finishReads();
@@ -343,7 +374,7 @@ public final class SimulatedMember {
 
   private void askLeader() {
     if (!reads.isEmpty()
-        && consensus.isInQuorum(this)
+        && consensus.isInQuorum(this) && consensus.term() == term
         && consensus.leader().equals(Optional.ofNullable(leader))) {
       reads.stream()
           .filter(read -> read.earliestIndex <= loop.now())

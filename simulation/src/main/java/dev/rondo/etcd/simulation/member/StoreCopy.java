@@ -8,6 +8,8 @@ import dev.rondo.etcd.companion.error.EtcdErrorException;
 import dev.rondo.etcd.companion.lease.Lessor;
 import dev.rondo.etcd.companion.storage.Store;
 import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.wire.AuthenticateRequest;
+import dev.rondo.etcd.wire.AuthenticateResponse;
 import dev.rondo.etcd.wire.CompactionRequest;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
@@ -25,10 +27,12 @@ final class StoreCopy {
   final Lessor leases;
   final ResponseHeaders headers;
   final Txns txns;
+  final MemberTokens tokens;
   private final StoreCommands commands;
   private int applied;
 
-  StoreCopy(EventLoop loop, long memberId) {
+  StoreCopy(EventLoop loop, ClusterSetup setup, long memberId) {
+    this.tokens = new MemberTokens(loop, setup);
     this.leases =
         new Lessor(loop::now, MIN_TTL_SECONDS, Lessor.CHECKPOINT_INTERVAL, Lessor.RETRY_INTERVAL);
     this.headers = new ResponseHeaders(CLUSTER_ID, memberId, store);
@@ -79,6 +83,11 @@ final class StoreCopy {
       return commands.compact(compaction);
     } else if (request instanceof LeaseGrantRequest grant) {
       return commands.grant(grant);
+    } else if (request instanceof AuthenticateRequest) {
+      return AuthenticateResponse.newBuilder()
+          .setHeader(headers.now())
+          .setToken(tokens.issue(applied))
+          .build();
     }
     return commands.revoke((LeaseRevokeRequest) request);
   }

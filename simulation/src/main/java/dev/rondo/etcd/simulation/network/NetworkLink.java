@@ -1,6 +1,7 @@
 package dev.rondo.etcd.simulation.network;
 
 import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.simulation.member.CallHeaders;
 import dev.rondo.etcd.simulation.member.CallReceiver;
 import dev.rondo.etcd.simulation.member.CallReply;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
@@ -8,10 +9,12 @@ import io.grpc.MethodDescriptor;
 import io.grpc.inprocess.AnonymousInProcessSocketAddress;
 import io.grpc.inprocess.InProcessSocketAddress;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The way from one client process to one member, with its faults and its open connections. */
@@ -25,6 +28,7 @@ public final class NetworkLink {
   private @Nullable RetryingProxy proxy;
   private boolean isBlocked;
   private double faultRate;
+  private Consumer<Duration> onDisturbance = delay -> {};
 
   /** Creates a link without faults. */
   public NetworkLink(
@@ -67,6 +71,14 @@ public final class NetworkLink {
     faultRate = rate;
   }
 
+  /**
+   * Calls {@code listener} with the delay of each disturbed message; zero if it breaks its
+   * connection.
+   */
+  public void onDisturbance(Consumer<Duration> listener) {
+    onDisturbance = listener;
+  }
+
   /** Breaks all connections. What is under way may still arrive. */
   public void cut() {
     List.copyOf(sockets).forEach(SimulatedSocket::cut);
@@ -95,14 +107,18 @@ public final class NetworkLink {
     return faultRate > 0 && loop.chance(faultRate);
   }
 
+  void disturbed(Duration delay) {
+    onDisturbance.accept(delay);
+  }
+
   void closed(SimulatedSocket socket) {
     sockets.remove(socket);
   }
 
-  CallReceiver open(MethodDescriptor<?, ?> method, boolean requiresLeader, CallReply reply) {
+  CallReceiver open(MethodDescriptor<?, ?> method, CallHeaders headers, CallReply reply) {
     return proxy != null && method.getType() == MethodDescriptor.MethodType.UNARY
-        ? proxy.open(member, method, requiresLeader, reply)
-        : member.open(method, requiresLeader, reply);
+        ? proxy.open(member, method, headers, reply)
+        : member.open(method, headers, reply);
   }
 
   @Override

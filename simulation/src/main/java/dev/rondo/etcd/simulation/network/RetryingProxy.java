@@ -1,8 +1,10 @@
 package dev.rondo.etcd.simulation.network;
 
+import dev.rondo.etcd.simulation.member.HealthMethod;
 import dev.rondo.etcd.companion.error.EtcdError;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.loop.Lane;
+import dev.rondo.etcd.simulation.member.CallHeaders;
 import dev.rondo.etcd.simulation.member.CallReceiver;
 import dev.rondo.etcd.simulation.member.CallReply;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
@@ -10,6 +12,7 @@ import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * A proxy that retries unary calls, as service meshes do. It gives up a first try that may still
@@ -23,6 +26,7 @@ public final class RetryingProxy {
   private final List<SimulatedMember> members;
   private final Lane lane;
   private double rate;
+  private Consumer<SimulatedMember> onRepeat = target -> {};
 
   /** Creates a proxy that does not retry yet. */
   public RetryingProxy(EventLoop loop, List<SimulatedMember> members) {
@@ -36,21 +40,24 @@ public final class RetryingProxy {
     rate = probability;
   }
 
+  /** Calls {@code listener} with the member that each repeated call was meant for. */
+  public void onRepeat(Consumer<SimulatedMember> listener) {
+    onRepeat = listener;
+  }
+
   CallReceiver open(
-      SimulatedMember target,
-      MethodDescriptor<?, ?> method,
-      boolean requiresLeader,
-      CallReply reply) {
+      SimulatedMember target, MethodDescriptor<?, ?> method, CallHeaders headers, CallReply reply) {
     return request -> {
       BiConsumer<SimulatedMember, CallReply> send =
-          (member, back) -> member.open(method, requiresLeader, back).receive(request);
+          (member, back) -> member.open(method, headers, back).receive(request);
       if (loop.chance(rate)) {
+        onRepeat.accept(target);
         SimulatedMember other = loop.oneOf(members);
         Duration delay = loop.millis(0.01, 10_000);
         loop.note("proxy: also sends", method.getBareMethodName(), "to", other, "in", delay);
         CallReply ignored = new CallReply(response -> {}, status -> {});
         lane.after(delay, () -> other.whenRunning(() -> send.accept(other, ignored)));
-        if (loop.chance(REFUSALS)) {
+        if (loop.chance(REFUSALS) && !method.equals(HealthMethod.CHECK)) {
           reply.end(EtcdError.NO_LEADER.status());
         } else {
           lane.after(

@@ -3,8 +3,11 @@ package dev.rondo.etcd.simulation.network;
 import com.google.protobuf.MessageLite;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.loop.Lane;
+import dev.rondo.etcd.simulation.member.CallHeaders;
 import dev.rondo.etcd.simulation.member.CallReceiver;
 import dev.rondo.etcd.simulation.member.CallReply;
+import dev.rondo.etcd.simulation.member.HealthMethod;
+import dev.rondo.etcd.wire.AuthGrpc;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
@@ -18,6 +21,7 @@ import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerTransportFilter;
+import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.inprocess.InProcessServerBuilder;
 import java.io.IOException;
@@ -37,11 +41,11 @@ import org.jspecify.annotations.Nullable;
  * on through a lane for its direction, where it can be late, stalled or lost.
  */
 final class SimulatedSocket extends HandlerRegistry {
-  private static final Metadata.Key<String> HAS_LEADER =
-      Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
   private static final Map<String, MethodDescriptor<?, ?>> METHODS =
       Stream.of(
+              new ServiceDescriptor("grpc.health.v1.Health", HealthMethod.CHECK),
+              AuthGrpc.getServiceDescriptor(),
               KVGrpc.getServiceDescriptor(),
               LeaseGrpc.getServiceDescriptor(),
               WatchGrpc.getServiceDescriptor(),
@@ -136,9 +140,11 @@ final class SimulatedSocket extends HandlerRegistry {
     Duration latency = latency();
     if (link.isFaultDue()) {
       if (loop.chance(0.5)) {
+        link.disturbed(Duration.ZERO);
         cut();
       } else {
         latency = loop.millis(10, 3_000);
+        link.disturbed(latency);
       }
     }
     if (!isCut) {
@@ -160,7 +166,7 @@ final class SimulatedSocket extends HandlerRegistry {
   private final class Exchange extends ServerCall.Listener<MessageLite> {
     private final ServerCall<MessageLite, MessageLite> call;
     private final String name;
-    private final boolean requiresLeader;
+    private final CallHeaders headers;
     private @Nullable CallReceiver receiver; // from the first request on
     private boolean hasResponded;
     private boolean isLost; // with all its messages that are under way
@@ -168,7 +174,7 @@ final class SimulatedSocket extends HandlerRegistry {
     Exchange(ServerCall<MessageLite, MessageLite> call, Metadata headers) {
       this.call = call;
       this.name = call.getMethodDescriptor().getBareMethodName() + "#" + ++calls;
-      this.requiresLeader = headers.containsKey(HAS_LEADER);
+      this.headers = CallHeaders.of(headers);
       open.add(this);
       call.request(1);
     }
@@ -199,7 +205,7 @@ final class SimulatedSocket extends HandlerRegistry {
     private CallReceiver receiver() {
       if (receiver == null) {
         var reply = new CallReply(response -> toClient(() -> respond(response)), this::ended);
-        receiver = link.open(call.getMethodDescriptor(), requiresLeader, reply);
+        receiver = link.open(call.getMethodDescriptor(), headers, reply);
       }
       return receiver;
     }
