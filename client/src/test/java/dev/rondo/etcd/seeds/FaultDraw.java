@@ -1,188 +1,170 @@
 package dev.rondo.etcd.seeds;
 
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.seeds.fault.FaultInjector;
+import dev.rondo.etcd.seeds.run.Application;
+import dev.rondo.etcd.seeds.run.RunContext;
+import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.loop.Lane;
 import dev.rondo.etcd.simulation.member.ConsensusModel;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
-import dev.rondo.etcd.simulation.network.NetworkLink;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Queue;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
-/** Draws the applications of a run, and its faults. */
+/** Draws the faults of a run. */
 final class FaultDraw {
   private static final int MAX_FAULTS = 8;
   private static final Duration THROTTLE_PERIOD = Duration.ofMillis(200);
 
-  private final SeededRun run;
+  private final RunContext run;
   private final EventLoop loop;
   private final ConsensusModel consensus;
+  private final FaultInjector injector;
   private final Lane lane;
-  private final Queue<Runnable> due = new ArrayDeque<>(); // that wait for a call
-  private @Nullable Application twin;
-  private boolean isCalm = true;
 
-  FaultDraw(SeededRun run) {
+  FaultDraw(RunContext run) {
     this.run = run;
     this.loop = run.loop;
     this.consensus = run.cluster.consensus();
+    this.injector = run.injector;
     this.lane = new Lane(loop, "faults", () -> false);
   }
 
-  void startApplications() {
-    if (loop.chance(0.15)) {
-      startTwins();
-    }
-    for (int more = 1 + loop.random().nextInt(2); more > 0 || run.applications.size() < 2; more--) {
-      Application application = add(loop.chance(0.5));
-      application.etcd.kv().get("term"); // a client knows the term after two calls
-      application.etcd.kv().get("term");
-      if (application.isExactlyOnce() && loop.chance(0.5)) { // only then is a proxy harmless
-        strike("proxy");
-        application.process.proxy().repeat(loop.oneOf(List.of(0.05, 0.3, 0.8)));
-      }
-    }
-  }
-
-  private Application add(boolean isExactlyOnce) {
-    Application application = new Application(run, isExactlyOnce);
-    run.applications.add(application);
-    return application;
-  }
-
   /**
-   * Starts two copies of one process image. Objects cannot be copied, so each does the same with
-   * the same ids on the same store. The first then waits as an image does, and draws other ids.
-   */
-  private void startTwins() {
-    strike("twin");
-    long ids = loop.random().nextLong();
-    ConsensusModel.Backup empty = consensus.backup();
-    Application image = warmUp(ids);
-    image.pause();
-    image.process.seedIds(loop.random().nextLong());
-    twin = image;
-    consensus.rewind(empty);
-    consensus.members().forEach(SimulatedMember::heal);
-    consensus.elect(loop.oneOf(consensus.members()));
-    warmUp(ids);
-  }
+ * Schedules one fault of one member, which lasts until the end. No other fault adds to the manual's times then, and only a failover can meet them.
+ */
+void scheduleOne() {
+ List<Runnable> kinds = List.of(
+   () -> injector.freeze(drawMember()),
+   () -> blockForAll(drawMember()),
+   () -> injector.kill(drawMember()),
+   () -> injector.isolate(drawMember()),
+   () -> injector.hang(drawMember()),
+   () -> injector.lag(drawMember(), loop.millis(500, 3_000)),
+   () -> injector.slowDisk(drawMember(), loop.millis(300, 1_500)));
+ strikeAfter(loop.millis(500, 2_000), loop.oneOf(kinds));
+}
 
-  private Application warmUp(long ids) {
-    Application application = add(true);
-    application.process.seedIds(ids);
-    application.etcd.kv().put("image", "warm");
-    run.cluster.await(
-        application
-            .etcd
-            .coordination()
-            .lock(LockHolders.NAME)
-            .acquire(Duration.ofSeconds(5))
-            .closeAsync());
-    return application;
-  }
-
-  /** Schedules faults for this time. */
+/** Schedules faults for this time. */
   void schedule(Duration length) {
-    Application image = twin;
-    if (image != null) {
-      lane.after(loop.millis(1, (double) length.toMillis()), image.process::resume);
-    }
-    List<Runnable> kinds =
-        List.of(
-            () -> atMember("kill", SimulatedMember::kill),
-            () -> atMember("freeze", SimulatedMember::freeze),
-            () -> atMember("isolate", SimulatedMember::isolate),
-            () -> atMember("lag", member -> member.lag(loop.millis(10, 3_000))),
-            () -> atMember("late", member -> member.delayClients(loop.millis(2, 300))),
-            () -> atMember("far from peers", member -> member.delayPeers(loop.millis(2, 300))),
-            () ->
-                atMember(
-                    "throttle", member -> member.throttle(loop.millis(10, 150), THROTTLE_PERIOD)),
-            () -> atLinks("cut", NetworkLink::cut),
-            () -> atLinks("block", NetworkLink::block),
-            () -> atLinks("disturb", link -> link.disturb(loop.oneOf(List.of(0.02, 0.2)))),
-            this::pause,
-            this::transferLeadership,
-            this::compact,
-            this::cleanUp);
     for (int faults = loop.random().nextInt(MAX_FAULTS + 1); faults > 0; faults--) {
-      Runnable fault = loop.oneOf(kinds);
-      lane.after(momentWithin(length), () -> due.add(fault));
+      strikeAfter(momentWithin(length), loop.oneOf(kinds()));
+    }
+    if (loop.chance(run.setup.logins().isPresent() ? 0.4 : 0.05)) { // in which tokens expire
+      strikeAfter(momentWithin(length.dividedBy(2)), this::cutPower);
     }
     if (loop.chance(0.2)) {
       Duration backup = momentWithin(length);
       lane.after(backup, () -> backUp(momentWithin(length.minus(backup))));
     }
     if (loop.chance(0.1)) {
-      strike("close");
+      run.reach("close");
       Application closing = loop.oneOf(run.applications);
       closing.process.after(momentWithin(length), closing::close);
     }
   }
 
-  /**
-   * Lets a fault that is due strike at some moment of this call. At random, most would miss all.
-   */
-  void callBegins() {
-    while (!due.isEmpty()) {
-      lane.after(loop.millis(0.05, 10), due.remove());
-    }
+  private List<Runnable> kinds() {
+    return List.of(
+        () -> atMember("kill", injector::kill),
+        () -> atMember("freeze", injector::freeze),
+        () -> atMember("isolate", injector::isolate),
+        () -> atMember("hang", injector::hang),
+        () -> atMember("lag", member -> injector.lag(member, loop.millis(10, 3_000))),
+        () -> atMember("slow disk", member -> injector.slowDisk(member, loop.millis(300, 1_500))),
+        () -> atMember("late", member -> injector.delayClients(member, loop.millis(2, 300))),
+        () ->
+            atMember("far from peers", member -> injector.delayPeers(member, loop.millis(2, 300))),
+        () ->
+            atMember(
+                "throttle",
+                member -> injector.throttle(member, loop.millis(10, 150), THROTTLE_PERIOD)),
+        () -> atLinks("cut", injector::cut),
+        () -> atLinks("block", injector::block),
+        () ->
+            atLinks(
+                "disturb",
+                (process, member) ->
+                    injector.disturb(process, member, loop.oneOf(List.of(0.02, 0.2)))),
+        this::cutOff,
+        this::pause,
+        this::transferLeadership,
+        this::compact,
+        this::cleanUp);
   }
 
-  /** Cuts all connections of an application within the time that a few requests take. */
-  void cutSoon(Application application) {
-    strike("cut");
-    lane.after(loop.millis(2, 12), () -> application.process.links().forEach(NetworkLink::cut));
+  /** Lets a fault strike at some moment of a call. At random, most would miss all calls. */
+  private void strikeAfter(Duration delay, Runnable fault) {
+    lane.after(delay, () -> run.atNextCall(() -> lane.after(loop.millis(0.05, 10), fault)));
   }
 
   private Duration momentWithin(Duration length) {
     return Duration.ofNanos(loop.random().nextLong(length.toNanos()));
   }
 
+  /** Some faults have to outlast the client's timeouts, or waiting would pass for a failover. */
   private void healLater(Runnable heal) {
-    lane.after(loop.millis(100, 15_000), heal);
+    lane.after(loop.millis(loop.chance(0.3) ? 5_000 : 100, 15_000), heal);
   }
 
   private void atMember(String kind, Consumer<SimulatedMember> fault) {
-    strike(kind);
-    SimulatedMember any = loop.oneOf(consensus.members());
-    SimulatedMember member = loop.chance(0.4) ? consensus.leader().orElse(any) : any;
+    run.reach(kind);
+    SimulatedMember member = drawMember();
     fault.accept(member);
-    healLater(member::heal);
+    healLater(() -> injector.heal(member));
   }
 
-  private void atLinks(String kind, Consumer<NetworkLink> fault) {
-    strike(kind);
-    List<NetworkLink> all = loop.oneOf(run.applications).process.links();
-    List<NetworkLink> links = loop.chance(0.5) ? all : List.of(loop.oneOf(all));
-    links.forEach(fault);
-    healLater(() -> links.forEach(NetworkLink::heal));
+  private SimulatedMember drawMember() { SimulatedMember any = loop.oneOf(consensus.members()); return loop.chance(0.4) ? consensus.leader().orElse(any) : any; }
+
+private void blockForAll(SimulatedMember member) { run.applications.forEach(application -> injector.block(application.process, member)); }
+
+private void atLinks(String kind, BiConsumer<SimulatedProcess, SimulatedMember> fault) {
+    run.reach(kind);
+    SimulatedProcess process = loop.oneOf(run.applications).process;
+    List<SimulatedMember> all = consensus.members();
+    List<SimulatedMember> members = loop.chance(0.5) ? all : List.of(loop.oneOf(all));
+    members.forEach(member -> fault.accept(process, member));
+    healLater(() -> members.stream().map(process::link).forEach(injector::healLink));
+  }
+
+  /** Keeps one application from all members for so long that its leases expire. */
+  private void cutOff() {
+    run.reach("cut off");
+    SimulatedProcess process = loop.oneOf(run.applications).process;
+    consensus.members().forEach(member -> injector.block(process, member));
+    lane.after(loop.millis(3_000, 10_000), () -> process.links().forEach(injector::healLink));
+  }
+
+  /** Kills all members. One is back soon, and waits for a quorum. */
+  private void cutPower() {
+    run.reach("power cut");
+    consensus.members().forEach(injector::kill);
+    lane.after(loop.millis(10, 500), () -> injector.heal(loop.oneOf(consensus.members())));
+    lane.after(loop.millis(2_000, 6_000), this::healMembers);
   }
 
   private void pause() {
-    strike("pause");
-    Application application = loop.oneOf(run.applications);
-    application.pause();
-    healLater(application.process::resume);
+    run.reach("pause");
+    SimulatedProcess process = loop.oneOf(run.applications).process;
+    injector.pause(process);
+    healLater(() -> injector.resume(process));
   }
 
   private void transferLeadership() {
     SimulatedMember next = loop.oneOf(consensus.members());
     if (consensus.isInQuorum(next)) {
-      strike("transfer");
+      run.reach("transfer");
       consensus.elect(next);
     }
   }
 
   private void compact() {
-    strike("compaction");
+    run.reach("compaction");
     long last = run.history.current().revision();
-    consensus.compact(loop.chance(0.5) ? last : 1 + loop.random().nextLong(last));
+    injector.compact(loop.chance(0.5) ? last : 1 + loop.random().nextLong(last));
   }
 
   /** Somebody deletes what belongs to a client: a lock, a bound key, a slot, or a lease. */
@@ -193,44 +175,38 @@ final class FaultDraw {
             .map(kv -> kv.key().utf8())
             .toList();
     if (!leased.isEmpty()) {
-      strike("clean-up");
+      run.reach("clean-up");
       if (loop.chance(0.5)) {
-        consensus.delete(loop.oneOf(leased));
+        injector.delete(loop.oneOf(leased));
       } else {
-        consensus.revoke(loop.oneOf(consensus.leaseIds()));
+        injector.revoke(loop.oneOf(consensus.leaseIds()));
       }
     }
   }
 
   private void backUp(Duration untilRestore) {
     ConsensusModel.Backup backup = consensus.backup();
-    lane.after(untilRestore, () -> due.add(() -> restore(backup)));
+    strikeAfter(untilRestore, () -> restore(backup));
   }
 
   private void restore(ConsensusModel.Backup backup) {
-    strike("restore");
-    consensus.restore(backup);
-    lane.after(loop.millis(10, 2_000), () -> consensus.members().forEach(SimulatedMember::heal));
+    run.reach("restore");
+    injector.restore(backup);
+    lane.after(loop.millis(10, 2_000), this::healMembers);
   }
 
-  private void strike(String kind) {
-    isCalm = false;
-    run.reach(kind);
-  }
-
-  /** Returns whether there has been no fault yet. */
-  boolean isCalm() {
-    return isCalm;
+  private void healMembers() {
+    consensus.members().forEach(injector::heal);
   }
 
   /** Ends all faults. */
   void end() {
     lane.shutdownNow();
-    consensus.members().forEach(SimulatedMember::heal);
+    healMembers();
     for (Application application : run.applications) {
-      application.process.resume();
-      application.process.proxy().repeat(0);
-      application.process.links().forEach(NetworkLink::heal);
+      injector.resume(application.process);
+      injector.repeatCalls(application.process, 0);
+      application.process.links().forEach(injector::healLink);
     }
   }
 }

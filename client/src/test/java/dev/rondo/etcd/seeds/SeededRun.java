@@ -1,18 +1,28 @@
 package dev.rondo.etcd.seeds;
 
-import com.google.errorprone.annotations.FormatMethod;
+import dev.rondo.etcd.seeds.batch.Bursts;
+import dev.rondo.etcd.seeds.kv.Registers;
+import dev.rondo.etcd.seeds.kv.Sums;
+import dev.rondo.etcd.seeds.kv.Tenants;
+import dev.rondo.etcd.seeds.kv.Toggles;
+import dev.rondo.etcd.seeds.lease.ExpiringLeases;
+import dev.rondo.etcd.seeds.lease.LeaseHolders;
+import dev.rondo.etcd.seeds.lease.LockHolders;
+import dev.rondo.etcd.seeds.lease.RegisteredServices;
+import dev.rondo.etcd.seeds.lease.SteadyLeases;
+import dev.rondo.etcd.seeds.run.Application;
+import dev.rondo.etcd.seeds.run.RunContext;
+import dev.rondo.etcd.seeds.run.SeededWorkload;
+import dev.rondo.etcd.seeds.watch.CacheFollowers;
+import dev.rondo.etcd.seeds.watch.PlainWatches;
+import dev.rondo.etcd.seeds.watch.WatchFollowers;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.loop.EventLoop;
-import dev.rondo.etcd.simulation.member.StoreHistory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The life of a cluster and its clients, all of which follows from one seed: which workloads run,
@@ -22,10 +32,13 @@ final class SeededRun {
   /** Longer than any timeout, and than the lease of a slot. */
   private static final Duration RECOVERY = Duration.ofSeconds(90);
 
-  private static final String FAULTS_END = "the faults end";
+  /** Long enough for the slowest failover that the manual promises. */
+private static final Duration ONE_FAULT_LENGTH = Duration.ofSeconds(9);
+
+private static final String FAULTS_END = "the faults end";
   private static final int EVENTS_IN_MESSAGE = Integer.getInteger("rondo.events", 60);
 
-  private static final List<Function<SeededRun, SeededWorkload>> WORKLOADS =
+  private static final List<Function<RunContext, SeededWorkload>> WORKLOADS =
       List.of(
           Registers::new,
           Toggles::new,
@@ -34,24 +47,24 @@ final class SeededRun {
           LeaseHolders::new,
           WatchFollowers::new,
           CacheFollowers::new,
-          RegisteredServices::new);
+          RegisteredServices::new,
+          Tenants::new,
+          ExpiringLeases::new);
 
-  final EventLoop loop;
-  final SimulatedCluster cluster;
-  final StoreHistory history;
-  final List<Application> applications = new ArrayList<>();
+  final RunContext context;
+
   private final long seed;
-  private final FaultDraw faults;
-  private final Set<String> reached = new TreeSet<>();
+  private final EventLoop loop;
+  private final SimulatedCluster cluster;
+  private final List<Application> applications;
   private boolean isStuck;
-  private boolean isWorking = true;
 
   SeededRun(long seed) {
     this.seed = seed;
-    this.loop = new EventLoop(seed);
-    this.cluster = new SimulatedCluster(loop, loop.oneOf(List.of("3.4.23", "3.5.16", "3.6.5")));
-    this.history = cluster.history();
-    this.faults = new FaultDraw(this);
+    this.context = new RunContext(seed);
+    this.loop = context.loop;
+    this.cluster = context.cluster;
+    this.applications = context.applications;
   }
 
   /**
@@ -59,11 +72,11 @@ final class SeededRun {
    *
    * @throws AssertionError with the last events, if a check fails
    */
-  SeededRun run() {
+  RunContext run() {
     LogInTrace.start(loop);
     try {
       live();
-      return this;
+      return context;
     } catch (RuntimeException | AssertionError e) {
       String message =
           "seed %s: %s%n%nThe last events:%n%s%n%nTo replay it:%n  mvn -pl client -am test -Dtest=SeedsTest -Dsurefire.failIfNoSpecifiedTests=false -Drondo.seed=%1$s"
@@ -87,24 +100,21 @@ final class SeededRun {
   }
 
   private void live() {
-    faults.startApplications();
-    List<SeededWorkload> workloads = new ArrayList<>(drawWorkloads());
-    if (isBatching()) {
-      workloads.add(new Bursts(this));
-    }
-    applications.forEach(application -> workloads.forEach(workload -> workload.start(application)));
-
-    Duration length = loop.millis(2_000, 12_000);
-    faults.schedule(length);
+    Duration length = hasOneFault() ? ONE_FAULT_LENGTH : loop.millis(2_000, 12_000);
+    new ApplicationDraw(context).start(length);
+    List<SeededWorkload> workloads = startWorkloads();
+    FaultDraw faults = new FaultDraw(context);
+    if (hasOneFault()) { faults.scheduleOne(); } else { faults.schedule(length); }
     cluster.advance(length);
     loop.note(FAULTS_END);
     faults.end();
-    isWorking = false;
+    context.stopWorking();
 
     awaitNone("busy", () -> applications.stream().filter(Application::isBusy).toList());
     applications.forEach(Application::checkRecovered);
     workloads.forEach(workload -> awaitNone("outdated", workload::outdated));
 
+    context.stopChecks();
     workloads.forEach(SeededWorkload::close);
     awaitNone("watched", this::watchedData);
     workloads.forEach(workload -> awaitNone("stored", workload::leftovers));
@@ -117,12 +127,31 @@ final class SeededRun {
         () -> applications.stream().flatMap(each -> each.observed.unfinished()).toList());
   }
 
+  private boolean hasOneFault() { return seed % 5 == 0; }
+
+private List<SeededWorkload> startWorkloads() {
+    List<SeededWorkload> workloads = new ArrayList<>(drawWorkloads());
+    if (context.isBatching()) {
+      workloads.add(new Bursts(context));
+    }
+    applications.forEach(application -> workloads.forEach(workload -> workload.start(application)));
+
+    // One that only has streams, so that no call notices a fault or an expired token for them.
+    int busy = applications.size(); if (context.setup.logins().isPresent() || loop.chance(0.4)) { new ApplicationDraw(context).startIdle();
+    }
+    for (SeededWorkload streams : List.of(new PlainWatches(context), new SteadyLeases(context))) {
+      workloads.add(streams);
+      applications.stream().filter(application -> applications.indexOf(application) >= busy || loop.chance(0.4)).forEach(streams::start);
+    }
+    return workloads;
+  }
+
   /** Each seed has only some of the workloads, so that they do not always disturb each other. */
   private List<SeededWorkload> drawWorkloads() {
-    var sure = WORKLOADS.get(loop.random().nextInt(3)); // one that writes
+    var sure = WORKLOADS.get(hasOneFault() ? 0 : loop.random().nextInt(3)); // one that writes
     return WORKLOADS.stream()
-        .filter(workload -> workload.equals(sure) || loop.chance(0.3))
-        .map(workload -> workload.apply(this))
+        .filter(workload -> workload.equals(sure) || loop.chance(hasOneFault() ? 0.1 : 0.25))
+        .map(workload -> workload.apply(context))
         .toList();
   }
 
@@ -144,54 +173,5 @@ final class SeededRun {
       }
       cluster.advance(Duration.ofMillis(100));
     }
-  }
-
-  /** Returns whether the clients batch their calls, as those of every eighth seed do. */
-  boolean isBatching() {
-    return seed % 8 == 0;
-  }
-
-  /** Returns whether the clients have an observer. */
-  boolean isObserved() {
-    return seed % 3 == 0;
-  }
-
-  /** Returns whether nothing has happened yet that a client could blame. */
-  boolean isCalm() {
-    return faults.isCalm();
-  }
-
-  void callBegins() {
-    faults.callBegins();
-  }
-
-  void cutSoon(Application application) {
-    faults.cutSoon(application);
-  }
-
-  /** Returns whether the workloads are to start further calls. */
-  boolean isWorking() {
-    return isWorking;
-  }
-
-  /** Fails the run unless {@code holds}. */
-  @FormatMethod
-  void check(boolean holds, String format, @Nullable Object... arguments) {
-    if (!holds) {
-      loop.fail(new AssertionError(format.formatted(arguments)));
-    }
-  }
-
-  /** Notes a kind of event, so that a test can tell what its seeds have covered. */
-  void reach(String kind) {
-    reached.add(kind);
-  }
-
-  boolean hasReachedAny(String... kinds) {
-    return Stream.of(kinds).anyMatch(reached::contains);
-  }
-
-  Set<String> reached() {
-    return reached;
   }
 }

@@ -51,6 +51,18 @@ class SeededRunTest {
                 "twin",
                 "close",
                 "clean-up",
+                "slow disk",
+                "hang",
+                "power cut",
+                "cut off",
+                "cluster of 1",
+                "cluster of 5",
+                "JWT",
+                "simple token",
+                "expired lease",
+                "scan of several pages",
+                "range delete",
+                "lost lock",
                 "Retried",
                 "UNAVAILABLE UNKNOWN",
                 "DEADLINE_EXCEEDED NOT_APPLIED",
@@ -85,8 +97,8 @@ class SeededRunTest {
   @Test
   void aFailureHasItsSeedTheLastEventsAndTheCommandThatReplaysIt() {
     SeededRun run = new SeededRun(7);
-    run.history.onCommit(
-        entry -> run.check(entry.revision() < 5, "revision %s is wrong", entry.revision()));
+    run.context.history.onCommit(
+        entry -> run.context.check(entry.revision() < 5, "revision %s is wrong", entry.revision()));
 
     assertThatThrownBy(run::run)
         .hasMessageStartingWith("seed 7: revision 5 is wrong")
@@ -101,7 +113,7 @@ class SeededRunTest {
         () -> {
           throw new IllegalStateException("broken");
         };
-    run.history.onCommit(entry -> new SerialExecutor(Runnable::run).execute(broken));
+    run.context.history.onCommit(entry -> new SerialExecutor(Runnable::run).execute(broken));
 
     assertThatThrownBy(run::run).hasMessageStartingWith("seed 7: broken");
   }

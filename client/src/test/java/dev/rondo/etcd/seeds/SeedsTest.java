@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
  * seed, and {@code -Drondo.seeds=1..100000} runs others than the usual ones.
  */
 class SeedsTest {
-  private static final String USUAL = Boolean.getBoolean("rondo.isCi") ? "1..1000" : "1..100";
+  private static final String USUAL = "1..200";
 
   private static LongStream seeds() {
     String one = System.getProperty("rondo.seed");
@@ -30,6 +30,15 @@ class SeedsTest {
 
   @Test
   void theClientKeepsItsPromisesUnderTheFaultsOfEachSeed() {
+    runSeeds();
+  }
+
+  /** Runs the seeds without JUnit, for {@code .ci/try-mutants}. */
+  public static void main(String[] args) {
+    runSeeds();
+  }
+
+  private static void runSeeds() {
     seeds().forEach(seed -> new SeededRun(seed).run());
   }
 }

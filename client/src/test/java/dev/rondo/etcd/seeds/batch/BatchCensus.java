@@ -1,7 +1,8 @@
-package dev.rondo.etcd.seeds;
+package dev.rondo.etcd.seeds.batch;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import dev.rondo.etcd.seeds.run.RunContext;
 import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
 import java.util.ArrayList;
@@ -9,9 +10,9 @@ import java.util.List;
 
 /** Notes which kinds of batches reach the members, so that a test can tell that all are formed. */
 final class BatchCensus {
-  private final SeededRun run;
+  private final RunContext run;
 
-  BatchCensus(SeededRun run) {
+  BatchCensus(RunContext run) {
     this.run = run;
   }
 

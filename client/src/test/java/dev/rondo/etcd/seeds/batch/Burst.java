@@ -1,8 +1,10 @@
-package dev.rondo.etcd.seeds;
+package dev.rondo.etcd.seeds.batch;
 
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.Compare;
+import dev.rondo.etcd.seeds.kv.Registers;
+import dev.rondo.etcd.seeds.run.Application;
 import dev.rondo.etcd.simulation.member.Epoch;
 import java.time.Duration;
 import java.util.Map;

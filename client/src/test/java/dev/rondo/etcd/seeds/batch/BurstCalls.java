@@ -1,4 +1,4 @@
-package dev.rondo.etcd.seeds;
+package dev.rondo.etcd.seeds.batch;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
@@ -10,6 +10,11 @@ import dev.rondo.etcd.kv.ConditionalPutResult;
 import dev.rondo.etcd.kv.DeleteResult;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
+import dev.rondo.etcd.seeds.kv.Registers;
+import dev.rondo.etcd.seeds.kv.WriteLedger;
+import dev.rondo.etcd.seeds.run.Application;
+import dev.rondo.etcd.seeds.run.Ending;
+import dev.rondo.etcd.seeds.run.RunContext;
 import dev.rondo.etcd.simulation.member.Epoch;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,12 +26,12 @@ import java.util.stream.LongStream;
 final class BurstCalls {
   private static final LeaseId MISSING = LeaseId.of(404);
 
-  private final SeededRun run;
+  private final RunContext run;
   private final WriteLedger puts;
   private final DeleteLedger deletes;
   private final BurstCommits commits;
 
-  BurstCalls(SeededRun run) {
+  BurstCalls(RunContext run) {
     this.run = run;
     this.puts = new WriteLedger(run);
     this.deletes = new DeleteLedger(run);
@@ -40,8 +45,7 @@ final class BurstCalls {
         burst.timeout(),
         () -> burst.kv().getWithHeader(key),
         ending -> {
-          application.checkCalm(ending, burst.timeout());
-          application.checkPersisted(ending, burst.timeout());
+          application.checkRead(ending, burst.timeout());
           if (ending.isSuccess()) {
             Registers.checkRead(run, ending, key, ending.value().header(), ending.value().kv());
           }

@@ -1,6 +1,9 @@
-package dev.rondo.etcd.seeds;
+package dev.rondo.etcd.seeds.batch;
 
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.seeds.kv.Registers;
+import dev.rondo.etcd.seeds.kv.WriteLedger;
+import dev.rondo.etcd.seeds.run.RunContext;
 import dev.rondo.etcd.simulation.member.Epoch;
 import java.util.HashMap;
 import java.util.List;
@@ -12,12 +15,12 @@ final class BurstCommits {
   /** A put, with the mod revision that its key must have. */
   private record IntendedPut(Burst burst, String key, Optional<Revision> expected) {}
 
-  private final SeededRun run;
+  private final RunContext run;
   private final WriteLedger puts;
   private final DeleteLedger deletes;
   private final Map<String, IntendedPut> intended = new HashMap<>(); // by value
 
-  BurstCommits(SeededRun run, WriteLedger puts, DeleteLedger deletes) {
+  BurstCommits(RunContext run, WriteLedger puts, DeleteLedger deletes) {
     this.run = run;
     this.puts = puts;
     this.deletes = deletes;

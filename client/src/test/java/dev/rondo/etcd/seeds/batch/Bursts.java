@@ -1,6 +1,10 @@
-package dev.rondo.etcd.seeds;
+package dev.rondo.etcd.seeds.batch;
 
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.seeds.kv.Registers;
+import dev.rondo.etcd.seeds.run.Application;
+import dev.rondo.etcd.seeds.run.RunContext;
+import dev.rondo.etcd.seeds.run.SeededWorkload;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Many calls of one application at nearly the same time, so that it sends them in batches. Some
  * bursts have guards, use a key twice, or have a call that etcd refuses.
  */
-final class Bursts implements SeededWorkload {
+public final class Bursts implements SeededWorkload {
   static final String KEYS = DATA + "burst/";
   private static final int KEY_COUNT = 24;
 
@@ -20,12 +24,12 @@ final class Bursts implements SeededWorkload {
     void make(Burst burst, String key, Runnable next);
   }
 
-  private final SeededRun run;
+  private final RunContext run;
   private final EventLoop loop;
   private final BurstCalls calls;
   private final List<CallKind> kinds;
 
-  Bursts(SeededRun run) {
+  public Bursts(RunContext run) {
     this.run = run;
     this.loop = run.loop;
     this.calls = new BurstCalls(run);
@@ -51,8 +55,8 @@ final class Bursts implements SeededWorkload {
     Map<String, Revision> guards = drawGuards(first + size - 2);
     Burst burst = new Burst(application, application.drawTimeout(), isIdempotent, guards);
     List<CallKind> mix = isIdempotent ? List.of(calls::put) : drawKinds();
-    if (!run.isCalm() && loop.chance(0.1)) { // few of the other faults hit a batch in flight
-      run.cutSoon(application);
+    if (loop.chance(0.07)) { // few of the other faults hit a batch in flight
+      run.after(loop.millis(2, 12), () -> cutAll(application));
     }
     double spread = loop.oneOf(List.of(0.01, 1.0, 30.0));
     AtomicInteger open = new AtomicInteger(size);
@@ -68,6 +72,10 @@ final class Bursts implements SeededWorkload {
       Duration delay = loop.millis(0.001, spread);
       application.process.after(delay, () -> make(kind, burst, key, ended));
     }
+  }
+
+  private void cutAll(Application application) {
+    run.cluster.members().forEach(member -> run.injector.cut(application.process, member));
   }
 
   private List<CallKind> drawKinds() {

@@ -1,6 +1,7 @@
-package dev.rondo.etcd.seeds;
+package dev.rondo.etcd.seeds.batch;
 
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.seeds.run.RunContext;
 import dev.rondo.etcd.simulation.member.Epoch;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -58,11 +59,11 @@ final class DeleteLedger {
     }
   }
 
-  private final SeededRun run;
+  private final RunContext run;
   private final Map<String, List<LedgerDelete>> calls = new HashMap<>(); // by key, the oldest first
   private final Map<String, List<Epoch.Entry>> effects = new HashMap<>(); // likewise
 
-  DeleteLedger(SeededRun run) {
+  DeleteLedger(RunContext run) {
     this.run = run;
   }
 

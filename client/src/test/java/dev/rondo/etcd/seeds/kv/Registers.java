@@ -1,4 +1,4 @@
-package dev.rondo.etcd.seeds;
+package dev.rondo.etcd.seeds.kv;
 
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.ResponseHeader;
@@ -6,6 +6,10 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.kv.ConditionalPutResult;
 import dev.rondo.etcd.kv.DeleteResult;
 import dev.rondo.etcd.kv.PutResult;
+import dev.rondo.etcd.seeds.run.Application;
+import dev.rondo.etcd.seeds.run.Ending;
+import dev.rondo.etcd.seeds.run.RunContext;
+import dev.rondo.etcd.seeds.run.SeededWorkload;
 import dev.rondo.etcd.simulation.member.Epoch;
 import java.time.Duration;
 import java.util.Optional;
@@ -14,14 +18,14 @@ import java.util.Optional;
  * Gets, puts, conditional puts and deletes of a few keys. They are linearizable: each result is
  * that of the store at the revision in its header, and the store was there during the call.
  */
-final class Registers implements SeededWorkload {
+public final class Registers implements SeededWorkload {
   private static final String KEYS = DATA + "register/";
 
-  private final SeededRun run;
+  private final RunContext run;
   private final WriteLedger ledger;
   private final int keys;
 
-  Registers(SeededRun run) {
+  public Registers(RunContext run) {
     this.run = run;
     this.ledger = new WriteLedger(run);
     this.keys = 1 + run.loop.random().nextInt(4);
@@ -59,8 +63,7 @@ final class Registers implements SeededWorkload {
         timeout,
         () -> application.kv(timeout).getWithHeader(key),
         ending -> {
-          application.checkCalm(ending, timeout);
-          application.checkPersisted(ending, timeout);
+          application.checkRead(ending, timeout);
           if (ending.isSuccess()) {
             checkRead(run, ending, key, ending.value().header(), ending.value().kv());
           }
@@ -69,8 +72,8 @@ final class Registers implements SeededWorkload {
   }
 
   /** Checks that the store was at this revision during the call, and had what was found. */
-  static void checkRead(
-      SeededRun run,
+  public static void checkRead(
+      RunContext run,
       Ending<?> ending,
       String key,
       ResponseHeader header,
@@ -95,10 +98,7 @@ final class Registers implements SeededWorkload {
         timeout,
         () -> application.kv(timeout).put(key, value, put -> put.prevKv()),
         ending -> {
-          application.checkCalm(ending, timeout);
-          if (application.isExactlyOnce()) {
-            application.checkPersisted(ending, timeout);
-          }
+          application.checkWrite(ending, timeout);
           if (write.hasResult(ending)) {
             PutResult put = ending.value();
             write.confirmed(
@@ -123,6 +123,7 @@ final class Registers implements SeededWorkload {
         timeout,
         () -> application.kv(timeout).compareAndSet(key, expected, value),
         ending -> {
+          application.checkWrite(ending, timeout);
           if (write.hasResult(ending)) {
             ConditionalPutResult put = ending.value();
             if (put.succeeded()) {
@@ -142,7 +143,7 @@ final class Registers implements SeededWorkload {
         });
   }
 
-  static Revision modRevision(Optional<KeyValue> kv) {
+  public static Revision modRevision(Optional<KeyValue> kv) {
     return kv.map(KeyValue::modRevision).orElse(Revision.NONE);
   }
 
@@ -153,6 +154,7 @@ final class Registers implements SeededWorkload {
         timeout,
         () -> application.kv(timeout).delete(key, delete -> delete.prevKv()),
         ending -> {
+          application.checkWrite(ending, timeout);
           if (ending.isSuccess()) {
             DeleteResult deleted = ending.value();
             checkRead(run, ending, key, deleted.header(), Optional.empty());

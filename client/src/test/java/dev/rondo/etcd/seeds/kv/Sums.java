@@ -1,17 +1,20 @@
-package dev.rondo.etcd.seeds;
+package dev.rondo.etcd.seeds.kv;
 
 import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.coordination.Counter;
+import dev.rondo.etcd.seeds.run.Application;
+import dev.rondo.etcd.seeds.run.RunContext;
+import dev.rondo.etcd.seeds.run.SeededWorkload;
 import dev.rondo.etcd.simulation.member.Epoch;
 
 /** Additions to one counter. Each adds another number, so the difference names the call. */
-final class Sums implements SeededWorkload {
+public final class Sums implements SeededWorkload {
   private static final String KEY = DATA + "counter";
 
-  private final SeededRun run;
+  private final RunContext run;
   private final WriteLedger ledger;
 
-  Sums(SeededRun run) {
+  public Sums(RunContext run) {
     this.run = run;
     this.ledger = new WriteLedger(run);
     run.history.onCommit(this::committed);

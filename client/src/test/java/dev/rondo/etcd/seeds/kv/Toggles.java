@@ -1,8 +1,11 @@
-package dev.rondo.etcd.seeds;
+package dev.rondo.etcd.seeds.kv;
 
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.kv.transact.Transaction;
+import dev.rondo.etcd.seeds.run.Application;
+import dev.rondo.etcd.seeds.run.RunContext;
+import dev.rondo.etcd.seeds.run.SeededWorkload;
 import dev.rondo.etcd.simulation.member.Epoch;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,19 +18,19 @@ import java.util.stream.IntStream;
  * Transactions that delete the keys they find, and put those they miss. Each commit names the run
  * of the code that made it, so that its reads can be compared with the store just before.
  */
-final class Toggles implements SeededWorkload {
+public final class Toggles implements SeededWorkload {
   private static final String KEYS = DATA + "toggle/";
   private static final String RECEIPT = "receipt";
 
   /** One run of the code of a call, with the mod revisions that it has read. */
   private record CodeRun(String call, Map<String, Revision> reads) {}
 
-  private final SeededRun run;
+  private final RunContext run;
   private final WriteLedger ledger;
   private final List<CodeRun> runs = new ArrayList<>();
   private final List<String> keys;
 
-  Toggles(SeededRun run) {
+  public Toggles(RunContext run) {
     this.run = run;
     this.ledger = new WriteLedger(run);
     this.keys =

@@ -1,6 +1,8 @@
-package dev.rondo.etcd.seeds;
+package dev.rondo.etcd.seeds.kv;
 
 import dev.rondo.etcd.api.ResultLostException;
+import dev.rondo.etcd.seeds.run.Ending;
+import dev.rondo.etcd.seeds.run.RunContext;
 import dev.rondo.etcd.simulation.member.Epoch;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Effects that a restore has undone do not count against it. A restore also undoes what made a
  * refusal final, so a proxy's late copy of a refused write may take effect in the restored store.
  */
-final class WriteLedger {
+public final class WriteLedger {
   /** One write, which its effect names. */
-  final class Write {
+  public final class Write {
     private final String name;
     private final List<Epoch.Entry> effects = new ArrayList<>();
     private @Nullable Epoch deniedIn;
@@ -28,18 +30,18 @@ final class WriteLedger {
     }
 
     /** The caller has declared the write idempotent. */
-    void allowRepeats() {
+    public void allowRepeats() {
       mayRepeat = true;
     }
 
     /** The caller was told that the write was not applied. */
-    void denied() {
+    public void denied() {
       deniedIn = run.history.current();
       check();
     }
 
     /** Checks the end of the call unless it has a result, and returns whether it has one. */
-    boolean hasResult(Ending<?> ending) {
+    public boolean hasResult(Ending<?> ending) {
       if (ending.isNotApplied()) {
         denied();
       } else if (ending.failure() instanceof ResultLostException lost) {
@@ -55,7 +57,7 @@ final class WriteLedger {
     /**
      * The caller was told that the write was applied, with a result that fits only some revisions.
      */
-    void confirmed(Ending<?> ending, BiPredicate<Epoch, Long> fits) {
+    public void confirmed(Ending<?> ending, BiPredicate<Epoch, Long> fits) {
       boolean isTrue =
           run.history.since(ending.start()).stream()
               .anyMatch(
@@ -82,26 +84,26 @@ final class WriteLedger {
     }
   }
 
-  private final SeededRun run;
+  private final RunContext run;
   private final Map<String, Write> writes = new HashMap<>();
 
-  WriteLedger(SeededRun run) {
+  public WriteLedger(RunContext run) {
     this.run = run;
   }
 
   /** Returns a number that no write has in its name yet. */
-  int nextNumber() {
+  public int nextNumber() {
     return writes.size() + 1;
   }
 
-  Write begin(String name) {
+  public Write begin(String name) {
     Write write = new Write(name);
     writes.put(name, write);
     return write;
   }
 
   /** Records the effect of the write with this name. */
-  void applied(String name, Epoch.Entry entry) {
+  public void applied(String name, Epoch.Entry entry) {
     Write write = writes.get(name);
     run.check(write != null, "nobody has made the write %s: %s", name, entry);
     if (write != null) {

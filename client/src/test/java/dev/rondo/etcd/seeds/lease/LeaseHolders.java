@@ -1,8 +1,12 @@
-package dev.rondo.etcd.seeds;
+package dev.rondo.etcd.seeds.lease;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.SelfHealingLease;
+import dev.rondo.etcd.seeds.run.Application;
+import dev.rondo.etcd.seeds.run.Ending;
+import dev.rondo.etcd.seeds.run.RunContext;
+import dev.rondo.etcd.seeds.run.SeededWorkload;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +16,7 @@ import java.util.stream.Stream;
  * Leases that are kept alive. One that is said to be alive exists, a bound key comes back, and a
  * lease that was closed or given up goes away with its key.
  */
-final class LeaseHolders implements SeededWorkload {
+public final class LeaseHolders implements SeededWorkload {
   private static final String KEYS = "registration/";
 
   /** In seconds. Sessions and slots have other times to live. */
@@ -22,11 +26,11 @@ final class LeaseHolders implements SeededWorkload {
 
   private record Registration(Application application, SelfHealingLease lease, String key) {}
 
-  private final SeededRun run;
+  private final RunContext run;
   private final List<Registration> registrations = new ArrayList<>();
   private final List<SelfHealingLease> open = new ArrayList<>();
 
-  LeaseHolders(SeededRun run) {
+  public LeaseHolders(RunContext run) {
     this.run = run;
   }
 
@@ -60,15 +64,7 @@ final class LeaseHolders implements SeededWorkload {
   private void look(Application application, Ending<KeptLease> kept, int looks, Runnable next) {
     KeptLease lease = kept.value();
     boolean isAlive = lease.isAlive();
-    boolean exists = run.cluster.consensus().leaseIds().contains(lease.id().value());
-    run.check(
-        !isAlive
-            || exists
-            || run.history.wasRestoredSince(kept.start())
-            || run.hasReachedAny("clean-up"),
-        "lease %s is gone, but said to be alive",
-        lease.id());
-    run.check(isAlive || !run.isCalm(), "lease %s is lost without a fault", lease.id());
+    LeaseChecks.check(run, application, lease, kept.start());
     if (isAlive && looks > 0 && run.isWorking()) {
       application.process.after(
           run.loop.millis(10, 300), () -> look(application, kept, looks - 1, next));
@@ -102,13 +98,16 @@ final class LeaseHolders implements SeededWorkload {
             () -> registration.lease().bindAsync(key, key),
             ending -> {
               if (ending.isSuccess()) {
-                registrations.add(registration);
+                registrations.add(registration); maybeRevoke(registration.lease());
                 registration.application().repeat(next -> bindBriefly(registration, next));
               }
             });
   }
 
-  private void bindBriefly(Registration registration, Runnable next) {
+  /** Few of the other faults end this very lease. */
+private void maybeRevoke(SelfHealingLease lease) { if (run.loop.chance(0.2)) { run.after(run.loop.millis(1, 3_000), () -> run.injector.revoke(lease.id().value())); } }
+
+private void bindBriefly(Registration registration, Runnable next) {
     Application application = registration.application();
     Bytes key = Bytes.utf8(registration.key() + "/brief");
     application.call(

@@ -1,15 +1,20 @@
-package dev.rondo.etcd.seeds;
+package dev.rondo.etcd.seeds.lease;
 
 import dev.rondo.etcd.api.Codec;
+import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Lock;
-import dev.rondo.etcd.simulation.loop.Lane;
+import dev.rondo.etcd.seeds.run.Application;
+import dev.rondo.etcd.seeds.run.RunContext;
+import dev.rondo.etcd.seeds.run.SeededWorkload;
 import dev.rondo.etcd.simulation.member.Epoch;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
@@ -18,9 +23,9 @@ import java.util.stream.LongStream;
  * Contenders for a lock, a leadership or two permits. No more hold than may, and only their guarded
  * writes count. An attempt is refused only after its wait, and never for an empty queue.
  */
-final class LockHolders implements SeededWorkload {
-  static final String NAME = "lock";
-  static final String KEYS = NAME + "/";
+public final class LockHolders implements SeededWorkload {
+  public static final String NAME = "lock";
+  public static final String KEYS = NAME + "/";
   private static final String GUARDED = DATA + "guarded";
 
   private static final Duration HAND_OVER = Duration.ofMillis(200);
@@ -29,56 +34,75 @@ final class LockHolders implements SeededWorkload {
     CompletableFuture<? extends HeldLock> start(Duration timeout);
   }
 
+  private record QueuedKey(KeyValue kv, long since) {}
+
   private record Holder(HeldLock lock, long since) {}
 
-  private final SeededRun run;
+  private final RunContext run;
   private final int permits;
-  private final Lane checks;
+  private final Map<Long, QueuedKey> keys = new HashMap<>(); // by token
   private final Set<Long> served = new HashSet<>(); // tokens
   private final List<Holder> holders = new ArrayList<>();
-  private boolean isTaken; // whether there is a key for each permit
   private long lastTaken = -1; // the time of the last commit before which it was taken
 
-  LockHolders(SeededRun run) {
+  public LockHolders(RunContext run) {
     this.run = run;
-    this.checks = new Lane(run.loop, "checks", () -> false);
     this.permits = run.loop.chance(0.3) ? 2 : 1;
     run.history.onCommit(this::committed);
   }
 
   private void committed(Epoch.Entry entry) {
-    if (isTaken) {
+    if (isTaken(entry.revision() - 1)) {
       lastTaken = run.loop.now();
     }
-    isTaken = queue(run.history.current(), entry.revision()).size() >= permits;
-    if (run.isCalm()
-        && entry.changes().stream().anyMatch(change -> change.key().startsWith(KEYS))) {
+    List<Epoch.KeyChange> inQueue =
+        entry.changes().stream().filter(change -> change.key().startsWith(KEYS)).toList();
+    List<KeyValue> joined = inQueue.stream().flatMap(change -> change.kv().stream()).toList();
+    run.check(joined.size() <= 1, "contenders share a token: %s", entry);
+    joined.forEach(kv -> keys.put(kv.createRevision().value(), new QueuedKey(kv, entry.time())));
+    if (!joined.isEmpty() && run.loop.chance(0.05)) { // few of the other faults hit a waiter
+ run.after(run.loop.millis(1, 500), () -> run.injector.delete(joined.get(0).key().utf8())); }
+if (!inQueue.isEmpty()) {
       List<Long> front =
           queue(run.history.current(), entry.revision()).stream().limit(permits).toList();
-      checks.after(HAND_OVER, () -> front.forEach(this::checkServed));
+      run.after(HAND_OVER, () -> front.forEach(this::checkServed));
     }
-    long contenders =
-        entry.changes().stream()
-            .filter(change -> change.key().startsWith(KEYS) && change.kv().isPresent())
-            .count();
-    run.check(contenders <= 1, "contenders share a token: %s", entry);
     for (Epoch.KeyChange change : entry.changes()) {
       if (change.key().equals(GUARDED)) {
         long token = change.kv().orElseThrow().value(Codec.int64());
         List<Long> queue = queue(run.history.current(), entry.revision());
         // A restore brings back older keys, whose owners have released them.
         boolean holds =
-            run.hasReachedAny("restore") ? queue.contains(token) : isAtFront(token, queue);
+            run.history.wasRestoredSince(queuedSince(token))
+                ? queue.contains(token)
+                : isAtFront(token, queue);
         run.check(holds, "token %s has written without the lock", token);
       }
     }
+  }
+
+  private boolean isTaken(long revision) {
+    return run.history.current().range(KEYS, revision).size() >= permits;
+  }
+
+  private long queuedSince(long token) {
+    QueuedKey key = keys.get(token);
+    return key == null ? 0 : key.since();
+  }
+
+  /** Any application may own a key in the queue. */
+  private boolean areAllCalmSince(long time) {
+    return run.applications.stream()
+        .allMatch(each -> !each.isClosed() && each.progress.isCalmSince(time));
   }
 
   private void checkServed(long token) {
     Epoch store = run.history.current();
     boolean waits = queue(store, store.revision()).contains(token) && !served.contains(token);
     run.check(
-        !waits || !run.isCalm(), "token %s is at the front, and does not get the lock", token);
+        !waits || !areAllCalmSince(queuedSince(token)),
+        "token %s is at the front, and does not get the lock",
+        token);
   }
 
   /** Returns the tokens of the contenders at a revision, the oldest first. */
@@ -161,7 +185,9 @@ final class LockHolders implements SeededWorkload {
     long earliest = Math.max(start, waitEnd - timeout.toNanos());
     run.check(run.loop.now() >= waitEnd, "refused before the wait of %s was over", wait);
     run.check(
-        isTaken || lastTaken >= earliest || run.hasReachedAny("restore"),
+        isTaken(run.history.current().revision())
+            || lastTaken >= earliest
+            || run.history.wasRestoredSince(start),
         "a free lock was refused");
   }
 
@@ -185,10 +211,20 @@ final class LockHolders implements SeededWorkload {
                         .anyMatch(revision -> isAtFront(token, queue(epoch, revision))));
     run.check(wasFirst, "token %s holds, but its key was never at the front", token);
     List<Long> holding =
-        holders.stream().map(Holder::lock).filter(HeldLock::isHeld).map(HeldLock::token).toList();
-    // These take keys away, which their holders notice later.
-    boolean mayBeRobbed = run.hasReachedAny("restore", "twin", "clean-up");
-    run.check(mayBeRobbed || holding.size() <= permits, "tokens %s hold at once", holding);
+        holders.stream()
+            .filter(each -> !wasRobbed(each))
+            .map(Holder::lock)
+            .filter(HeldLock::isHeld)
+            .map(HeldLock::token)
+            .toList();
+    run.check(holding.size() <= permits, "tokens %s hold at once", holding);
+  }
+
+  /** Returns whether a fault has taken the key of this holder away, which it notices only later. */
+  private boolean wasRobbed(Holder holder) {
+    QueuedKey key = keys.get(holder.lock().token());
+    return run.history.wasRestoredSince(holder.since())
+        || (key != null && run.faults.wasTaken(key.kv()));
   }
 
   private void write(Application application, Holder holder, Runnable next) {

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.seeds;
+package dev.rondo.etcd.seeds.lease;
 
 import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.KeyValue;
@@ -7,6 +7,9 @@ import dev.rondo.etcd.coordination.registry.DirectoryStatus;
 import dev.rondo.etcd.coordination.registry.RegistrationStatus;
 import dev.rondo.etcd.coordination.registry.ServiceDirectory;
 import dev.rondo.etcd.coordination.registry.ServiceRegistration;
+import dev.rondo.etcd.seeds.run.Application;
+import dev.rondo.etcd.seeds.run.RunContext;
+import dev.rondo.etcd.seeds.run.SeededWorkload;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,15 +20,15 @@ import java.util.TreeMap;
  * Instances that register, change their values and leave, whatever state etcd is in. In the end the
  * store, each directory and each listener have exactly the last values of those that have not left.
  */
-final class RegisteredServices implements SeededWorkload {
+public final class RegisteredServices implements SeededWorkload {
   private static final String ROOT = "services/";
   private static final String SERVICE = "orders";
 
-  private final SeededRun run;
+  private final RunContext run;
   private final List<Participant> participants = new ArrayList<>();
   private int numbers;
 
-  RegisteredServices(SeededRun run) {
+  public RegisteredServices(RunContext run) {
     this.run = run;
   }
 

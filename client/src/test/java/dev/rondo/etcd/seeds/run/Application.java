@@ -1,12 +1,18 @@
-package dev.rondo.etcd.seeds;
+package dev.rondo.etcd.seeds.run;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.seeds.fault.FaultEffect;
+import dev.rondo.etcd.seeds.progress.ClientTraits;
+import dev.rondo.etcd.seeds.progress.HarmChecks;
+import dev.rondo.etcd.seeds.progress.ProgressChecks;
+import dev.rondo.etcd.seeds.progress.Promise;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import java.time.Duration;
@@ -21,13 +27,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * A process with a client. It makes the calls of the workloads, and checks what all have in common.
  */
-final class Application {
+public final class Application {
   /** How much later than its deadline a call may end: the time for a few hand-overs. */
   private static final Duration LATENESS = Duration.ofMillis(20);
 
   /** The failures that faults explain, besides those that say "try again later". */
   private static final Set<Code> EXPLAINED =
       Set.of(Code.SLOT_LOST, Code.LEASE_NOT_FOUND, Code.GUARD_FAILED, Code.RESULT_LOST);
+
+  /** Further actors slow all of them down, so that each seed takes about the same time to run. */
+  private static final int ACTORS_AT_FULL_PACE = 8;
+
+  /** So few that a bulk call needs several transactions. */
+  private static final int FEW_TXN_OPS = 12;
 
   /** What a caller completes a future with when it gives up. */
   private static final class GivenUp extends RuntimeException {
@@ -38,20 +50,23 @@ final class Application {
     }
   }
 
-  final SimulatedProcess process;
-  final Etcd etcd;
-  final ObserverChecks observed;
-  private final SeededRun run;
+  public final SimulatedProcess process;
+  public final Etcd etcd;
+  public final ObserverChecks observed;
+  public final ProgressChecks progress;
+  private final RunContext run;
   private final EventLoop loop;
+  private final HarmChecks harm;
   private final boolean isExactlyOnce;
   private final double impatience;
   private int calls;
   private int inFlight;
   private int actors;
-  private int pauses;
+  private int stepsUnderWay;
+
   private boolean isClosed;
 
-  Application(SeededRun run, boolean isExactlyOnce) {
+  public Application(RunContext run, boolean isExactlyOnce) {
     this.run = run;
     this.loop = run.loop;
     this.process = run.cluster.newProcess();
@@ -61,17 +76,28 @@ final class Application {
     boolean isIdempotent = !isExactlyOnce && loop.chance(0.3);
     loop.note(
         process, policy, isExactlyOnce ? "exactlyOnce" : "", isIdempotent ? "idempotent" : "");
-    this.etcd =
-        process.connect(
-            Etcd.builder()
-                .policy(policy)
-                .calls(
-                    settings ->
-                        settings
-                            .exactlyOnce(isExactlyOnce)
-                            .idempotent(isIdempotent)
-                            .batching(run.isBatching()))
-                .listener(this::onEvent));
+    this.progress =
+        new ProgressChecks(
+            run.cluster, run.faults, process, new ClientTraits(run.setup, policy, isExactlyOnce));
+    this.harm = new HarmChecks(run.cluster, run.faults, process);
+    run.everyTick(progress::tick);
+    ConnectionBuilder<Etcd> builder =
+        Etcd.builder()
+            .policy(policy)
+            .calls(
+                settings ->
+                    settings
+                        .exactlyOnce(isExactlyOnce)
+                        .idempotent(isIdempotent)
+                        .batching(run.isBatching()))
+            .listener(this::onEvent);
+    if (run.setup.logins().isPresent()) {
+      builder.user("shop", "password".toCharArray());
+    }
+    if (!run.isBatching() && loop.chance(0.5)) {
+      builder.maxTxnOps(FEW_TXN_OPS);
+    }
+    this.etcd = process.connect(builder); run.setup.logins().ifPresent(logins -> etcd.connection().addObserver(progress::observeLogin));
     this.observed = new ObserverChecks(run, etcd.connection());
   }
 
@@ -79,38 +105,39 @@ final class Application {
     loop.note(process, event);
     run.reach(event.getClass().getSimpleName());
     run.check(!(event instanceof ConnectionEvent.ChannelReplaced), "gRPC has given up its channel");
-    run.check(
-        !(event instanceof ConnectionEvent.Disconnected)
-            || isClosed
-            || run.hasReachedAny("kill", "freeze", "cut", "block", "disturb", "restore", "twin"),
-        "an endpoint was dropped that has always responded: %s",
-        event);
+    if (event instanceof ConnectionEvent.Disconnected dropped && !isClosed) {
+      harm.checkDropped(dropped);
+    }
   }
 
   /** Returns a timeout for a call: mostly long enough for an election, and sometimes not. */
-  Duration drawTimeout() {
+  public Duration drawTimeout() {
     return loop.chance(0.2) ? loop.millis(2, 1_000) : loop.millis(1_000, 12_000);
   }
 
   /** Returns a client whose writes must be applied at most once. */
-  AsyncKvClient kv(Duration timeout) {
+  public AsyncKvClient kv(Duration timeout) {
     return etcd.kv().async().with(settings -> settings.timeout(timeout).idempotent(false));
   }
 
   /** Repeats {@code step}, with a pause after it has run its argument, while the workloads run. */
-  void repeat(Consumer<Runnable> step) {
+  public void repeat(Consumer<Runnable> step) {
     actors++;
     repeat(step, (double) loop.millis(500, 5_000).toMillis());
   }
 
   private void repeat(Consumer<Runnable> step, double longestPause) {
     process.after(
-        loop.millis(1, longestPause),
+        loop.millis(1, longestPause)
+            .multipliedBy(1 + actors * run.applications.size() / ACTORS_AT_FULL_PACE),
         () -> {
           if (run.isWorking() && !isClosed) {
-            step.accept(() -> repeat(step, longestPause));
-          } else {
-            actors--;
+            stepsUnderWay++;
+            step.accept(
+                () -> {
+                  stepsUnderWay--;
+                  repeat(step, longestPause);
+                });
           }
         });
   }
@@ -120,14 +147,13 @@ final class Application {
    *
    * @param timeout within which it has to end; null if that is not promised
    */
-  <T> void call(
+  public <T> void call(
       String what,
       @Nullable Duration timeout,
       Supplier<CompletableFuture<T>> call,
       Consumer<Ending<T>> then) {
     String name = process + " call " + ++calls;
     long start = loop.now();
-    int pausesBefore = pauses;
     loop.note(name, what, timeout == null ? "" : timeout);
     inFlight++;
     run.callBegins();
@@ -142,13 +168,15 @@ final class Application {
               Duration took = Duration.ofNanos(loop.now() - start);
               run.check(
                   timeout == null
-                      || pauses != pausesBefore
-                      || took.compareTo(timeout.plus(LATENESS)) <= 0,
+                      || took.compareTo(timeout.plus(LATENESS)) <= 0
+                      || run.faults
+                          .since(start, process)
+                          .anyMatch(fault -> fault.effect() == FaultEffect.PAUSED),
                   "%s took %s with a timeout of %s",
                   name,
                   took,
                   timeout);
-              ended(name, failure);
+              ended(name, failure, /* mayHaveTimedOut= */ timeout == null ? !progress.isCalmSince(start) : took.compareTo(timeout) >= 0);
               try {
                 then.accept(new Ending<>(start, result, failure));
               } catch (RuntimeException e) { // which the future would swallow
@@ -165,15 +193,11 @@ final class Application {
     }
   }
 
-  private void ended(String name, @Nullable Throwable failure) {
+  private void ended(String name, @Nullable Throwable failure, boolean mayHaveTimedOut) {
     if (failure instanceof EtcdException known) {
       loop.note(name, "fails:", known.code(), known.outcome(), known.getMessage());
       run.reach(known.code() + " " + known.outcome());
-      boolean isExplained =
-          known.code().category() == Code.Category.RETRY_LATER
-              || EXPLAINED.contains(known.code())
-              || isClosed;
-      run.check(isExplained, "no fault explains %s", known);
+      run.check(isClosed || isExplained(known.code(), mayHaveTimedOut), "no fault explains %s", known);
     } else if (failure == null) {
       loop.note(name, "succeeds");
     } else if (failure instanceof GivenUp || failure instanceof CancellationException) {
@@ -183,10 +207,19 @@ final class Application {
     }
   }
 
+private boolean isExplained(Code code, boolean mayHaveTimedOut) {
+ return switch (code) {
+  case COMPACTED -> run.faults.hasAny(FaultEffect.COMPACTED);
+  case FUTURE_REVISION -> run.history.wasRestoredSince(0);
+  case INVALID_AUTH_TOKEN -> mayHaveTimedOut; // before the next login
+  default -> code.category() == Code.Category.RETRY_LATER || EXPLAINED.contains(code);
+ };
+}
+
   /**
    * Checks that a call which can be retried has not failed for a passing reason while it had time.
    */
-  void checkPersisted(Ending<?> ending, Duration timeout) {
+  public void checkPersisted(Ending<?> ending, Duration timeout) {
     boolean isEarly = loop.now() - ending.start() < timeout.toNanos();
     run.check(
         !(isEarly && ending.failure() instanceof EtcdException known && known.code().isTransient()),
@@ -195,30 +228,45 @@ final class Application {
         ending.failure());
   }
 
-  /** Checks that a call has not failed without a fault, unless it had hardly any time. */
-  void checkCalm(Ending<?> ending, Duration timeout) {
-    boolean isExplained = !run.isCalm() || timeout.toMillis() < 100;
-    run.check(
-        isExplained || !(ending.failure() instanceof EtcdException),
-        "a call has failed without a fault: %s",
-        ending.failure());
+  /** Checks that a read has ended in the manual's time, and has not failed while it had time. */
+  public void checkRead(Ending<?> ending, Duration timeout) {
+    checkCalm(ending, timeout);
+    checkPersisted(ending, timeout);
+    progress.check(Promise.READ, ending.start());
   }
 
-  boolean isExactlyOnce() {
+  /** Checks that a write has ended in the manual's time, and was not given up without need. */
+  public void checkWrite(Ending<?> ending, Duration timeout) {
+    checkCalm(ending, timeout);
+    if (isExactlyOnce) {
+      checkPersisted(ending, timeout);
+    } else if (ending.failure() instanceof EtcdException known
+        && known.code().isTransient()
+        && loop.now() - ending.start() < timeout.toNanos()) {
+      harm.checkGivenUp(known, ending.start());
+    }
+    progress.check(Promise.WRITE, ending.start());
+  }
+
+  /** Checks that a call has not failed without a fault, unless it had hardly any time. */
+  public void checkCalm(Ending<?> ending, Duration timeout) {
+    if (ending.failure() instanceof EtcdException known && !isClosed && timeout.toMillis() >= 100) {
+      // A lease or a slot that a fault has taken away is missed only when it is next used.
+      long since = EXPLAINED.contains(known.code()) ? 0 : ending.start();
+      run.check(!progress.isCalmSince(since), "a call has failed without a fault: %s", known);
+    }
+  }
+
+  public boolean isExactlyOnce() {
     return isExactlyOnce;
   }
 
-  void pause() {
-    pauses++;
-    process.pause();
-  }
-
-  boolean isBusy() {
-    return actors > 0 || inFlight > 0;
+  public boolean isBusy() {
+    return stepsUnderWay > 0 || inFlight > 0;
   }
 
   /** Writes and reads, with time enough for an election and for connecting again. */
-  void checkRecovered() {
+  public void checkRecovered() {
     if (!isClosed) {
       KvClient kv =
           etcd.kv().with(settings -> settings.timeout(Duration.ofSeconds(20)).idempotent(true));
@@ -227,17 +275,17 @@ final class Application {
     }
   }
 
-  void close() {
+  public void close() {
     loop.note(process, "closes its client");
     isClosed = true;
     etcd.close();
   }
 
-  boolean isClosed() {
+  public boolean isClosed() {
     return isClosed;
   }
 
-  boolean isConnected() {
+  public boolean isConnected() {
     return process.links().stream().anyMatch(link -> link.connections() > 0);
   }
 

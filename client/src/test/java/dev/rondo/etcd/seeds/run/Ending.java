@@ -1,4 +1,4 @@
-package dev.rondo.etcd.seeds;
+package dev.rondo.etcd.seeds.run;
 
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
  * @param start when it began, in nanoseconds
  * @param failure null if it has succeeded
  */
-record Ending<T>(long start, @Nullable T result, @Nullable Throwable failure) {
-  boolean isSuccess() {
+public record Ending<T>(long start, @Nullable T result, @Nullable Throwable failure) {
+  public boolean isSuccess() {
     return failure == null;
   }
 
-  T value() {
+  public T value() {
     return Objects.requireNonNull(result);
   }
 
-  boolean isNotApplied() {
+  public boolean isNotApplied() {
     return failure instanceof EtcdException known && known.outcome() == WriteOutcome.NOT_APPLIED;
   }
 }

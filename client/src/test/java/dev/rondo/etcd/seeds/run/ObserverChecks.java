@@ -1,4 +1,4 @@
-package dev.rondo.etcd.seeds;
+package dev.rondo.etcd.seeds.run;
 
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.Connection;
@@ -12,11 +12,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that an observer sees of each call what its caller sees. */
-final class ObserverChecks {
-  private final SeededRun run;
+public final class ObserverChecks {
+  private final RunContext run;
   private final RecordingObserver observer = new RecordingObserver();
 
-  ObserverChecks(SeededRun run, Connection connection) {
+  ObserverChecks(RunContext run, Connection connection) {
     this.run = run;
     if (run.isObserved()) {
       connection.addObserver(observer);
@@ -52,7 +52,7 @@ final class ObserverChecks {
   }
 
   /** Returns the calls that have not ended exactly once, background calls included. */
-  Stream<RecordedObservation> unfinished() {
+  public Stream<RecordedObservation> unfinished() {
     return observer.all().stream().filter(call -> !call.hasEnded());
   }
 }

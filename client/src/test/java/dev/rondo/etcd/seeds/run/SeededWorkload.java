@@ -1,9 +1,9 @@
-package dev.rondo.etcd.seeds;
+package dev.rondo.etcd.seeds.run;
 
 import java.util.List;
 
 /** What applications do with one feature, and the checks of all that they get from it. */
-interface SeededWorkload {
+public interface SeededWorkload {
   /** The prefix of the keys that workloads write, watch and cache. */
   String DATA = "data/";
 

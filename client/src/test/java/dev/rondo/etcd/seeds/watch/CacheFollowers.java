@@ -1,4 +1,4 @@
-package dev.rondo.etcd.seeds;
+package dev.rondo.etcd.seeds.watch;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
@@ -9,6 +9,9 @@ import dev.rondo.etcd.kv.cache.CacheChange;
 import dev.rondo.etcd.kv.cache.CacheListener;
 import dev.rondo.etcd.kv.cache.CacheSnapshot;
 import dev.rondo.etcd.kv.cache.KeyCache;
+import dev.rondo.etcd.seeds.run.Application;
+import dev.rondo.etcd.seeds.run.RunContext;
+import dev.rondo.etcd.seeds.run.SeededWorkload;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,13 +20,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Caches of all data. A snapshot is the store at its revision, and in the end at the last one. */
-final class CacheFollowers implements SeededWorkload {
+public final class CacheFollowers implements SeededWorkload {
   private record OpenCache(Application application, KeyCache cache, long since) {}
 
-  private final SeededRun run;
+  private final RunContext run;
   private final List<OpenCache> open = new ArrayList<>();
 
-  CacheFollowers(SeededRun run) {
+  public CacheFollowers(RunContext run) {
     this.run = run;
   }
 

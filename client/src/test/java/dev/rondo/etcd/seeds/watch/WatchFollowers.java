@@ -1,9 +1,12 @@
-package dev.rondo.etcd.seeds;
+package dev.rondo.etcd.seeds.watch;
 
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchOptions;
+import dev.rondo.etcd.seeds.run.Application;
+import dev.rondo.etcd.seeds.run.RunContext;
+import dev.rondo.etcd.seeds.run.SeededWorkload;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,14 +17,14 @@ import java.util.stream.Stream;
  * Watches of all data, which are opened, given up and closed at any moment. Each application has
  * one with a listener and one with a subscriber, which share a stream.
  */
-final class WatchFollowers implements SeededWorkload {
+public final class WatchFollowers implements SeededWorkload {
   private record OpenWatch(Application application, Watch watch, WatchedHistory seen) {}
 
-  private final SeededRun run;
+  private final RunContext run;
   private final WatchSubscribers subscribers;
   private final List<OpenWatch> open = new ArrayList<>();
 
-  WatchFollowers(SeededRun run) {
+  public WatchFollowers(RunContext run) {
     this.run = run;
     this.subscribers = new WatchSubscribers(run);
   }

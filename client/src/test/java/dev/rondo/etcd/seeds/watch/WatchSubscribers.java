@@ -1,10 +1,14 @@
-package dev.rondo.etcd.seeds;
+package dev.rondo.etcd.seeds.watch;
 
+import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchState;
+import dev.rondo.etcd.seeds.run.Application;
+import dev.rondo.etcd.seeds.run.RunContext;
+import dev.rondo.etcd.seeds.run.SeededWorkload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -13,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Subscribers to all data, which request a few batches now and then, and cancel at any moment. */
 final class WatchSubscribers implements SeededWorkload {
-  private final SeededRun run;
+  private final RunContext run;
   private final List<HesitantSubscriber> open = new ArrayList<>();
 
-  WatchSubscribers(SeededRun run) {
+  WatchSubscribers(RunContext run) {
     this.run = run;
   }
 

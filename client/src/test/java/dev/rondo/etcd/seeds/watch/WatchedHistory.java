@@ -1,10 +1,13 @@
-package dev.rondo.etcd.seeds;
+package dev.rondo.etcd.seeds.watch;
 
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchListener;
+import dev.rondo.etcd.seeds.kv.Tenants;
+import dev.rondo.etcd.seeds.run.RunContext;
+import dev.rondo.etcd.seeds.run.SeededWorkload;
 import dev.rondo.etcd.simulation.member.Epoch;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,16 +24,23 @@ final class WatchedHistory implements WatchListener {
   /** The first changes are known to be those of this store, up to this revision. */
   private record Checked(Epoch epoch, long revision, int changes) {}
 
-  private final SeededRun run;
+  private final RunContext run;
   private final String name;
+  private final String namespace; // of the changes; empty for none
   private final long start;
   private final List<KeyValue> contents = new ArrayList<>();
   private final List<Delivered> changes = new ArrayList<>();
   private long base = -1; // the revision of the contents; -1 while they are not complete
+  private boolean hasContents = true;
   private @Nullable Checked checked;
   private long progress; // no change up to this revision may follow
 
-  WatchedHistory(SeededRun run, String name) {
+  WatchedHistory(RunContext run, String name) {
+    this(run, name, "");
+  }
+
+  WatchedHistory(RunContext run, String name, String namespace) {
+    this.namespace = namespace;
     this.run = run;
     this.name = name;
     this.start = run.loop.now();
@@ -42,6 +52,13 @@ final class WatchedHistory implements WatchListener {
     contents.addAll(run.history.current().range(SeededWorkload.DATA, revision));
   }
 
+  /** Notes that the application wants only the changes after a revision. */
+  void startWithoutContents(long revision) {
+    base = revision;
+    progress = revision;
+    hasContents = false;
+  }
+
   @Override
   public void onBatch(WatchBatch batch) {
     run.loop.note(name, "sees", batch.events());
@@ -51,9 +68,13 @@ final class WatchedHistory implements WatchListener {
         resynced(page);
       } else if (event instanceof WatchEvent.Change change) {
         Optional<KeyValue> kv =
-            change instanceof WatchEvent.Put put ? Optional.of(put.kv()) : Optional.empty();
+            change instanceof WatchEvent.Put put
+                ? Optional.of(Tenants.asStored(namespace, put.kv()))
+                : Optional.empty();
         changes.add(
-            new Delivered(change.revision().value(), new Epoch.KeyChange(change.key().utf8(), kv)));
+            new Delivered(
+                change.revision().value(),
+                new Epoch.KeyChange(namespace + change.key().utf8(), kv)));
         progress = change.revision().value(); // a batch has whole revisions
       } else {
         progress = Math.max(progress, event.revision().value());
@@ -91,7 +112,7 @@ final class WatchedHistory implements WatchListener {
   }
 
   private boolean isHistoryOf(Epoch epoch, long end) {
-    return contents.equals(epoch.range(SeededWorkload.DATA, base))
+    return (!hasContents || contents.equals(epoch.range(SeededWorkload.DATA, base)))
         && continues(new Checked(epoch, base, 0), end);
   }
 
@@ -112,6 +133,16 @@ final class WatchedHistory implements WatchListener {
               from.epoch(), Math.max(base, Math.min(end, from.epoch().revision())), changes.size());
     }
     return isEqual;
+  }
+
+  /** Returns the oldest revision of the present store whose changes have not arrived yet. */
+  Optional<Epoch.Entry> firstMissing() {
+    return run.history.current().between(progress, Long.MAX_VALUE).stream()
+        .filter(
+            entry ->
+                entry.changes().stream()
+                    .anyMatch(change -> change.key().startsWith(SeededWorkload.DATA)))
+        .findFirst();
   }
 
   boolean isUpToDate() {

@@ -1,0 +1,33 @@
+package dev.rondo.etcd.seeds.fault;
+
+/** What a client can notice of a fault. */
+public enum FaultEffect {
+  /** Connections break, and perhaps cannot be made again. */
+  BROKEN,
+  /** Connections stay open, but nothing arrives. */
+  SILENT,
+  /** A member responds, but has lost its peers. */
+  ISOLATED,
+  /** A member responds and has a leader, but applies nothing. */
+  HUNG,
+  /** A member applies entries late, or hears its peers late. */
+  BEHIND,
+  /** A member is behind, and reports its status late. */
+  SLOW_DISK,
+  /** All responses of a member are late. */
+  LATE,
+  /** A proxy sends a call twice, and may refuse it. */
+  REPEATED,
+  /** Another term begins. */
+  ELECTION,
+  /** A client reaches no member that is part of a quorum. */
+  OUTAGE,
+  /** A client does not run. */
+  PAUSED,
+  /** A client has no valid token, and logs in. */
+LOGIN,
+/** Old revisions are gone. */
+  COMPACTED,
+  /** Keys or leases are gone, by a restore or by somebody who does not own them. */
+  REMOVED
+}

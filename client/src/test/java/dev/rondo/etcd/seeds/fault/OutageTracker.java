@@ -1,0 +1,49 @@
+package dev.rondo.etcd.seeds.fault;
+
+import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.SimulatedProcess;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Logs the times in which one process reaches no member that is part of a quorum. */
+public final class OutageTracker {
+  private final SimulatedCluster cluster;
+  private final FaultLog log;
+  private final SimulatedProcess process;
+  private final Duration reconnect;
+  private @Nullable LoggedFault outage;
+
+  /**
+   * Creates a tracker.
+   *
+   * @param reconnect how long after its fault a member counts as reached
+   */
+  public OutageTracker(
+      SimulatedCluster cluster, FaultLog log, SimulatedProcess process, Duration reconnect) {
+    this.cluster = cluster;
+    this.log = log;
+    this.process = process;
+    this.reconnect = reconnect;
+  }
+
+  /** Begins or ends an outage, by the present state of the cluster. */
+  public void update() {
+    boolean isServed = cluster.members().stream().anyMatch(this::serves);
+    if (!isServed && outage == null) {
+      outage = log.begin(FaultEffect.OUTAGE, null, process);
+    } else if (isServed && outage != null) {
+      outage.endAt(cluster.loop().now());
+      outage = null;
+    }
+  }
+
+  private boolean serves(SimulatedMember member) {
+    return cluster.consensus().isInQuorum(member)
+        && log.since(cluster.loop().now() - reconnect.toNanos(), process)
+            .noneMatch(
+                fault ->
+                    fault.concerns(member)
+                        && fault.isAnyOf(FaultEffect.BROKEN, FaultEffect.SILENT, FaultEffect.HUNG));
+  }
+}

@@ -1,0 +1,96 @@
+package dev.rondo.etcd.seeds.progress;
+
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.seeds.fault.FaultEffect;
+import dev.rondo.etcd.seeds.fault.FaultLog;
+import dev.rondo.etcd.seeds.fault.LoggedFault;
+import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.SimulatedProcess;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Checks that one client gives up a member, or a write that it has sent there, only for a reason.
+ */
+public final class HarmChecks {
+  /** How much later than a fault a client that runs may act on it. */
+  private static final long AFTERMATH = TimeUnit.MILLISECONDS.toNanos(ManualTimes.PROBE);
+
+  private final SimulatedCluster cluster;
+  private final FaultLog faults;
+  private final SimulatedProcess process;
+
+  public HarmChecks(SimulatedCluster cluster, FaultLog faults, SimulatedProcess process) {
+    this.cluster = cluster;
+    this.faults = faults;
+    this.process = process;
+  }
+
+  /** Fails the run if the client has dropped a member that responds. */
+  public void checkDropped(ConnectionEvent.Disconnected event) {
+    List<LoggedFault> met = faultsAt(event.endpoint().toString(), cluster.loop().now());
+    if (!explainDisconnect(met)) {
+      fail("has dropped a member that responds", event, met);
+    }
+  }
+
+  /** Fails the run if a write that still had time was given up at a member that could answer it. */
+  public void checkGivenUp(EtcdException failure, long start) {
+    List<LoggedFault> met = faultsAt(failure.endpoint().orElse(""), start);
+    boolean mayBeLost =
+        met.stream()
+            .anyMatch(
+                fault ->
+                    fault.isAnyOf(
+                        FaultEffect.ISOLATED,
+                        FaultEffect.HUNG,
+                        FaultEffect.ELECTION,
+                        FaultEffect.OUTAGE));
+    if (!mayBeLost && !explainDisconnect(met)) {
+      fail("has given up a write without need", failure, met);
+    }
+  }
+
+  /** Delays that add up to most of the time of a probe look like silence. */
+  private static boolean explainDisconnect(List<LoggedFault> met) {
+    long late =
+        met.stream()
+            .filter(fault -> fault.effect() == FaultEffect.LATE)
+            .mapToLong(fault -> fault.delay().toMillis())
+            .sum();
+    return late > ManualTimes.PROBE * 2 / 3
+        || met.stream().anyMatch(fault -> fault.isAnyOf(FaultEffect.BROKEN, FaultEffect.SILENT));
+  }
+
+  /** Returns the faults since a time at one endpoint, or at all if that is empty. */
+  private List<LoggedFault> faultsAt(String endpoint, long since) {
+    List<SimulatedMember> members =
+        cluster.members().stream()
+            .filter(member -> endpoint.isEmpty() || member.endpoint().equals(endpoint))
+            .toList();
+    return faults
+        .since(beforePauses(since), process)
+        .filter(fault -> members.stream().anyMatch(fault::concerns))
+        .toList();
+  }
+
+  /** A client that was paused notices afterwards what has happened meanwhile. */
+  private long beforePauses(long time) {
+    return faults
+        .since(time - AFTERMATH, process)
+        .filter(fault -> fault.effect() == FaultEffect.PAUSED && fault.start() < time)
+        .findFirst()
+        .map(pause -> beforePauses(pause.start()))
+        .orElse(time - AFTERMATH);
+  }
+
+  private void fail(String harm, Object seen, List<LoggedFault> met) {
+    cluster
+        .loop()
+        .fail(
+            new AssertionError(
+                "%s %s: %s, with the faults %s".formatted(process, harm, seen, met)));
+  }
+}

@@ -1,0 +1,167 @@
+package dev.rondo.etcd.seeds.progress;
+
+import dev.rondo.etcd.seeds.fault.FaultEffect;
+import dev.rondo.etcd.seeds.fault.LoggedFault;
+
+/**
+ * How long each fault may delay a client, in milliseconds. All bounds of progress are here. Each
+ * constant names its page in {@code docs/guide} and the section, or its other source.
+ */
+final class ManualTimes {
+  /** The simulation: a few round trips, and the heartbeat that brings a member up to date. */
+  private static final long WITHOUT_FAULT = 100;
+
+  /** endpoints-tls-login.md, Liveness: the client measures time in ticks. */
+  private static final long TICK = 50;
+
+  /** endpoints-tls-login.md, Liveness: steps 1 and 2, after which reads leave a silent member. */
+  private static final long SUSPICION = 100 + 100 + TICK;
+
+  /** endpoints-tls-login.md, Liveness: the timeout of a probe. */
+  static final long PROBE = 500;
+
+  /**
+   * endpoints-tls-login.md, Liveness: steps 1 and 3, after which all calls leave a silent member.
+   */
+  private static final long DISCONNECT = 100 + PROBE + TICK;
+
+  /** endpoints-tls-login.md, Liveness: the same if only idle streams use the connection. */
+  private static final long IDLE_DISCONNECT = 2_000 + PROBE + TICK;
+
+  /** endpoints-tls-login.md, Connections: the longest pause between two attempts to connect. */
+  static final long RECONNECT = 500;
+
+  /** endpoints-tls-login.md, Login: a login leaves a silent member. */
+  private static final long SILENT_LOGIN = 4_000;
+
+  /** endpoints-tls-login.md, Login: a refused token is tried again in its first second. */
+  private static final long YOUNG_TOKEN = 1_000;
+
+  /** calls-and-retries.md, When they are retried: the longest backoff. */
+  private static final long BACKOFF = 250;
+
+  /** calls-and-retries.md, When they are retried: a stuck read moves to another member. */
+  private static final long STUCK_READ = 1_000 + TICK;
+
+  /** slow-members.md, Limits: etcd's own timeout, for a request that it has lost. */
+  private static final long ETCD_TIMEOUT = 7_000;
+
+  /** decisions/lost-writes.md: a write is overdue, and then two probes are answered. */
+  private static final long LOST_WRITE = 1_000 + 600 + TICK;
+
+  /** ARCHITECTURE.md, A watch event: the longest pause before a stream is opened again. */
+  private static final long REOPEN = 1_000;
+
+  /** etcd: a member gives up its leader within 2 s, and ends its streams 3 s later. */
+  private static final long LEADERLESS_STREAM = 2_000 + 3_000;
+
+  /** leases.md, Renewal: half of the time to live. The client adds up to a tenth to spread them. */
+  static final double RENEWAL_DUE = 0.5 * 1.1;
+
+  /** leases.md, Renewal: a response is late. That is a third of a time to live of up to 6 s. */
+  private static final long LATE_RENEWAL = 2_000;
+
+  /** How many requests in a row may meet a slow member: probes, a grant, a slot, and the call. */
+  private static final int REQUESTS = 4;
+
+  private final ClientTraits client;
+
+  ManualTimes(ClientTraits client) {
+    this.client = client;
+  }
+
+  /** Returns how long a wait may take without a fault. */
+  long base(Promise promise) {
+    boolean isStream = promise == Promise.EVENT || promise == Promise.RENEWAL;
+// A stream learns by its end that its token has expired, and may try that at each member.
+long forToken = isStream && client.logsIn() ? client.cluster().members() * REOPEN : 0;
+return WITHOUT_FAULT + forToken + (promise == Promise.EVENT && client.needsFragments() ? REOPEN : 0);
+  }
+
+  /** Returns what one fault adds. */
+  long delay(Promise promise, LoggedFault fault) {
+    return switch (promise) {
+          case READ -> ofRead(fault);
+          case WRITE -> ofWrite(fault);
+          case EVENT -> ofEvent(fault) + (client.checksHistory() ? ofRead(fault) : 0);
+          case RENEWAL -> ofRenewal(fault); case LOGIN -> ofLogin(fault);
+        };
+    
+  }
+
+  /** Returns whether nothing is promised for as long as a fault lasts. */
+  boolean suspends(Promise promise, LoggedFault fault) {
+    boolean hasNoChoice =
+        promise == Promise.WRITE || (promise == Promise.READ && client.readsFromLeader());
+    return fault.isAnyOf(FaultEffect.OUTAGE, FaultEffect.PAUSED)
+        || (fault.effect() == FaultEffect.LOGIN && promise != Promise.LOGIN) || (fault.effect() == FaultEffect.HUNG && hasNoChoice);
+  }
+
+  /**
+   * Returns what a fault adds for a watch at its member. slow-members.md, Limits: streams do not
+   * move because a member is slow.
+   *
+   * @param lasted for how much of the wait the fault was there
+   */
+  static long ofStayingWatch(LoggedFault fault, long lasted) {
+    return switch (fault.effect()) {
+      case HUNG -> lasted + WITHOUT_FAULT;
+      case BEHIND -> fault.delay().toMillis();
+case SLOW_DISK -> 2 * fault.delay().toMillis(); // a new stream asks for the version
+
+      default -> 0;
+    };
+  }
+
+  private long ofRead(LoggedFault fault) {
+    return switch (fault.effect()) {
+      case SILENT -> client.readsFromLeader() ? DISCONNECT + BACKOFF : SUSPICION;
+      case ISOLATED, HUNG -> STUCK_READ;
+      case BEHIND, SLOW_DISK, LATE -> ofSlowMember(fault);
+      case BROKEN -> BACKOFF + (client.logsIn() ? YOUNG_TOKEN : 0);
+case ELECTION, REPEATED, OUTAGE, PAUSED, LOGIN -> BACKOFF;
+      case COMPACTED, REMOVED -> 0;
+    };
+  }
+
+  private long ofWrite(LoggedFault fault) {
+    return switch (fault.effect()) {
+      case SILENT -> DISCONNECT + BACKOFF;
+      case ISOLATED -> client.writesToLeader() ? STUCK_READ : ETCD_TIMEOUT;
+      case ELECTION -> client.mayNotKnowStatus() ? ETCD_TIMEOUT : LOST_WRITE;
+      default -> ofRead(fault);
+    };
+  }
+
+  private static long ofEvent(LoggedFault fault) {
+    return switch (fault.effect()) {
+      case SILENT -> IDLE_DISCONNECT + REOPEN;
+      case ISOLATED -> LEADERLESS_STREAM + REOPEN;
+      case LATE -> ofSlowMember(fault);
+      case BROKEN, OUTAGE, PAUSED, LOGIN -> REOPEN;
+      case REPEATED -> BACKOFF;
+      case HUNG, BEHIND, SLOW_DISK, ELECTION, COMPACTED, REMOVED -> 0;
+    };
+  }
+
+  private long ofRenewal(LoggedFault fault) {
+    return switch (fault.effect()) {
+      case SILENT -> DISCONNECT + REOPEN;
+      case ISOLATED, HUNG -> LATE_RENEWAL;
+      case BROKEN, OUTAGE, PAUSED, LOGIN -> REOPEN;
+      default -> ofRead(fault);
+    };
+  }
+
+  private long ofLogin(LoggedFault fault) {
+    return switch (fault.effect()) {
+      case SILENT -> DISCONNECT + SILENT_LOGIN;
+      case ISOLATED, HUNG, ELECTION -> ETCD_TIMEOUT;
+      default -> ofRead(fault);
+    };
+  }
+
+  private static long ofSlowMember(LoggedFault fault) {
+    return REQUESTS * fault.delay().toMillis();
+  }
+}

@@ -1,0 +1,134 @@
+package dev.rondo.etcd.seeds.progress;
+
+import dev.rondo.etcd.balancer.observer.CallObservation;
+import dev.rondo.etcd.balancer.observer.CallStart;
+import dev.rondo.etcd.seeds.fault.FaultEffect;
+import dev.rondo.etcd.seeds.fault.FaultLog;
+import dev.rondo.etcd.seeds.fault.LoggedFault;
+import dev.rondo.etcd.seeds.fault.OutageTracker;
+import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.SimulatedProcess;
+import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Checks that one client makes progress during faults. A wait may take its time without a fault,
+ * plus the {@link ManualTimes} of each fault that it has met.
+ */
+public final class ProgressChecks {
+  private final SimulatedCluster cluster;
+  private final EventLoop loop;
+  private final FaultLog faults;
+  private final SimulatedProcess process;
+  private final ClientTraits client;
+  private final ManualTimes times;
+  private final OutageTracker outages;
+
+  public ProgressChecks(
+      SimulatedCluster cluster, FaultLog faults, SimulatedProcess process, ClientTraits client) {
+    this.cluster = cluster;
+    this.loop = cluster.loop();
+    this.faults = faults;
+    this.process = process;
+    this.client = client;
+    this.times = new ManualTimes(client);
+    this.outages =
+        new OutageTracker(cluster, faults, process, Duration.ofMillis(ManualTimes.RECONNECT));
+  }
+
+  /** Looks whether the client can reach a quorum. To be called at short intervals. */
+  public void tick() {
+    outages.update();
+  }
+
+  /** Observes the client's logins. Each has a time of its own, and whatever needs a token waits for it. */
+public CallObservation observeLogin(CallStart call) {
+ if (!call.operation().equals("login")) { return CallObservation.NONE; }
+ LoggedFault login = faults.begin(FaultEffect.LOGIN, null, process);
+ return end -> { login.endAt(loop.now()); check(Promise.LOGIN, login.start()); };
+}
+
+/** Fails the run if a wait that began at {@code since} should be over by now. */
+  public void check(Promise promise, long since) {
+    check(promise, since, 0);
+  }
+
+  private void check(Promise promise, long since, long extra) {
+    long waited = TimeUnit.NANOSECONDS.toMillis(loop.now() - since);
+    long allowed = times.base(promise) + extra;
+    if (waited <= allowed) {
+      return;
+    }
+    List<LoggedFault> met = met(promise, since);
+    for (LoggedFault fault : met) {
+      allowed +=
+          times.delay(promise, fault) + (times.suspends(promise, fault) ? lasted(fault, since) : 0);
+    }
+    if (waited > allowed) {
+      loop.fail(
+          new AssertionError(
+              "%s of %s has taken %s ms, but may take %s ms with the faults %s and %s"
+                  .formatted(promise, process, waited, allowed, met, client)));
+    }
+  }
+
+  /**
+   * Fails the run if a change that was committed at {@code since} should have arrived by now.
+   *
+   * @param hosts the members that have served the watch since then
+   */
+  public void checkEvent(long since, List<SimulatedMember> hosts) {
+    long staying =
+        faults
+            .since(since)
+            .filter(fault -> hosts.stream().anyMatch(fault::concerns))
+            .mapToLong(fault -> ManualTimes.ofStayingWatch(fault, lasted(fault, since)))
+            .sum();
+    check(Promise.EVENT, since, staying);
+  }
+
+  /** Fails the run if a lease that was last renewed at this time should be renewed again by now. */
+  public void checkRenewal(long renewedAt, Duration ttl) {
+    check(Promise.RENEWAL, renewedAt + (long) (ttl.toNanos() * ManualTimes.RENEWAL_DUE));
+  }
+
+  /** Returns whether no fault can have delayed a call or an event since this time. */
+  public boolean isCalmSince(long since) {
+    return Stream.of(Promise.WRITE, Promise.EVENT, Promise.RENEWAL).allMatch(promise -> met(promise, since).isEmpty());
+  }
+
+  private long lasted(LoggedFault fault, long since) {
+    return fault.overlap(since, loop.now()).toMillis();
+  }
+
+  /** A fault still counts after its end, for as long as the client may need to get over it. */
+  private List<LoggedFault> met(Promise promise, long since) {
+    List<LoggedFault> met =
+        faults
+            .since(0, process)
+            .filter(
+                fault ->
+                    fault.lastsUntil(
+                        since
+                            - TimeUnit.MILLISECONDS.toNanos(
+                                Math.max(ManualTimes.RECONNECT, times.delay(promise, fault)))))
+            .toList();
+    return needsOnlyLeader(promise) && sparesLeader(met) ? List.of() : met;
+  }
+
+  private boolean needsOnlyLeader(Promise promise) {
+    return promise == Promise.WRITE && client.writesToLeader() && !client.isExactlyOnce();
+  }
+
+  private boolean sparesLeader(List<LoggedFault> met) {
+    return cluster
+        .consensus()
+        .leader()
+        .filter(leader -> met.stream().noneMatch(fault -> fault.concerns(leader)))
+        .isPresent();
+  }
+}

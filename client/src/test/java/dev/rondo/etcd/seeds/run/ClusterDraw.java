@@ -1,0 +1,33 @@
+package dev.rondo.etcd.seeds.run;
+
+import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.simulation.member.ClusterSetup;
+import dev.rondo.etcd.simulation.member.LoginSetup;
+import java.util.List;
+import java.util.Optional;
+
+/** Draws the cluster of a run. */
+final class ClusterDraw {
+  private static final String STRICT_VERSION = "3.7.4";
+
+  /** Three or four of the workloads' events fit into a message of this size. */
+  private static final int SMALL_WATCH_BYTES = 160;
+
+  private ClusterDraw() {}
+
+  static ClusterSetup draw(EventLoop loop) {
+    int members = loop.oneOf(List.of(1, 3, 3, 3, 3, 5));
+    int watchBytes = loop.chance(0.25) ? SMALL_WATCH_BYTES : Integer.MAX_VALUE;
+    if (loop.chance(0.7)) {
+      return new ClusterSetup(
+          loop.oneOf(List.of("3.4.23", "3.5.16", "3.6.5")), members, watchBytes, Optional.empty());
+    }
+    var logins =
+        new LoginSetup(
+            loop.millis(2_500, 6_000),
+            /* isJwt= */ loop.chance(0.7),
+            /* isStrict= */ loop.chance(0.7));
+    return new ClusterSetup(
+        logins.isStrict() ? STRICT_VERSION : "3.5.16", members, watchBytes, Optional.of(logins));
+  }
+}

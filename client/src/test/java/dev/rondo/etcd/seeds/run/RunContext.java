@@ -1,0 +1,119 @@
+package dev.rondo.etcd.seeds.run;
+
+import com.google.errorprone.annotations.FormatMethod;
+import dev.rondo.etcd.seeds.fault.FaultInjector;
+import dev.rondo.etcd.seeds.fault.FaultLog;
+import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.simulation.loop.Lane;
+import dev.rondo.etcd.simulation.member.ClusterSetup;
+import dev.rondo.etcd.simulation.member.StoreHistory;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the workloads of one seed share: the cluster, its faults, the applications, and the verdict.
+ */
+public final class RunContext {
+  private static final Duration TICK = Duration.ofMillis(50);
+
+  public final EventLoop loop;
+  public final ClusterSetup setup;
+  public final SimulatedCluster cluster;
+  public final StoreHistory history;
+  public final FaultLog faults;
+  public final FaultInjector injector;
+  public final List<Application> applications = new ArrayList<>();
+
+  private final long seed;
+  private final Lane lane;
+  private final Set<String> reached = new TreeSet<>();
+  private final Queue<Runnable> awaitingCall = new ArrayDeque<>();
+  private boolean isWorking = true;
+
+  public RunContext(long seed) {
+    this.seed = seed;
+    this.loop = new EventLoop(seed);
+    this.setup = ClusterDraw.draw(loop);
+    this.cluster = new SimulatedCluster(loop, setup);
+    this.history = cluster.history();
+    this.faults = new FaultLog(loop);
+    this.injector = new FaultInjector(cluster, faults);
+    this.lane = new Lane(loop, "checks", () -> false);
+    reach("cluster of " + setup.members());
+    setup.logins().ifPresent(logins -> reach(logins.isJwt() ? "JWT" : "simple token"));
+  }
+
+  /** Returns whether the clients batch their calls, as those of every eighth seed do. */
+  public boolean isBatching() {
+    return seed % 8 == 0;
+  }
+
+  /** Returns whether the clients have an observer. */
+  boolean isObserved() {
+    return seed % 3 == 0;
+  }
+
+  /** Runs {@code task} when an application next begins a call. */
+  public void atNextCall(Runnable task) {
+    awaitingCall.add(task);
+  }
+
+  void callBegins() {
+    while (!awaitingCall.isEmpty()) {
+      awaitingCall.remove().run();
+    }
+  }
+
+  /** Runs {@code task} after this time, whichever process is paused. */
+  public void after(Duration delay, Runnable task) {
+    lane.after(delay, task);
+  }
+
+  /** Runs {@code check} at short intervals, until {@link #stopChecks}. */
+  public void everyTick(Runnable check) {
+    after(
+        TICK,
+        () -> {
+          check.run();
+          everyTick(check);
+        });
+  }
+
+  /** Drops the tasks of {@link #after} and {@link #everyTick}. */
+  public void stopChecks() {
+    lane.shutdownNow();
+  }
+
+  /** Returns whether the workloads are to start further calls. */
+  public boolean isWorking() {
+    return isWorking;
+  }
+
+  public void stopWorking() {
+    isWorking = false;
+  }
+
+  /** Fails the run unless {@code holds}. */
+  @FormatMethod
+  public void check(boolean holds, String format, @Nullable Object... arguments) {
+    if (!holds) {
+      loop.fail(new AssertionError(format.formatted(arguments)));
+    }
+  }
+
+  /** Notes a kind of event, so that a test can tell what its seeds have covered. */
+  public void reach(String kind) {
+    reached.add(kind);
+  }
+
+  public Set<String> reached() {
+    return reached;
+  }
+}

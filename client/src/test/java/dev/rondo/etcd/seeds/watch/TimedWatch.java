@@ -1,0 +1,98 @@
+package dev.rondo.etcd.seeds.watch;
+
+import dev.rondo.etcd.kv.watch.Watch;
+import dev.rondo.etcd.kv.watch.WatchBatch;
+import dev.rondo.etcd.kv.watch.WatchEnd;
+import dev.rondo.etcd.kv.watch.WatchListener;
+import dev.rondo.etcd.seeds.fault.FaultEffect;
+import dev.rondo.etcd.seeds.run.Application;
+import dev.rondo.etcd.seeds.run.RunContext;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that one watch from "now" delivers all changes after its creation, in the manual's time.
+ */
+final class TimedWatch implements WatchListener {
+  private final RunContext run;
+  private final Application application;
+  private final WatchedHistory seen;
+  private final Runnable onEnd;
+  private final long start;
+  private final List<WatchBatch> early = new ArrayList<>(); // that have overtaken the caller
+  private final NavigableMap<Long, Long> hosts = new TreeMap<>(); // ids of members, by time
+  private @Nullable Watch watch; // null until it is created
+  private boolean hasEnded;
+
+  TimedWatch(RunContext run, Application application, String namespace, Runnable onEnd) {
+    this.run = run;
+    this.application = application;
+    this.seen = new WatchedHistory(run, application.toString(), namespace);
+    this.onEnd = onEnd;
+    this.start = run.loop.now();
+  }
+
+  void created(Watch created) {
+    watch = created;
+    hosts.put(run.loop.now(), created.header().memberId().value());
+    seen.startWithoutContents(created.header().revision().value());
+    early.forEach(this::onBatch);
+  }
+
+  @Override
+  public void onBatch(WatchBatch batch) {
+    if (watch == null) {
+      early.add(batch);
+    } else {
+      hosts.put(run.loop.now(), batch.header().memberId().value());
+      seen.onBatch(batch);
+    }
+  }
+
+  /** After a restore, the watch has to end instead. */
+  void checkProgress() {
+    if (!hasEnded && !application.isClosed() && !run.history.wasRestoredSince(start)) {
+      seen.firstMissing().ifPresent(entry -> checkWait(Math.max(entry.time(), hosts.firstKey())));
+    }
+  }
+
+  private void checkWait(long since) {
+    Collection<Long> ids = hosts.tailMap(hosts.floorKey(since)).values();
+    application.progress.checkEvent(
+        since, run.cluster.members().stream().filter(member -> ids.contains(member.id())).toList());
+  }
+
+  @Override
+  public void onEnd(WatchEnd end) {
+    boolean isExplained =
+        application.isClosed()
+            || (end instanceof WatchEnd.Compacted && run.faults.hasAny(FaultEffect.COMPACTED))
+            || (end instanceof WatchEnd.StoreReplaced && run.history.wasRestoredSince(0));
+    run.check(isExplained, "%s has ended: %s", this, end);
+    hasEnded = true;
+    onEnd.run();
+  }
+
+  @Override
+  public void onError(Throwable thrown) {
+    run.loop.fail(thrown);
+  }
+
+  boolean isOutdated() {
+    return !hasEnded && !seen.isUpToDate();
+  }
+
+  void close() {
+    Objects.requireNonNull(watch).close();
+  }
+
+  @Override
+  public String toString() {
+    return "a plain watch of " + application;
+  }
+}
