@@ -7,10 +7,10 @@ import dev.rondo.etcd.balancer.liveness.QuorumState;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import dev.rondo.etcd.balancer.transport.RequiredMember;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.function.Consumer;
 
 /**
  * Finds a member that responds to the client, but has lost its peers.
@@ -41,16 +41,16 @@ final class IsolationDetector {
 
   private final LivenessContext context;
   private final Collection<EndpointConnection> connections; // a live view
-  private final Consumer<EndpointConnection> probeQuorum;
+  private final LivenessActions actions;
   private final int probeTicks;
 
   IsolationDetector(
       LivenessContext context,
       Collection<EndpointConnection> connections,
-      Consumer<EndpointConnection> probeQuorum) {
+      LivenessActions actions) {
     this.context = context;
     this.connections = connections;
-    this.probeQuorum = probeQuorum;
+    this.actions = actions;
     this.probeTicks = context.limits().probeTimeoutTicks();
   }
 
@@ -77,7 +77,7 @@ final class IsolationDetector {
       }
     }
     if (quorum.isInDoubt()) {
-      probeQuorum.accept(connection);
+      actions.probeQuorum(connection);
     }
   }
 
@@ -87,15 +87,20 @@ final class IsolationDetector {
     for (AttemptStream stream : connection.attempts()) {
       int ticksLeft = ticksUntilStuck(stream, tick);
       isSuspected |= ticksLeft <= probeTicks;
-      if (isIsolated && ticksLeft <= 0) {
+      if (isIsolated && ticksLeft <= 0 && !wouldBeHeldBack(stream, tick)) {
         stream.evict(stream.isWrite() ? NO_QUORUM : CANNOT_READ);
       }
     }
     if (isSuspected) {
       connections.stream()
           .filter(each -> each.isReady() && tick - each.quorum().confirmedAt() >= probeTicks)
-          .forEach(probeQuorum);
+          .forEach(actions::probeQuorum);
     }
+  }
+
+  /** The retry of such a write would only wait for the same leader, which may just be slow. */
+  private boolean wouldBeHeldBack(AttemptStream stream, int tick) {
+    return stream.isWrite() && stream.mayMove(tick) && !actions.canServe(RequiredMember.LEADER);
   }
 
   /** A write that cannot be retried is stuck only once the other members have a new leader. */

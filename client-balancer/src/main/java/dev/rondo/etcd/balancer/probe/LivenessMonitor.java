@@ -61,7 +61,7 @@ public final class LivenessMonitor {
             new SlowCallThreshold(),
             new SlowCallThreshold(),
             new RequestThroughput());
-    this.isolation = new IsolationDetector(context, connections, actions::probeQuorum);
+    this.isolation = new IsolationDetector(context, connections, actions);
     this.lostWrites = new LostWriteDetector(context, actions::probeQuorum);
   }
 
