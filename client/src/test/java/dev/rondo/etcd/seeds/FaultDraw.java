@@ -34,21 +34,23 @@ final class FaultDraw {
   }
 
   /**
- * Schedules one fault of one member, which lasts until the end. No other fault adds to the manual's times then, and only a failover can meet them.
- */
-void scheduleOne() {
- List<Runnable> kinds = List.of(
-   () -> injector.freeze(drawMember()),
-   () -> blockForAll(drawMember()),
-   () -> injector.kill(drawMember()),
-   () -> injector.isolate(drawMember()),
-   () -> injector.hang(drawMember()),
-   () -> injector.lag(drawMember(), loop.millis(500, 3_000)),
-   () -> injector.slowDisk(drawMember(), loop.millis(300, 1_500)));
- strikeAfter(loop.millis(500, 2_000), loop.oneOf(kinds));
-}
+   * Schedules one fault of one member, which lasts until the end. No other fault adds to the
+   * manual's times then, and only a failover can meet them.
+   */
+  void scheduleOne() {
+    List<Runnable> kinds =
+        List.of(
+            () -> injector.freeze(drawMember()),
+            () -> blockForAll(drawMember()),
+            () -> injector.kill(drawMember()),
+            () -> injector.isolate(drawMember()),
+            () -> injector.hang(drawMember()),
+            () -> injector.lag(drawMember(), loop.millis(500, 3_000)),
+            () -> injector.slowDisk(drawMember(), loop.millis(300, 1_500)));
+    strikeAfter(loop.millis(500, 2_000), loop.oneOf(kinds));
+  }
 
-/** Schedules faults for this time. */
+  /** Schedules faults for this time. */
   void schedule(Duration length) {
     for (int faults = loop.random().nextInt(MAX_FAULTS + 1); faults > 0; faults--) {
       strikeAfter(momentWithin(length), loop.oneOf(kinds()));
@@ -117,11 +119,16 @@ void scheduleOne() {
     healLater(() -> injector.heal(member));
   }
 
-  private SimulatedMember drawMember() { SimulatedMember any = loop.oneOf(consensus.members()); return loop.chance(0.4) ? consensus.leader().orElse(any) : any; }
+  private SimulatedMember drawMember() {
+    SimulatedMember any = loop.oneOf(consensus.members());
+    return loop.chance(0.4) ? consensus.leader().orElse(any) : any;
+  }
 
-private void blockForAll(SimulatedMember member) { run.applications.forEach(application -> injector.block(application.process, member)); }
+  private void blockForAll(SimulatedMember member) {
+    run.applications.forEach(application -> injector.block(application.process, member));
+  }
 
-private void atLinks(String kind, BiConsumer<SimulatedProcess, SimulatedMember> fault) {
+  private void atLinks(String kind, BiConsumer<SimulatedProcess, SimulatedMember> fault) {
     run.reach(kind);
     SimulatedProcess process = loop.oneOf(run.applications).process;
     List<SimulatedMember> all = consensus.members();

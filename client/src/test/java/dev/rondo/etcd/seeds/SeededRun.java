@@ -33,9 +33,9 @@ final class SeededRun {
   private static final Duration RECOVERY = Duration.ofSeconds(90);
 
   /** Long enough for the slowest failover that the manual promises. */
-private static final Duration ONE_FAULT_LENGTH = Duration.ofSeconds(9);
+  private static final Duration ONE_FAULT_LENGTH = Duration.ofSeconds(9);
 
-private static final String FAULTS_END = "the faults end";
+  private static final String FAULTS_END = "the faults end";
   private static final int EVENTS_IN_MESSAGE = Integer.getInteger("rondo.events", 60);
 
   private static final List<Function<RunContext, SeededWorkload>> WORKLOADS =
@@ -104,7 +104,11 @@ private static final String FAULTS_END = "the faults end";
     new ApplicationDraw(context).start(length);
     List<SeededWorkload> workloads = startWorkloads();
     FaultDraw faults = new FaultDraw(context);
-    if (hasOneFault()) { faults.scheduleOne(); } else { faults.schedule(length); }
+    if (hasOneFault()) {
+      faults.scheduleOne();
+    } else {
+      faults.schedule(length);
+    }
     cluster.advance(length);
     loop.note(FAULTS_END);
     faults.end();
@@ -127,9 +131,11 @@ private static final String FAULTS_END = "the faults end";
         () -> applications.stream().flatMap(each -> each.observed.unfinished()).toList());
   }
 
-  private boolean hasOneFault() { return seed % 5 == 0; }
+  private boolean hasOneFault() {
+    return seed % 5 == 0;
+  }
 
-private List<SeededWorkload> startWorkloads() {
+  private List<SeededWorkload> startWorkloads() {
     List<SeededWorkload> workloads = new ArrayList<>(drawWorkloads());
     if (context.isBatching()) {
       workloads.add(new Bursts(context));
@@ -137,11 +143,15 @@ private List<SeededWorkload> startWorkloads() {
     applications.forEach(application -> workloads.forEach(workload -> workload.start(application)));
 
     // One that only has streams, so that no call notices a fault or an expired token for them.
-    int busy = applications.size(); if (context.setup.logins().isPresent() || loop.chance(0.4)) { new ApplicationDraw(context).startIdle();
+    int busy = applications.size();
+    if (context.setup.logins().isPresent() || loop.chance(0.4)) {
+      new ApplicationDraw(context).startIdle();
     }
     for (SeededWorkload streams : List.of(new PlainWatches(context), new SteadyLeases(context))) {
       workloads.add(streams);
-      applications.stream().filter(application -> applications.indexOf(application) >= busy || loop.chance(0.4)).forEach(streams::start);
+      applications.stream()
+          .filter(application -> applications.indexOf(application) >= busy || loop.chance(0.4))
+          .forEach(streams::start);
     }
     return workloads;
   }

@@ -25,8 +25,8 @@ public enum FaultEffect {
   /** A client does not run. */
   PAUSED,
   /** A client has no valid token, and logs in. */
-LOGIN,
-/** Old revisions are gone. */
+  LOGIN,
+  /** Old revisions are gone. */
   COMPACTED,
   /** Keys or leases are gone, by a restore or by somebody who does not own them. */
   REMOVED

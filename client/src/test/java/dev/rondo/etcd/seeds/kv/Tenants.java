@@ -1,16 +1,16 @@
 package dev.rondo.etcd.seeds.kv;
 
-import dev.rondo.etcd.kv.Compare;
-import dev.rondo.etcd.kv.AsyncKvClient;
-import java.util.function.Supplier;
-import java.util.concurrent.CompletableFuture;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.kv.AsyncKvClient;
+import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.seeds.run.Application;
 import dev.rondo.etcd.seeds.run.RunContext;
 import dev.rondo.etcd.seeds.run.SeededWorkload;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Calls with many keys, in two namespaces that are neighbours in the store. */
 public final class Tenants implements SeededWorkload {
@@ -59,25 +59,34 @@ public final class Tenants implements SeededWorkload {
       case 4 -> bulks.getAll(tenant, drawNames(), next);
       case 5 -> bulks.deleteAll(tenant, drawNames(), next);
       case 6 -> writeAgainstGuard(tenant, next);
-default -> bulks.putAll(tenant, drawNames(), next);
+      default -> bulks.putAll(tenant, drawNames(), next);
     }
   }
 
   /** Makes a write whose guard never holds. */
-private void writeAgainstGuard(TenantCall call, Runnable next) {
- AsyncKvClient kv = call.kv().guardedBy(Compare.version("missing").isGreaterThan(0));
- switch (run.loop.random().nextInt(4)) {
-  case 0 -> expectFailure(call, () -> kv.put("a", "refused"), next);
-  case 1 -> expectFailure(call, () -> kv.deleteAll(NAMES), next);
-  default -> expectFailure(call, () -> kv.delete(run.loop.oneOf(RANGES)), next);
- }
-}
+  private void writeAgainstGuard(TenantCall call, Runnable next) {
+    AsyncKvClient kv = call.kv().guardedBy(Compare.version("missing").isGreaterThan(0));
+    switch (run.loop.random().nextInt(4)) {
+      case 0 -> expectFailure(call, () -> kv.put("a", "refused"), next);
+      case 1 -> expectFailure(call, () -> kv.deleteAll(NAMES), next);
+      default -> expectFailure(call, () -> kv.delete(run.loop.oneOf(RANGES)), next);
+    }
+  }
 
-private <T> void expectFailure(TenantCall call, Supplier<CompletableFuture<T>> write, Runnable next) {
- call.application().call("write against a guard", null, write, ending -> { run.check(!ending.isSuccess(), "a write has ignored its guard: %s", ending.result()); next.run(); });
-}
+  private <T> void expectFailure(
+      TenantCall call, Supplier<CompletableFuture<T>> write, Runnable next) {
+    call.application()
+        .call(
+            "write against a guard",
+            null,
+            write,
+            ending -> {
+              run.check(!ending.isSuccess(), "a write has ignored its guard: %s", ending.result());
+              next.run();
+            });
+  }
 
-private List<String> drawNames() {
+  private List<String> drawNames() {
     return run.loop.chance(0.3)
         ? NAMES
         : NAMES.stream().filter(name -> run.loop.chance(0.3)).toList();

@@ -98,16 +98,21 @@ public final class LeaseHolders implements SeededWorkload {
             () -> registration.lease().bindAsync(key, key),
             ending -> {
               if (ending.isSuccess()) {
-                registrations.add(registration); maybeRevoke(registration.lease());
+                registrations.add(registration);
+                maybeRevoke(registration.lease());
                 registration.application().repeat(next -> bindBriefly(registration, next));
               }
             });
   }
 
   /** Few of the other faults end this very lease. */
-private void maybeRevoke(SelfHealingLease lease) { if (run.loop.chance(0.2)) { run.after(run.loop.millis(1, 3_000), () -> run.injector.revoke(lease.id().value())); } }
+  private void maybeRevoke(SelfHealingLease lease) {
+    if (run.loop.chance(0.2)) {
+      run.after(run.loop.millis(1, 3_000), () -> run.injector.revoke(lease.id().value()));
+    }
+  }
 
-private void bindBriefly(Registration registration, Runnable next) {
+  private void bindBriefly(Registration registration, Runnable next) {
     Application application = registration.application();
     Bytes key = Bytes.utf8(registration.key() + "/brief");
     application.call(

@@ -61,8 +61,9 @@ public final class LockHolders implements SeededWorkload {
     run.check(joined.size() <= 1, "contenders share a token: %s", entry);
     joined.forEach(kv -> keys.put(kv.createRevision().value(), new QueuedKey(kv, entry.time())));
     if (!joined.isEmpty() && run.loop.chance(0.05)) { // few of the other faults hit a waiter
- run.after(run.loop.millis(1, 500), () -> run.injector.delete(joined.get(0).key().utf8())); }
-if (!inQueue.isEmpty()) {
+      run.after(run.loop.millis(1, 500), () -> run.injector.delete(joined.get(0).key().utf8()));
+    }
+    if (!inQueue.isEmpty()) {
       List<Long> front =
           queue(run.history.current(), entry.revision()).stream().limit(permits).toList();
       run.after(HAND_OVER, () -> front.forEach(this::checkServed));

@@ -1,8 +1,8 @@
 package dev.rondo.etcd.seeds.progress;
 
-import dev.rondo.etcd.simulation.member.LoginSetup;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.simulation.member.ClusterSetup;
+import dev.rondo.etcd.simulation.member.LoginSetup;
 
 /** The settings of a client and its cluster that decide which times of the manual apply. */
 public record ClientTraits(ClusterSetup cluster, PickPolicy policy, boolean isExactlyOnce) {
@@ -11,14 +11,21 @@ public record ClientTraits(ClusterSetup cluster, PickPolicy policy, boolean isEx
   }
 
   /**
- * Returns whether a stream may wait for reads that check the history of a watch. See decisions/watch.md.
- */
-boolean checksHistory() { return cluster.version().startsWith("3.4.") || cluster.version().startsWith("3.5.") || mayNotKnowStatus(); }
+   * Returns whether a stream may wait for reads that check the history of a watch. See
+   * decisions/watch.md.
+   */
+  boolean checksHistory() {
+    return cluster.version().startsWith("3.4.")
+        || cluster.version().startsWith("3.5.")
+        || mayNotKnowStatus();
+  }
 
-/** Returns whether the client learns the leader and the version only while its token is valid. */
-boolean mayNotKnowStatus() { return cluster.logins().filter(LoginSetup::isStrict).isPresent(); }
+  /** Returns whether the client learns the leader and the version only while its token is valid. */
+  boolean mayNotKnowStatus() {
+    return cluster.logins().filter(LoginSetup::isStrict).isPresent();
+  }
 
-boolean needsFragments() {
+  boolean needsFragments() {
     return cluster.maxWatchBytes() < Integer.MAX_VALUE;
   }
 

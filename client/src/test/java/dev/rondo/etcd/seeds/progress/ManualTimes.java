@@ -61,7 +61,10 @@ final class ManualTimes {
   /** leases.md, Renewal: a response is late. That is a third of a time to live of up to 6 s. */
   private static final long LATE_RENEWAL = 2_000;
 
-  /** How many requests in a row may meet a slow member: probes, a grant, a slot, and the call. */
+  /**
+   * The simulation: how many requests in a row may meet a slow member: probes, a grant, a slot, and
+   * the call.
+   */
   private static final int REQUESTS = 4;
 
   private final ClientTraits client;
@@ -73,20 +76,22 @@ final class ManualTimes {
   /** Returns how long a wait may take without a fault. */
   long base(Promise promise) {
     boolean isStream = promise == Promise.EVENT || promise == Promise.RENEWAL;
-// A stream learns by its end that its token has expired, and may try that at each member.
-long forToken = isStream && client.logsIn() ? client.cluster().members() * REOPEN : 0;
-return WITHOUT_FAULT + forToken + (promise == Promise.EVENT && client.needsFragments() ? REOPEN : 0);
+    // A stream learns by its end that its token has expired, and may try that at each member.
+    long forToken = isStream && client.logsIn() ? client.cluster().members() * REOPEN : 0;
+    return WITHOUT_FAULT
+        + forToken
+        + (promise == Promise.EVENT && client.needsFragments() ? REOPEN : 0);
   }
 
   /** Returns what one fault adds. */
   long delay(Promise promise, LoggedFault fault) {
     return switch (promise) {
-          case READ -> ofRead(fault);
-          case WRITE -> ofWrite(fault);
-          case EVENT -> ofEvent(fault) + (client.checksHistory() ? ofRead(fault) : 0);
-          case RENEWAL -> ofRenewal(fault); case LOGIN -> ofLogin(fault);
-        };
-    
+      case READ -> ofRead(fault);
+      case WRITE -> ofWrite(fault);
+      case EVENT -> ofEvent(fault) + (client.checksHistory() ? ofRead(fault) : 0);
+      case RENEWAL -> ofRenewal(fault);
+      case LOGIN -> ofLogin(fault);
+    };
   }
 
   /** Returns whether nothing is promised for as long as a fault lasts. */
@@ -94,7 +99,8 @@ return WITHOUT_FAULT + forToken + (promise == Promise.EVENT && client.needsFragm
     boolean hasNoChoice =
         promise == Promise.WRITE || (promise == Promise.READ && client.readsFromLeader());
     return fault.isAnyOf(FaultEffect.OUTAGE, FaultEffect.PAUSED)
-        || (fault.effect() == FaultEffect.LOGIN && promise != Promise.LOGIN) || (fault.effect() == FaultEffect.HUNG && hasNoChoice);
+        || (fault.effect() == FaultEffect.LOGIN && promise != Promise.LOGIN)
+        || (fault.effect() == FaultEffect.HUNG && hasNoChoice);
   }
 
   /**
@@ -107,7 +113,7 @@ return WITHOUT_FAULT + forToken + (promise == Promise.EVENT && client.needsFragm
     return switch (fault.effect()) {
       case HUNG -> lasted + WITHOUT_FAULT;
       case BEHIND -> fault.delay().toMillis();
-case SLOW_DISK -> 2 * fault.delay().toMillis(); // a new stream asks for the version
+      case SLOW_DISK -> 2 * fault.delay().toMillis(); // a new stream asks for the version
 
       default -> 0;
     };
@@ -119,7 +125,7 @@ case SLOW_DISK -> 2 * fault.delay().toMillis(); // a new stream asks for the ver
       case ISOLATED, HUNG -> STUCK_READ;
       case BEHIND, SLOW_DISK, LATE -> ofSlowMember(fault);
       case BROKEN -> BACKOFF + (client.logsIn() ? YOUNG_TOKEN : 0);
-case ELECTION, REPEATED, OUTAGE, PAUSED, LOGIN -> BACKOFF;
+      case ELECTION, REPEATED, OUTAGE, PAUSED, LOGIN -> BACKOFF;
       case COMPACTED, REMOVED -> 0;
     };
   }

@@ -45,14 +45,22 @@ public final class ProgressChecks {
     outages.update();
   }
 
-  /** Observes the client's logins. Each has a time of its own, and whatever needs a token waits for it. */
-public CallObservation observeLogin(CallStart call) {
- if (!call.operation().equals("login")) { return CallObservation.NONE; }
- LoggedFault login = faults.begin(FaultEffect.LOGIN, null, process);
- return end -> { login.endAt(loop.now()); check(Promise.LOGIN, login.start()); };
-}
+  /**
+   * Observes the client's logins. Each has a time of its own, and whatever needs a token waits for
+   * it.
+   */
+  public CallObservation observeLogin(CallStart call) {
+    if (!call.operation().equals("login")) {
+      return CallObservation.NONE;
+    }
+    LoggedFault login = faults.begin(FaultEffect.LOGIN, null, process);
+    return end -> {
+      login.endAt(loop.now());
+      check(Promise.LOGIN, login.start());
+    };
+  }
 
-/** Fails the run if a wait that began at {@code since} should be over by now. */
+  /** Fails the run if a wait that began at {@code since} should be over by now. */
   public void check(Promise promise, long since) {
     check(promise, since, 0);
   }
@@ -98,7 +106,8 @@ public CallObservation observeLogin(CallStart call) {
 
   /** Returns whether no fault can have delayed a call or an event since this time. */
   public boolean isCalmSince(long since) {
-    return Stream.of(Promise.WRITE, Promise.EVENT, Promise.RENEWAL).allMatch(promise -> met(promise, since).isEmpty());
+    return Stream.of(Promise.WRITE, Promise.EVENT, Promise.RENEWAL)
+        .allMatch(promise -> met(promise, since).isEmpty());
   }
 
   private long lasted(LoggedFault fault, long since) {

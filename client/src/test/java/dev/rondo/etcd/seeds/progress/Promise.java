@@ -10,5 +10,6 @@ public enum Promise {
   EVENT,
   /** The renewal of a lease, from when it is due. */
   RENEWAL,
-/** The end of a login. */
-LOGIN }
+  /** The end of a login. */
+  LOGIN
+}

@@ -97,7 +97,8 @@ public final class Application {
     if (!run.isBatching() && loop.chance(0.5)) {
       builder.maxTxnOps(FEW_TXN_OPS);
     }
-    this.etcd = process.connect(builder); run.setup.logins().ifPresent(logins -> etcd.connection().addObserver(progress::observeLogin));
+    this.etcd = process.connect(builder);
+    run.setup.logins().ifPresent(logins -> etcd.connection().addObserver(progress::observeLogin));
     this.observed = new ObserverChecks(run, etcd.connection());
   }
 
@@ -176,7 +177,12 @@ public final class Application {
                   name,
                   took,
                   timeout);
-              ended(name, failure, /* mayHaveTimedOut= */ timeout == null ? !progress.isCalmSince(start) : took.compareTo(timeout) >= 0);
+              ended(
+                  name,
+                  failure,
+                  /* mayHaveTimedOut= */ timeout == null
+                      ? !progress.isCalmSince(start)
+                      : took.compareTo(timeout) >= 0);
               try {
                 then.accept(new Ending<>(start, result, failure));
               } catch (RuntimeException e) { // which the future would swallow
@@ -197,7 +203,8 @@ public final class Application {
     if (failure instanceof EtcdException known) {
       loop.note(name, "fails:", known.code(), known.outcome(), known.getMessage());
       run.reach(known.code() + " " + known.outcome());
-      run.check(isClosed || isExplained(known.code(), mayHaveTimedOut), "no fault explains %s", known);
+      run.check(
+          isClosed || isExplained(known.code(), mayHaveTimedOut), "no fault explains %s", known);
     } else if (failure == null) {
       loop.note(name, "succeeds");
     } else if (failure instanceof GivenUp || failure instanceof CancellationException) {
@@ -207,14 +214,14 @@ public final class Application {
     }
   }
 
-private boolean isExplained(Code code, boolean mayHaveTimedOut) {
- return switch (code) {
-  case COMPACTED -> run.faults.hasAny(FaultEffect.COMPACTED);
-  case FUTURE_REVISION -> run.history.wasRestoredSince(0);
-  case INVALID_AUTH_TOKEN -> mayHaveTimedOut; // before the next login
-  default -> code.category() == Code.Category.RETRY_LATER || EXPLAINED.contains(code);
- };
-}
+  private boolean isExplained(Code code, boolean mayHaveTimedOut) {
+    return switch (code) {
+      case COMPACTED -> run.faults.hasAny(FaultEffect.COMPACTED);
+      case FUTURE_REVISION -> run.history.wasRestoredSince(0);
+      case INVALID_AUTH_TOKEN -> mayHaveTimedOut; // before the next login
+      default -> code.category() == Code.Category.RETRY_LATER || EXPLAINED.contains(code);
+    };
+  }
 
   /**
    * Checks that a call which can be retried has not failed for a passing reason while it had time.

@@ -1,6 +1,5 @@
 package dev.rondo.etcd.seeds.watch;
 
-import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;

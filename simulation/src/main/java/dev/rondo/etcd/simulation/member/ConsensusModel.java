@@ -111,9 +111,11 @@ public final class ConsensusModel {
     return committed.leases;
   }
 
-  long term() { return term; }
+  long term() {
+    return term;
+  }
 
-List<LogProposal> log() {
+  List<LogProposal> log() {
     return log;
   }
 
@@ -198,10 +200,18 @@ List<LogProposal> log() {
       log.addAll(uncommitted);
       uncommitted.clear();
       committed.apply(log, log.size());
-      members.stream().filter(SimulatedMember::isReachable).forEach(this::replicateTo); } }
+      members.stream().filter(SimulatedMember::isReachable).forEach(this::replicateTo);
+    }
+  }
 
-/** Entries carry their term, so no member applies one of a term that it has not heard of. */
-private void replicateTo(SimulatedMember member) { if (member.term() == term) { member.catchUp(); } else { member.heardFrom(Objects.requireNonNull(leader), term); } }
+  /** Entries carry their term, so no member applies one of a term that it has not heard of. */
+  private void replicateTo(SimulatedMember member) {
+    if (member.term() == term) {
+      member.catchUp();
+    } else {
+      member.heardFrom(Objects.requireNonNull(leader), term);
+    }
+  }
 
   /** Has the leader compact the store, as etcd does by itself. */
   public void compact(long revision) {

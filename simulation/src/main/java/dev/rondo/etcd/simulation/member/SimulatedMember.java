@@ -282,9 +282,11 @@ public final class SimulatedMember {
         .build();
   }
 
-  long term() { return term; }
+  long term() {
+    return term;
+  }
 
-Lessor leadersLeases() {
+  Lessor leadersLeases() {
     return consensus.leases();
   }
 
@@ -374,7 +376,8 @@ Lessor leadersLeases() {
 
   private void askLeader() {
     if (!reads.isEmpty()
-        && consensus.isInQuorum(this) && consensus.term() == term
+        && consensus.isInQuorum(this)
+        && consensus.term() == term
         && consensus.leader().equals(Optional.ofNullable(leader))) {
       reads.stream()
           .filter(read -> read.earliestIndex <= loop.now())

@@ -1,12 +1,12 @@
 package dev.rondo.etcd.simulation.network;
 
-import dev.rondo.etcd.simulation.member.HealthMethod;
 import dev.rondo.etcd.companion.error.EtcdError;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.loop.Lane;
 import dev.rondo.etcd.simulation.member.CallHeaders;
 import dev.rondo.etcd.simulation.member.CallReceiver;
 import dev.rondo.etcd.simulation.member.CallReply;
+import dev.rondo.etcd.simulation.member.HealthMethod;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;

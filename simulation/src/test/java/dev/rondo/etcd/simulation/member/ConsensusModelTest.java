@@ -29,7 +29,9 @@ class ConsensusModelTest {
     CompletableFuture<Status> end = new CompletableFuture<>();
     MethodDescriptor<?, ?> method =
         request instanceof PutRequest ? KVGrpc.getPutMethod() : KVGrpc.getRangeMethod();
-    member.open(method, true, new CallReply(response -> {}, end::complete)).receive(request);
+    member
+        .open(method, new CallHeaders(true, ""), new CallReply(response -> {}, end::complete))
+        .receive(request);
     return end;
   }
 
