@@ -1,6 +1,7 @@
 package dev.rondo.etcd.seeds.progress;
 
 import dev.rondo.etcd.seeds.fault.FaultEffect;
+import dev.rondo.etcd.seeds.fault.FaultLog;
 import dev.rondo.etcd.seeds.fault.LoggedFault;
 
 /**
@@ -67,10 +68,15 @@ final class ManualTimes {
    */
   private static final int REQUESTS = 4;
 
-  private final ClientTraits client;
+  /** decisions/exactly-once.md: a write searches the history of a slot that was taken from it. */
+  private static final int LOST_SLOT_REQUESTS = 10;
 
-  ManualTimes(ClientTraits client) {
+  private final ClientTraits client;
+  private final FaultLog faults;
+
+  ManualTimes(ClientTraits client, FaultLog faults) {
     this.client = client;
+    this.faults = faults;
   }
 
   /** Returns how long a wait may take without a fault. */
@@ -135,6 +141,7 @@ final class ManualTimes {
       case SILENT -> DISCONNECT + BACKOFF;
       case ISOLATED -> client.writesToLeader() ? STUCK_READ : ETCD_TIMEOUT;
       case ELECTION -> client.mayNotKnowStatus() ? ETCD_TIMEOUT : LOST_WRITE;
+      case BEHIND, SLOW_DISK, LATE -> ofSlowMember(fault) + ofLostSlot(fault);
       default -> ofRead(fault);
     };
   }
@@ -165,6 +172,11 @@ final class ManualTimes {
       case ISOLATED, HUNG, ELECTION -> ETCD_TIMEOUT;
       default -> ofRead(fault);
     };
+  }
+
+  private long ofLostSlot(LoggedFault slow) {
+    boolean mayBeLost = client.isExactlyOnce() && faults.hasAny(FaultEffect.REMOVED);
+    return mayBeLost ? LOST_SLOT_REQUESTS * slow.delay().toMillis() : 0;
   }
 
   private static long ofSlowMember(LoggedFault fault) {

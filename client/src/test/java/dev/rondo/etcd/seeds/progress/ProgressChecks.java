@@ -35,7 +35,7 @@ public final class ProgressChecks {
     this.faults = faults;
     this.process = process;
     this.client = client;
-    this.times = new ManualTimes(client);
+    this.times = new ManualTimes(client, faults);
     this.outages =
         new OutageTracker(cluster, faults, process, Duration.ofMillis(ManualTimes.RECONNECT));
   }
