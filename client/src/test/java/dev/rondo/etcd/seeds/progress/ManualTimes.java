@@ -3,6 +3,7 @@ package dev.rondo.etcd.seeds.progress;
 import dev.rondo.etcd.seeds.fault.FaultEffect;
 import dev.rondo.etcd.seeds.fault.FaultLog;
 import dev.rondo.etcd.seeds.fault.LoggedFault;
+import java.util.concurrent.TimeUnit;
 
 /**
  * How long each fault may delay a client, in milliseconds. All bounds of progress are here. Each
@@ -123,6 +124,19 @@ final class ManualTimes {
 
       default -> 0;
     };
+  }
+
+  /**
+   * Returns what an election adds for a write that began just after it, at a follower that may
+   * still forward to the old leader. decisions/lost-writes.md: such a write does not count as lost,
+   * because the leader has not changed meanwhile.
+   */
+  long ofEarlierElection(Promise promise, LoggedFault fault, long since) {
+    boolean isJustBefore =
+        fault.effect() == FaultEffect.ELECTION
+            && fault.start() < since
+            && TimeUnit.NANOSECONDS.toMillis(since - fault.start()) <= WITHOUT_FAULT;
+    return promise == Promise.WRITE && !client.writesToLeader() && isJustBefore ? ETCD_TIMEOUT : 0;
   }
 
   private long ofRead(LoggedFault fault) {

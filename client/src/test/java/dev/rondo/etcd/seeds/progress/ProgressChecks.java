@@ -75,6 +75,7 @@ public final class ProgressChecks {
     for (LoggedFault fault : met) {
       allowed +=
           times.delay(promise, fault) + (times.suspends(promise, fault) ? lasted(fault, since) : 0);
+      allowed += times.ofEarlierElection(promise, fault, since);
     }
     if (waited > allowed) {
       loop.fail(
