@@ -17,7 +17,7 @@
 
   <properties>
     <test.forks>2</test.forks>
-    <slow.forks>3</slow.forks>
+    <slow.forks>4</slow.forks>
     <test.concurrent>true</test.concurrent>
   </properties>
 

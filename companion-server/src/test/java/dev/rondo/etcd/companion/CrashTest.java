@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(600)
 @ExtendWith(CapturedLog.class)
 @Slow
+@FullRun.Heavy
 class CrashTest {
   private static final int CRASHES = Lengths.of(2, 20);
 
@@ -38,7 +39,6 @@ class CrashTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  @FullRun.Heavy
   void aKilledProcessLosesNoKeyLeaseOrLock(int members) throws IOException {
     for (int crashes = 0; crashes <= CRASHES; crashes++) {
       try (var process =
@@ -53,7 +53,6 @@ class CrashTest {
   }
 
   @Test
-  @FullRun.Heavy
   void aKilledProcessLosesNoUserOrRole() throws IOException {
     var read = Permission.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
     try (var process = new ClusterProcess(home, "dataDir=data", "rootPassword=1");
@@ -80,7 +79,6 @@ class CrashTest {
   }
 
   @Test
-  @FullRun.Heavy
   void aKilledProcessWithoutADataDirectoryLeavesNoFile() throws IOException {
     try (var process =
         new ClusterProcess(home, "members=3", "snapshotEntries=" + SNAPSHOT_ENTRIES)) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(180)
 @ExtendWith(CapturedLog.class)
 @Slow
+@FullRun.Heavy
 class NoRoomTest {
   private static final Duration LONG_WAIT = Duration.ofSeconds(60);
 
@@ -83,7 +84,6 @@ class NoRoomTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  @FullRun.Heavy
   void aQuotaFromTheHeapIsReachedBeforeTheHeapIsFull(int members) throws IOException {
     for (int start = 0; start < 2; start++) { // the same heap also opens the full directory
       try (var process = new ClusterProcess(home, "members=" + members, "dataDir=data");
@@ -98,7 +98,6 @@ class NoRoomTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
-  @FullRun.Heavy
   void aFullHeapEndsAllMembers(int members) throws IOException {
     try (var process = new ClusterProcess(home, "members=" + members, "quota=" + (1L << 30));
         var client = CompanionClient.of(process.endpoints().get(0))) {

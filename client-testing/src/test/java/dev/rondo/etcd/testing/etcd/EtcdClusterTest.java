@@ -9,12 +9,14 @@ import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TemporaryFolder;
 import dev.rondo.etcd.testing.program.OutsideProgram;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 @Slow
+@FullRun.Scenarios
 class EtcdClusterTest {
   private final EtcdBackend backend = EtcdBackend.any();
 

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.program.OutsideProgram;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 @Slow
+@FullRun.Scenarios
 class PeerNetworkTest {
   @Test
   void electsAnotherLeaderWhenTheFirstIsIsolated() {

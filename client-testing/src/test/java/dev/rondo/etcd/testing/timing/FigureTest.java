@@ -28,7 +28,7 @@ class FigureTest {
   @Measured
   void otherRunsAssertNoTime() {
     try (var timed = SystemProperty.set("rondo.timed", "false")) {
-      assertThatNoException().isThrownBy(() -> figure.check(ofMillis(9_000)));
+      assertThatNoException().isThrownBy(() -> figure.check(ofMillis(9_500)));
       assertThat(Timed.limit(ofMillis(200))).isEqualTo(PATIENCE);
     }
   }

@@ -8,6 +8,7 @@ import com.google.gson.JsonParser;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Sends the same requests to the companion and to etcd, and compares the responses. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Slow
+@FullRun.Scenarios
 class GatewayOnEtcdTest {
   private static final String REQUESTS =
       """

@@ -8,6 +8,7 @@ import dev.rondo.etcd.companion.error.EtcdErrorException;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdVersion;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.CompactionRequest;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
 import dev.rondo.etcd.wire.HashKVRequest;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The hash is that of etcd after the same operations. */
 @Slow
+@FullRun.Scenarios
 class HashOnEtcdTest {
   private static final EtcdVersion KEEPS_HASHES_OF_COMPACTIONS = new EtcdVersion(3, 5, 5);
 
