@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer;
 
+import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
 import static dev.rondo.etcd.balancer.ConnectionTest.PUT;
 import static dev.rondo.etcd.balancer.ConnectionTest.connected;
@@ -64,6 +65,7 @@ class LoggedInCallsTest {
           .endpoints(servers.urls())
           .user(USER, PASSWORD)
           .liveness(PATIENCE, PATIENCE) // or a moment without CPU time would repeat a login
+.policy(PickPolicy.ROUND_ROBIN) // which neither hedges reads nor compares members by reads
           .listener(events::add)
           .build();
 
