@@ -42,6 +42,7 @@
     <!-- Not released. -->
     <module>client-testing</module>
     <module>simulation</module>
+    <module>simulation-tests</module>
     <module>examples</module>
     <module>benchmarks</module>
     <module>integration-tests</module>

@@ -17,6 +17,7 @@
 
   <properties>
     <test.forks>2</test.forks>
+    <slow.forks>2</slow.forks>
     <test.concurrent>true</test.concurrent>
   </properties>
 

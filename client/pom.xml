@@ -15,10 +15,6 @@
   <name>Rondo client</name>
   <description>One builder and one close for all clients of an etcd cluster.</description>
 
-  <properties>
-    <test.forks>2</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>

@@ -22,7 +22,7 @@
     <!-- All tests here are slow, without saying so. They mostly wait for elections and timeouts. -->
     <quick.phase>none</quick.phase>
     <slow.tags>any() | none()</slow.tags>
-    <slow.forks>4</slow.forks>
+    <slow.forks>6</slow.forks>
   </properties>
 
   <dependencies>

@@ -1,6 +1,5 @@
 package dev.rondo.etcd.balancer;
 
-import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
 import static dev.rondo.etcd.balancer.ConnectionTest.PUT;
 import static dev.rondo.etcd.balancer.ConnectionTest.connected;
@@ -18,6 +17,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
@@ -65,7 +65,8 @@ class LoggedInCallsTest {
           .endpoints(servers.urls())
           .user(USER, PASSWORD)
           .liveness(PATIENCE, PATIENCE) // or a moment without CPU time would repeat a login
-.policy(PickPolicy.ROUND_ROBIN) // which neither hedges reads nor compares members by reads
+          .policy(
+              PickPolicy.ROUND_ROBIN) // which neither hedges reads nor compares members by reads
           .listener(events::add)
           .build();
 

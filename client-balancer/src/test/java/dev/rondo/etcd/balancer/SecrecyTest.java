@@ -13,6 +13,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.AuthGrpc;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that a connection never shows the credentials of its user, not even in debug logs. */
 @Timeout(30)
+@Slow
 class SecrecyTest {
   private static final String WARNING = "is sent without TLS";
 

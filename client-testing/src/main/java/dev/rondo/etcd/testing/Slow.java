@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Marks tests that start clusters or processes, or wait for real time to pass. {@code mvn test}
- * leaves them to {@code mvn verify}, like all of {@code integration-tests}.
+ * Marks tests that start clusters or processes, wait for real time to pass, or compute for seconds.
+ * {@code mvn test} leaves them to {@code mvn verify}, like all of {@code integration-tests}.
  */
 @Tag("slow")
 @Target(ElementType.TYPE)

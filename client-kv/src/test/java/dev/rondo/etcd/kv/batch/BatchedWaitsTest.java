@@ -11,6 +11,7 @@ import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Compares on simulated time how long calls wait under a fault, and how many fail, with and without
  * batching. {@code -Drondo.waitSeeds=20} gives steadier figures.
  */
+@Slow
 class BatchedWaitsTest {
   private static final int SEEDS = Integer.getInteger("rondo.waitSeeds", 1);
 

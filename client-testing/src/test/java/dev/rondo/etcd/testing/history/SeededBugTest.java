@@ -2,9 +2,11 @@ package dev.rondo.etcd.testing.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.testing.Slow;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Slow
 class SeededBugTest {
   private static final int SEEDS = 20;
 

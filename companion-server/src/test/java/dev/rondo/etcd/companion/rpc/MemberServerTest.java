@@ -210,9 +210,13 @@ class MemberServerTest {
     var call = put(ours.client());
     await().until(() -> !ours.services.requests.isEmpty());
 
-    var stopping = CompletableFuture.runAsync(() -> ours.server.stop(Duration.ofSeconds(30)));
+    var stopping = CompletableFuture.runAsync(() -> ours.server.stop(Duration.ofMinutes(1)));
+    // An open socket would delay the stop too.
     await()
-        .untilAsserted(() -> assertThatThrownBy(ours::socket).isInstanceOf(ConnectException.class));
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(() -> ours.socket().close())
+                    .isInstanceOf(ConnectException.class));
     answer.complete(PutResponse.getDefaultInstance());
 
     call.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);

@@ -9,6 +9,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.AroundPropertyHook;
@@ -23,6 +24,8 @@ import net.jqwik.api.lifecycle.SkipExecutionHook;
  * whose rules it follows.
  */
 @AddLifecycleHook(LoginDifferentialTest.SkippedWithoutEtcd35.class)
+@Tag("full") // jqwik does not read the marks of FullRun
+@Tag("scenarios")
 class LoginDifferentialTest {
   private static final Contest ALONE = new Contest(1, LoginDifferentialTest::etcds);
   private static final Contest TOGETHER = new Contest(3, LoginDifferentialTest::etcds);
@@ -59,12 +62,12 @@ class LoginDifferentialTest {
     return LoginPrograms.of(Lengths.of(50, 200), 3);
   }
 
-  /** 4, or 200 in a long run: each login takes its time. */
+  /** 15, or 200 in a long run: each login takes its time. */
   static final class SomeTries implements AroundPropertyHook {
     @Override
     public PropertyExecutionResult aroundProperty(
         PropertyLifecycleContext context, PropertyExecutor property) {
-      return DifferentialTest.execute(context, property, Lengths.of(4, 200));
+      return DifferentialTest.execute(context, property, Lengths.of(15, 200));
     }
   }
 

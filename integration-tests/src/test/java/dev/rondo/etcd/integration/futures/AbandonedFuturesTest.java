@@ -12,6 +12,7 @@ import dev.rondo.etcd.coordination.Counter;
 import dev.rondo.etcd.lease.SelfHealingLease;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -116,6 +117,7 @@ class AbandonedFuturesTest {
 
   @ParameterizedTest
   @MethodSource("calls")
+  @FullRun.Scenarios
   void nothingStaysHeldForNobody(Method method, MethodCase given) throws Exception {
     try (MethodCaller caller = new MethodCaller(cluster.member(0), folder)) {
       Supplier<?> receivers = given.receivers().apply(caller);

@@ -11,6 +11,7 @@ import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.history.History;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.run.Lengths;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
 @Timeout(300)
+@FullRun.Scenarios
 class LinearizabilityTest {
   private static final int CLIENTS = 8;
   private static final Duration TIMEOUT = Duration.ofMillis(1_500);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
-import dev.rondo.etcd.testing.run.CiOnly;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs them twice, in two processes at the same time: what an example leaves behind must not stop
  * the next one. An example of the manual that cannot be run here must be part of another test.
  */
-@CiOnly
+@FullRun.Programs
 class ExamplesTest {
   private static final String PAGES = "dev.rondo.etcd.integration.packaging.DocumentedPage#manual";
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.testing.Slow;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * Tests that seeds can be trusted: they repeat, they reach all faults, and a failure says how to
  * replay it.
  */
+@Slow
 class SeededRunTest {
   @Test
   void theSameSeedGivesTheSameTrace() {

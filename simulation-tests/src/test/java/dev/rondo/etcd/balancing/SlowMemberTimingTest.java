@@ -16,6 +16,7 @@ import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.testing.Slow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests on simulated time which members the default policy avoids, and how soon. */
 @ParameterizedClass(name = "seed {0}")
 @ValueSource(longs = {1, 2})
+@Slow
 class SlowMemberTimingTest {
   enum Slowness {
     LATE_BY_30_MS(member -> member.delayClients(ofMillis(30))),
