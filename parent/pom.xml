@@ -654,7 +654,7 @@
                 <id>default-testCompile</id>
                 <configuration>
                   <compilerArgs combine.self="override">
-                    <arg>${lint.arguments},-try</arg>
+                    <arg>${lint.arguments},-try,-path</arg>
                     <arg>-Werror</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>-XDprocloader=SharedLoader</arg>

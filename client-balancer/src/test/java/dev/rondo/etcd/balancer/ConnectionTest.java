@@ -15,6 +15,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.wire.HashKVRequest;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.KeyValue;
 import dev.rondo.etcd.wire.PutRequest;
@@ -69,7 +70,7 @@ class ConnectionTest {
                 (request, call) -> call.reply(RangeResponse.getDefaultInstance())));
     try (Connection connection =
         Connection.builder().endpoints(urls(servers)).policy(PickPolicy.ROUND_ROBIN).build()) {
-      await().until(() -> connected(connection) == 3);
+      awaitAllInUse(connection);
 
       IntStream.range(0, 300).forEach(i -> get(connection));
 
@@ -287,5 +288,22 @@ class ConnectionTest {
     return connection.endpoints().stream()
         .filter(status -> status.state() == EndpointStatus.State.CONNECTED)
         .count();
+  }
+
+  /** Waits until calls can go to each endpoint. Its status says "connected" a moment earlier. */
+  static void awaitAllInUse(Connection connection) {
+    await().until(() -> connected(connection) == connection.endpoints().size());
+    for (EndpointStatus status : connection.endpoints()) {
+      Calls pinned = Calls.over(connection).at(status.endpoint());
+      await()
+          .untilAsserted(
+              () -> assertThatThrownBy(() -> hash(pinned)).hasMessageContaining("no script"));
+    }
+  }
+
+  private static void hash(Calls calls) {
+    Blocking.await(
+        calls.call(
+            Rpcs.Maintenance.HASH_KV, HashKVRequest.getDefaultInstance(), response -> response));
   }
 }

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer;
 
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
-import static dev.rondo.etcd.balancer.ConnectionTest.connected;
+import static dev.rondo.etcd.balancer.ConnectionTest.awaitAllInUse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -51,7 +51,7 @@ class LoneReadTest {
     fine.on(
         KVGrpc.getRangeMethod(),
         (request, call) -> call.reply(RangeResponse.newBuilder().setCount(2).build()));
-    await().until(() -> connected(connection) == 2);
+    awaitAllInUse(connection);
   }
 
   @AfterEach

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer;
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
 import static dev.rondo.etcd.balancer.ConnectionTest.LOCAL_GET;
 import static dev.rondo.etcd.balancer.ConnectionTest.PUT;
+import static dev.rondo.etcd.balancer.ConnectionTest.awaitAllInUse;
 import static dev.rondo.etcd.balancer.ConnectionTest.connected;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -97,7 +98,7 @@ class MemberIdentificationTest {
 
   private Calls connect(PickPolicy policy) {
     Calls calls = startToConnect(policy);
-    await().until(() -> connected(connection) == 3);
+    awaitAllInUse(connection);
     return calls;
   }
 
@@ -237,7 +238,7 @@ class MemberIdentificationTest {
       member(i, CLUSTER, 7, 2, false);
       servers.get(i).restart();
     }
-    await().until(() -> connected(connection) == 3);
+    awaitAllInUse(connection);
 
     Blocking.await(put(calls));
     assertThat(puts()).containsExactly(0, 1, 0);
@@ -275,7 +276,7 @@ class MemberIdentificationTest {
     assertThat(connected(connection)).isZero();
     restartAs(2, 0xabcd);
 
-    await().until(() -> connected(connection) == 3);
+    awaitAllInUse(connection);
     await()
         .untilAsserted(
             () -> assertThat(events).contains(new ConnectionEvent.ClusterChanged(CLUSTER, 0xabcd)));
@@ -308,7 +309,7 @@ class MemberIdentificationTest {
     for (int i = 0; i < 3; i++) {
       restartAs(i, CLUSTER);
     }
-    await().until(() -> connected(connection) == 3);
+    awaitAllInUse(connection);
 
     Blocking.await(put(calls));
     assertThat(puts()).containsExactly(0, 1, 0);

@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer;
 
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
 import static dev.rondo.etcd.balancer.ConnectionTest.PUT;
+import static dev.rondo.etcd.balancer.ConnectionTest.awaitAllInUse;
 import static dev.rondo.etcd.balancer.ConnectionTest.connected;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -61,7 +62,7 @@ class RetryTest {
 
   @BeforeEach
   void connectAll() {
-    await().until(() -> connected(connection) == 3);
+    awaitAllInUse(connection);
   }
 
   @AfterEach

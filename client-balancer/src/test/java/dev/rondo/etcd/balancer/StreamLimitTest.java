@@ -2,10 +2,9 @@ package dev.rondo.etcd.balancer;
 
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
 import static dev.rondo.etcd.balancer.ConnectionTest.PUT;
-import static dev.rondo.etcd.balancer.ConnectionTest.connected;
+import static dev.rondo.etcd.balancer.ConnectionTest.awaitAllInUse;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
@@ -80,7 +79,7 @@ class StreamLimitTest {
             .endpoints(leader.endpoint(), follower.endpoint())
             .listener(events::add)
             .build();
-    await().until(() -> connected(connection) == 2);
+    awaitAllInUse(connection);
     calls = Calls.over(connection);
     openStream();
   }

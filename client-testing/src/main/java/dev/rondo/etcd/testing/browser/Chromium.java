@@ -25,13 +25,13 @@ public final class Chromium implements AutoCloseable {
   private final Process process;
   private final DevToolsPipe pipe;
 
-  private Chromium() throws IOException {
+  private Chromium(String program) throws IOException {
     process =
         new ProcessBuilder(
                 "sh",
                 "-c",
-                "exec chromium \"$@\" 3<&0 4>&1 </dev/null >/dev/null 2>&1",
-                "sh",
+                "exec \"$0\" \"$@\" 3<&0 4>&1 </dev/null >/dev/null 2>&1",
+                program,
                 "--remote-debugging-pipe", // on descriptors 3 and 4; the browser ends with it
                 "--headless",
                 "--no-sandbox", // which root cannot have
@@ -54,8 +54,7 @@ public final class Chromium implements AutoCloseable {
 
   /** Starts the browser, or skips the test if there is none. */
   public static Chromium start() throws IOException {
-    OutsideProgram.CHROMIUM.require();
-    var browser = new Chromium();
+    var browser = new Chromium(OutsideProgram.CHROMIUM.require());
     try {
       browser.pipe.openTab();
       for (var domain : List.of("Page", "Runtime", "Log")) {

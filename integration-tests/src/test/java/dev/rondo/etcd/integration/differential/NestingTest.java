@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Sends a put inside ever more transactions to the companion and to each etcd. */
+/** Sends a put inside ever more transactions to each back end. */
 @Timeout(120)
 class NestingTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("key");
