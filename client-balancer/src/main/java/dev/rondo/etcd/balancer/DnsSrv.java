@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer;
 
+import dev.rondo.etcd.api.internal.UrlText;
 import dev.rondo.etcd.balancer.discovery.EndpointSource;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import java.util.regex.Pattern;
@@ -103,7 +104,7 @@ public final class DnsSrv {
       String name = Required.text("domain", domain).replaceFirst("\\.$", "");
       if (name.length() > LONGEST_NAME || !DOMAIN.matcher(name).matches()) {
         throw new IllegalArgumentException(
-            "domain must be a name such as example.com, was " + Required.quoted(domain));
+            "domain must be a name such as example.com, was " + UrlText.quoted(domain));
       }
       this.domain = name;
       this.isWholeName = isWholeName;
@@ -124,7 +125,7 @@ public final class DnsSrv {
       if (!SERVICE_NAME.matcher(name).matches()) {
         throw new IllegalArgumentException(
             "serviceName must be 1 to 40 letters, digits and hyphens, was "
-                + Required.quoted(serviceName));
+                + UrlText.quoted(serviceName));
       }
       this.serviceName = name;
       return this;

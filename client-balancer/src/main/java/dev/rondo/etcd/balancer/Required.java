@@ -20,12 +20,6 @@ final class Required {
     return FileText.strip(value(name, text));
   }
 
-  /** Quotes a refused name. A URL in its place may have a password, which is left out. */
-  static String quoted(String name) {
-    int at = name.lastIndexOf('@');
-    return '"' + (at < 0 ? name : "***" + name.substring(at)) + '"';
-  }
-
   static Path file(String name, Path file) {
     if (value(name, file).toString().isEmpty()) {
       throw new IllegalArgumentException(name + " must not be an empty path" + HINT);

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer;
 
+import dev.rondo.etcd.api.internal.UrlText;
 import dev.rondo.etcd.balancer.credentials.CertificateFile;
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.credentials.FileBacked;
@@ -284,7 +285,7 @@ public final class Tls {
       if (!HOST_NAME.matcher(host).matches() && !isIpV6Address(host)) {
         throw new IllegalArgumentException(
             "serverName must be a host name or an IP address without a port, was "
-                + Required.quoted(name));
+                + UrlText.quoted(name));
       }
       serverName = host;
       return this;

@@ -105,7 +105,7 @@ class SecrecyTest {
   @Test
   void aUrlInPlaceOfANameIsRefusedWithoutItsPassword() {
     String url = "https://root:secret@etcd.invalid";
-    String hidden = "was \"***@etcd.invalid\"";
+    String hidden = "was \"https://***@etcd.invalid\"";
 
     assertThatThrownBy(() -> DnsSrv.builder(url)).hasMessageEndingWith(hidden);
     assertThatThrownBy(() -> DnsSrv.builder("etcd.invalid").serviceName(url))

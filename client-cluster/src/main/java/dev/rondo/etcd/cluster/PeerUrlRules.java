@@ -1,5 +1,6 @@
 package dev.rondo.etcd.cluster;
 
+import dev.rondo.etcd.api.internal.UrlText;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Arrays;
@@ -45,13 +46,9 @@ final class PeerUrlRules {
 
   private static String checked(URI url) {
     String authority = url.getRawAuthority();
-    int at = url.toString().lastIndexOf('@'); // a slash in a password ends the authority early
-    if (at >= 0) {
+    if (url.toString().contains("@")) {
       throw new IllegalArgumentException(
-          "a peer URL must have no user info, was \""
-              + (hasScheme(url) ? url.getScheme() + "://***" : "***")
-              + url.toString().substring(at)
-              + '"');
+          "a peer URL must have no user info, was " + UrlText.quoted(url.toString()));
     }
     if (authority == null || !hasScheme(url) || !hasHostAndPort(forServer(authority))) {
       throw new IllegalArgumentException(

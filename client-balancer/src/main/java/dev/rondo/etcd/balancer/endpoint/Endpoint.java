@@ -1,11 +1,11 @@
 package dev.rondo.etcd.balancer.endpoint;
 
+import dev.rondo.etcd.api.internal.UrlText;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -73,7 +73,10 @@ public record Endpoint(Scheme scheme, String host, int port) {
         }
       }
       throw new IllegalArgumentException(
-          "endpoint must be a URL with one of the schemes " + ALLOWED + ", was " + quoted(url));
+          "endpoint must be a URL with one of the schemes "
+              + ALLOWED
+              + ", was "
+              + UrlText.quoted(url));
     }
 
     @Override
@@ -106,7 +109,8 @@ public record Endpoint(Scheme scheme, String host, int port) {
     String path = rest.startsWith("//") ? rest.substring(2) : rest;
     if (path.isEmpty() || path.endsWith("/")) {
       throw new IllegalArgumentException(
-          "endpoint must name a socket file as in unix:///run/etcd.sock, was " + quoted(url));
+          "endpoint must name a socket file as in unix:///run/etcd.sock, was "
+              + UrlText.quoted(url));
     }
     return new Endpoint(scheme, path, 0);
   }
@@ -177,16 +181,8 @@ public record Endpoint(Scheme scheme, String host, int port) {
   }
 
   private static IllegalArgumentException refused(String allowed, String url) {
-    return new IllegalArgumentException("endpoint must be " + allowed + ", was " + quoted(url));
-  }
-
-  /** Returns the URL for a message, without anything that may be a password. */
-  private static String quoted(String url) {
-    int at = url.lastIndexOf('@');
-    Matcher scheme = SCHEME.matcher(url);
-    String shown =
-        at < 0 ? url : (scheme.lookingAt() ? scheme.group() : "") + "***" + url.substring(at);
-    return '"' + shown + '"';
+    return new IllegalArgumentException(
+        "endpoint must be " + allowed + ", was " + UrlText.quoted(url));
   }
 
   /** Whether TLS is used. */
