@@ -177,6 +177,17 @@ public final class BackgroundLoad implements AutoCloseable {
         .orElse(Duration.ZERO);
   }
 
+  /** Returns the time that the slowest call took. */
+  public static Duration longest(List<LoadCall> loadCalls) {
+    return loadCalls.stream().map(LoadCall::took).max(Duration::compareTo).orElse(Duration.ZERO);
+  }
+
+  /** Returns the time from {@code from} to the start of the last call, or zero without calls. */
+  public static Duration lastStartAfter(long from, List<LoadCall> loadCalls) {
+    return Duration.ofNanos(
+        loadCalls.stream().mapToLong(call -> call.start() - from).max().orElse(0));
+  }
+
   /** Returns the successful calls per second between {@code from} and {@code to}. */
   public static double rate(List<LoadCall> loadCalls, long from, long to) {
     long successes =

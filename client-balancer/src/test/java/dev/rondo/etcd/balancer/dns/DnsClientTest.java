@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.testing.CapturedLog;
-import dev.rondo.etcd.testing.DnsRecords;
-import dev.rondo.etcd.testing.DnsServer;
 import dev.rondo.etcd.testing.FakeTime;
+import dev.rondo.etcd.testing.dns.DnsRecords;
+import dev.rondo.etcd.testing.dns.DnsServer;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;

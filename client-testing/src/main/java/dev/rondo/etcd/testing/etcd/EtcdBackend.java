@@ -89,6 +89,11 @@ public final class EtcdBackend {
     return onClassPath().orElseThrow(() -> new MissingPrerequisite(REAL_ETCD));
   }
 
+  /** Returns the companion and, if this run uses real etcd, an etcd of this version. */
+  public static List<EtcdBackend> companionAnd(String version) {
+    return any().isReal() ? List.of(companion(), ofVersion(version)) : all();
+  }
+
   /** Returns those of {@link #all} whose members can be disconnected from each other. */
   public static List<EtcdBackend> partitionable() {
     return MissingPrerequisite.ifNone(

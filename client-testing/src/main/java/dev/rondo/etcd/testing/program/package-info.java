@@ -1,7 +1,4 @@
-/**
- * Runs Java programs in a JVM of their own, with {@link
- * dev.rondo.etcd.testing.program.JavaProgram}.
- */
+/** Runs Java programs in a JVM of their own, and finds the other programs that tests need. */
 @NullMarked
 package dev.rondo.etcd.testing.program;
 

@@ -46,9 +46,7 @@ class PermissionGapsTest {
       """);
 
   static List<EtcdBackend> backends() {
-    return EtcdBackend.any().isReal()
-        ? List.of(EtcdBackend.companion(), EtcdBackend.ofVersion("3.7"))
-        : EtcdBackend.all();
+    return EtcdBackend.companionAnd("3.7");
   }
 
   @ParameterizedTest

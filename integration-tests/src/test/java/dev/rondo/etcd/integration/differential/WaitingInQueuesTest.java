@@ -52,9 +52,7 @@ class WaitingInQueuesTest {
   private EtcdCluster cluster;
 
   static List<EtcdBackend> backends() {
-    return EtcdBackend.any().isReal()
-        ? List.of(EtcdBackend.companion(), EtcdBackend.ofVersion("3.5"))
-        : EtcdBackend.all();
+    return EtcdBackend.companionAnd("3.5");
   }
 
   /** Starts a cluster with the leases 1 to 3. */

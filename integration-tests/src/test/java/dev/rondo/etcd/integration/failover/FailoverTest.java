@@ -99,7 +99,7 @@ class FailoverTest {
         .hasSizeLessThanOrEqualTo(CALLERS)
         .allSatisfy(call -> assertThat(call.failure().endpoint()).contains(follower.endpoint()));
     new Figure(backend + ", follower killed: last unknown write began", Duration.ofMillis(250))
-        .check(lastStartAfter(killed, BackgroundLoad.unknownWrites(loadCalls)));
+        .check(BackgroundLoad.lastStartAfter(killed, BackgroundLoad.unknownWrites(loadCalls)));
     load.assertAppliedAtMostOnce(loadCalls);
     new Figure(backend + ", follower killed: longest gap between reads", Duration.ofMillis(250))
         .check(BackgroundLoad.longestGap(loadCalls, true, killed, restarted));
@@ -147,31 +147,19 @@ class FailoverTest {
     new Figure(
             backend + ", leader killed: last unknown write began after the election",
             Duration.ofMillis(50))
-        .check(lastStartAfter(elected, unknown));
+        .check(BackgroundLoad.lastStartAfter(elected, unknown));
     load.assertAppliedAtMostOnce(loadCalls);
     new Figure(
             backend + ", leader killed: reads are back after the election", Duration.ofMillis(500))
         .check(BackgroundLoad.firstSuccess(loadCalls, true, elected));
     new Figure(backend + ", leader killed: longest unknown write", Duration.ofMillis(2_500))
-        .check(longest(unknown));
+        .check(BackgroundLoad.longest(unknown));
     System.out.printf(
         "[figure] %s, leader killed: elected after %d ms, %d of %d writes unknown%n",
         backend,
         Duration.ofNanos(elected - killed).toMillis(),
         unknown.size(),
         loadCalls.stream().filter(call -> !call.isRead()).count());
-  }
-
-  private static Duration lastStartAfter(long from, List<BackgroundLoad.LoadCall> loadCalls) {
-    return Duration.ofNanos(
-        loadCalls.stream().mapToLong(call -> call.start() - from).max().orElse(0));
-  }
-
-  private static Duration longest(List<BackgroundLoad.LoadCall> loadCalls) {
-    return loadCalls.stream()
-        .map(BackgroundLoad.LoadCall::took)
-        .max(Duration::compareTo)
-        .orElse(Duration.ZERO);
   }
 
   @Test

@@ -162,13 +162,12 @@ class SilentMemberTest {
     String name = backend + ", " + what;
     List<BackgroundLoad.LoadCall> unknown = BackgroundLoad.unknownWrites(loadCalls);
     BackgroundLoad.assertNoReadFailed(loadCalls);
-    Timed.check(() -> assertThat(longest(loadCalls)).isLessThan(Duration.ofSeconds(9)));
+    Timed.check(
+        () -> assertThat(BackgroundLoad.longest(loadCalls)).isLessThan(Duration.ofSeconds(9)));
     new Figure(name + ": longest gap of a reader", GAP)
         .check(BackgroundLoad.longestGapOfAnyCaller(loadCalls, true, from, to));
     new Figure(name + ": last unknown write began", GAP)
-        .check(
-            Duration.ofNanos(
-                unknown.stream().mapToLong(call -> call.start() - from).max().orElse(0)));
+        .check(BackgroundLoad.lastStartAfter(from, unknown));
     System.out.printf(
         "[figure] %s: longest gap of a writer %d ms, %d of %d writes unknown, %.0f calls/s before,"
             + " %.0f after%n",
@@ -219,7 +218,7 @@ class SilentMemberTest {
         .hasSizeLessThanOrEqualTo(CALLERS)
         .allSatisfy(call -> assertThat(call.failure().endpoint()).contains(follower.endpoint()));
     assertToldByTheMember(loadCalls.stream().filter(call -> call.start() >= end).toList());
-    new Figure(backend + ", " + what + ": longest call", GAP).check(longest(during));
+    new Figure(backend + ", " + what + ": longest call", GAP).check(BackgroundLoad.longest(during));
     assertBearable(what, during, start, fault, fault, end);
     new Figure(backend + ", " + what + ": longest gap of a reader", READERS_GAP)
         .check(BackgroundLoad.longestGapOfAnyCaller(during, true, fault, end));
@@ -370,12 +369,5 @@ class SilentMemberTest {
                 .min()
                 .orElseThrow()
             - from);
-  }
-
-  private static Duration longest(List<BackgroundLoad.LoadCall> loadCalls) {
-    return loadCalls.stream()
-        .map(BackgroundLoad.LoadCall::took)
-        .max(Duration::compareTo)
-        .orElse(Duration.ZERO);
   }
 }

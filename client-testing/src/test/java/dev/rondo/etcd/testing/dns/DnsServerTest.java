@@ -1,4 +1,4 @@
-package dev.rondo.etcd.testing;
+package dev.rondo.etcd.testing.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,7 +1,12 @@
-package dev.rondo.etcd.testing;
+package dev.rondo.etcd.testing.dns;
 
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 
+import dev.rondo.etcd.testing.Command;
+import dev.rondo.etcd.testing.Polling;
+import dev.rondo.etcd.testing.Ports;
+import dev.rondo.etcd.testing.ShutdownHook;
+import dev.rondo.etcd.testing.TemporaryFolder;
 import dev.rondo.etcd.testing.program.OutsideProgram;
 import java.io.IOException;
 import java.io.UncheckedIOException;

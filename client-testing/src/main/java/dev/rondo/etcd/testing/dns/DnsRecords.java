@@ -1,4 +1,4 @@
-package dev.rondo.etcd.testing;
+package dev.rondo.etcd.testing.dns;
 
 import java.util.ArrayList;
 import java.util.List;
