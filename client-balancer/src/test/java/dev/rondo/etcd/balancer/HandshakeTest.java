@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer;
 
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -285,7 +286,7 @@ class HandshakeTest {
           .hasMessageContaining("No subject alternative names matching IP address 127.0.0.1");
 
       connection.replaceTls(tls.serverName("elsewhere.etcd.test").build());
-      connection.awaitReady(Duration.ofSeconds(20));
+      connection.awaitReady(PATIENCE);
       get(connection);
 
       assertThat(server.calls().get(0).clientCertificate()).isPresent();

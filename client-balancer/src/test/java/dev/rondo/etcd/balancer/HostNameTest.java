@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer;
 
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +15,7 @@ import dev.rondo.etcd.testing.dns.DnsRecords;
 import dev.rondo.etcd.testing.dns.DnsServer;
 import dev.rondo.etcd.testing.timing.Figure;
 import dev.rondo.etcd.testing.timing.Measured;
+import dev.rondo.etcd.testing.timing.Timed;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
@@ -117,12 +119,13 @@ class HostNameTest {
   }
 
   @Test
+  @Measured
   void aHostOfTheHostsFileIsReachedWhileDnsIsSilent() {
     try (DnsServer dns = DnsServer.start(new DnsRecords());
         ScriptedServer server = answering()) {
       dns.pause();
       try (Connection connection = connect(dns, "localhost", server.port())) {
-        connection.awaitReady(Duration.ofSeconds(2));
+        connection.awaitReady(Timed.limit(Duration.ofSeconds(2)));
         get(connection);
       } finally {
         dns.resume();
@@ -154,7 +157,7 @@ class HostNameTest {
 
       dns.records(new DnsRecords().host(HOST, "127.0.0.1"));
 
-      connection.awaitReady(Duration.ofSeconds(10));
+      connection.awaitReady(PATIENCE);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer;
 
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,7 +24,6 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.Arrays;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -351,7 +351,7 @@ class KeyFormsTest {
                 .endpoints(server.endpoint())
                 .tls(Tls.builder().trustStore(store, PASSWORD).build())
                 .build()) {
-      connection.awaitReady(Duration.ofSeconds(10));
+      connection.awaitReady(PATIENCE);
     }
     assertThatThrownBy(() -> Tls.builder().keyStore(store, PASSWORD))
         .hasMessage(store + " must hold one private key, but has 0");

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer;
 
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -82,12 +83,12 @@ class OutageTest {
   @Test
   void itsBeginAndItsEndAreLoggedOnce() {
     try (Connection connection = Connection.builder().endpoints(server.endpoint()).build()) {
-      connection.awaitReady(Duration.ofSeconds(20));
+      connection.awaitReady(PATIENCE);
       server.stop();
       awaitOutage(connection);
       await().until(() -> log.text().contains("WARN"));
       server.restart();
-      connection.awaitReady(Duration.ofSeconds(20));
+      connection.awaitReady(PATIENCE);
       await().until(() -> log.text().contains("INFO"));
     }
 

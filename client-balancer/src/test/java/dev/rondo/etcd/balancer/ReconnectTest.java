@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer;
 
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
 import static dev.rondo.etcd.balancer.ConnectionTest.connected;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -59,7 +60,7 @@ class ReconnectTest {
     try (ScriptedServer server = answering();
         TcpProxy bridge = TcpProxy.to("127.0.0.1", server.port());
         Connection connection = connect("http://127.0.0.1:" + bridge.port())) {
-      connection.awaitReady(Duration.ofSeconds(10));
+      connection.awaitReady(PATIENCE);
       Endpoint endpoint = connection.endpoints().get(0).endpoint();
 
       bridge.cut();
@@ -94,7 +95,7 @@ class ReconnectTest {
                                     .contains("no response from the server within 3 s")));
         bridge.heal();
 
-        connection.awaitReady(Duration.ofSeconds(15));
+        connection.awaitReady(PATIENCE);
         get(connection);
       }
     }
@@ -116,7 +117,7 @@ class ReconnectTest {
       bridge.retarget("127.0.0.1", foreign.port());
       await().until(() -> reason(connection).startsWith("the server is not etcd"));
       bridge.retarget("127.0.0.1", server.port());
-      connection.awaitReady(Duration.ofSeconds(10));
+      connection.awaitReady(PATIENCE);
       bridge.refuse();
       await().until(() -> reason(connection).startsWith(SystemTexts.CONNECTION_REFUSED));
 
@@ -143,7 +144,7 @@ class ReconnectTest {
         ScriptedServer second = answering();
         Connection connection = connect(first.endpoint())) {
       first.on(KVGrpc.getRangeMethod(), (request, call) -> {});
-      connection.awaitReady(Duration.ofSeconds(10));
+      connection.awaitReady(PATIENCE);
       var onItsWay =
           Calls.over(connection).call(GET, RangeRequest.getDefaultInstance(), answer -> answer);
       first.awaitReceived(1);
@@ -168,7 +169,7 @@ class ReconnectTest {
         ScriptedServer second = answering();
         TcpProxy bridge = TcpProxy.to("127.0.0.1", first.port());
         Connection connection = connect("http://127.0.0.1:" + bridge.port())) {
-      connection.awaitReady(Duration.ofSeconds(10));
+      connection.awaitReady(PATIENCE);
 
       connection.replaceEndpoints(List.of(second.endpoint(), "http://127.0.0.1:" + bridge.port()));
       await().until(() -> connected(connection) == 2);

@@ -64,7 +64,7 @@ class StreamLimitTest {
   private Calls calls;
 
   @BeforeEach
-  void connect() {
+  void scriptMembers() {
     for (ScriptedServer server : List.of(leader, follower)) {
       server.on(
           KVGrpc.getRangeMethod(),
@@ -74,11 +74,16 @@ class StreamLimitTest {
       server.on(LeaseGrpc.getLeaseKeepAliveMethod(), (request, call) -> call.sendHeaders());
     }
     leads(1, 1);
+  }
+
+  /** Connects with a probe timeout that a moment without CPU time does not exceed. */
+  private void connect() {
+    connect(Connection.builder().liveness(Duration.ofMillis(100), PATIENCE));
+  }
+
+  private void connect(ConnectionBuilder<Connection> builder) {
     connection =
-        Connection.builder()
-            .endpoints(leader.endpoint(), follower.endpoint())
-            .listener(events::add)
-            .build();
+        builder.endpoints(leader.endpoint(), follower.endpoint()).listener(events::add).build();
     awaitAllInUse(connection);
     calls = Calls.over(connection);
     openStream();
@@ -151,6 +156,7 @@ class StreamLimitTest {
 
   @Test
   void moreSlowWritesThanStreamsAllSucceed() {
+    connect();
     List<CompletableFuture<PutResponse>> puts = putSlowly(calls);
     int sent = leader.received(KVGrpc.getPutMethod()).size();
     get(calls);
@@ -172,6 +178,7 @@ class StreamLimitTest {
   @Test
   @Measured
   void aFrozenLeaderIsFoundWhileWritesWaitForItsStreams() {
+    connect(Connection.builder());
     List<CompletableFuture<PutResponse>> puts = putSlowly(calls);
     int sent = leader.received(KVGrpc.getPutMethod()).size();
 
@@ -192,11 +199,14 @@ class StreamLimitTest {
 
   @Test
   void writesThatFoundNoFreeStreamWereNotApplied() {
-    putSlowly(calls);
+    connect();
+    // Other writes leave the queue whenever the leader is late with a probe.
+    Calls pinned = calls.at(Endpoint.parse(leader.endpoint()));
+    putSlowly(pinned);
     int sent = leader.received(KVGrpc.getPutMethod()).size();
 
     List<CompletableFuture<PutResponse>> impatient =
-        put(calls.with(calls.settings().with(call -> call.timeout(Duration.ofMillis(300)))));
+        put(pinned.with(calls.settings().with(call -> call.timeout(Duration.ofMillis(300)))));
 
     assertThat(impatient.stream().map(StreamLimitTest::failure))
         .allSatisfy(
@@ -218,6 +228,7 @@ class StreamLimitTest {
   /** Otherwise, watches could take all streams of a connection, and calls would wait forever. */
   @Test
   void longLivedStreamsLeaveRoomForCalls() {
+    connect();
     IntStream.range(0, 2 * LIMIT).forEach(i -> openStream());
     leader.awaitReceived(LeaseGrpc.getLeaseKeepAliveMethod(), LIMIT / 2);
 
@@ -231,6 +242,7 @@ class StreamLimitTest {
   /** A lease may expire if its renewal waits for all calls that came before. */
   @Test
   void aStreamIsOpenedBeforeTheCallsThatWait() {
+    connect();
     putSlowly(calls);
     int streams = leader.received(LeaseGrpc.getLeaseKeepAliveMethod()).size();
 
@@ -242,6 +254,7 @@ class StreamLimitTest {
 
   @Test
   void callsThatAreCancelledLeaveTheirPlacesToOthers() {
+    connect();
     List<CompletableFuture<PutResponse>> puts = putSlowly(calls);
     puts.forEach(put -> put.cancel(false));
     leader.on(

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.kv;
 
 import static dev.rondo.etcd.kv.Samples.utf8;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -118,7 +119,7 @@ class NamespacedKvClientTest {
 
   @Test
   void callsWithTheSettingsThatWereAskedForBeforeAndAfter() {
-    server.connection.awaitReady(Duration.ofSeconds(20));
+    server.connection.awaitReady(PATIENCE);
     server.script.on(KVGrpc.getPutMethod(), (request, call) -> {});
     var before = server.kv.with(call -> call.timeout(Duration.ofMillis(300))).namespace("a/");
     var after = kv.async().with(call -> call.timeout(Duration.ofMillis(301)));

@@ -16,6 +16,9 @@ public final class Patience {
    */
   public static final Duration PATIENCE = Duration.ofSeconds(30);
 
+  /** The same, for the timeout of a socket. */
+  public static final int PATIENCE_MILLIS = (int) PATIENCE.toMillis();
+
   private Patience() {}
 
   /** Sets the limit before the first test. JUnit finds it as a service. */

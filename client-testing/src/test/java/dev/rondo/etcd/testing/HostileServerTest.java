@@ -1,14 +1,16 @@
 package dev.rondo.etcd.testing;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE_MILLIS;
+import static dev.rondo.etcd.testing.Silence.readUntilSilence;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import org.junit.jupiter.api.Test;
 
 class HostileServerTest {
@@ -33,10 +35,9 @@ class HostileServerTest {
   void saysNothing() throws IOException {
     try (var server = HostileServer.silent();
         var socket = connect(server)) {
-      socket.setSoTimeout(100);
-      assertThatThrownBy(() -> socket.getInputStream().read())
-          .isInstanceOf(SocketTimeoutException.class);
-      assertThat(server.accepted()).isEqualTo(1);
+      await().until(() -> server.accepted() == 1);
+
+      assertThat(readUntilSilence(socket)).isEmpty();
     }
   }
 
@@ -59,7 +60,7 @@ class HostileServerTest {
 
   private static Socket connect(HostileServer server) throws IOException {
     var socket = new Socket(InetAddress.getLoopbackAddress(), server.port());
-    socket.setSoTimeout(5000);
+    socket.setSoTimeout(PATIENCE_MILLIS);
     return socket;
   }
 }

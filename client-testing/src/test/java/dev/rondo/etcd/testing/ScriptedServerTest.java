@@ -3,6 +3,7 @@ package dev.rondo.etcd.testing;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.wire.KVGrpc;
@@ -24,7 +25,6 @@ import io.grpc.TlsChannelCredentials;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -95,7 +95,7 @@ class ScriptedServerTest {
                     .range(REQUEST))
         .hasMessageContaining("DEADLINE_EXCEEDED");
 
-    Polling.await("cancelled", Duration.ofSeconds(5), () -> server.cancelledCalls() == 1);
+    await().until(() -> server.cancelledCalls() == 1);
   }
 
   @Test

@@ -1,8 +1,11 @@
 package dev.rondo.etcd.testing;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE_MILLIS;
+import static dev.rondo.etcd.testing.Silence.readUntilSilence;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
@@ -10,7 +13,6 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.net.SocketException;
-import java.net.SocketTimeoutException;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +34,7 @@ class TcpProxyTest {
       assertThat(bridge.connections()).isEqualTo(1);
       assertThat(bridge.accepted()).isEqualTo(1);
     }
-    Polling.await("closed", Duration.ofSeconds(5), () -> bridge.connections() == 0);
+    await().until(() -> bridge.connections() == 0);
   }
 
   @Test
@@ -91,13 +93,11 @@ class TcpProxyTest {
       exchange(old, "hello");
       bridge.blackhole();
       try (var fresh = connect()) {
+        await().until(() -> bridge.connections() == 2);
         for (var socket : new Socket[] {old, fresh}) {
-          socket.setSoTimeout(100);
-          assertThatThrownBy(() -> exchange(socket, "held"))
-              .isInstanceOf(SocketTimeoutException.class);
-          socket.setSoTimeout(5000);
+          write(socket, "held");
+          assertThat(readUntilSilence(socket)).isEmpty();
         }
-        assertThat(bridge.connections()).isEqualTo(2);
 
         bridge.heal();
 
@@ -114,8 +114,8 @@ class TcpProxyTest {
 
       bridge.forget();
 
-      old.setSoTimeout(100);
-      assertThatThrownBy(() -> exchange(old, "lost")).isInstanceOf(SocketTimeoutException.class);
+      write(old, "lost");
+      assertThat(readUntilSilence(old)).isEmpty();
       try (var fresh = connect()) {
         assertThat(exchange(fresh, "found")).isEqualTo("found");
       }
@@ -189,13 +189,17 @@ class TcpProxyTest {
   private static Socket connect(TcpProxy bridge) throws IOException {
     var socket = new Socket();
     socket.connect(bridge.address());
-    socket.setSoTimeout(5000);
+    socket.setSoTimeout(PATIENCE_MILLIS);
     return socket;
   }
 
   private static String exchange(Socket socket, String text) throws IOException {
-    socket.getOutputStream().write(text.getBytes(UTF_8));
+    write(socket, text);
     return read(socket, text.length());
+  }
+
+  private static void write(Socket socket, String text) throws IOException {
+    socket.getOutputStream().write(text.getBytes(UTF_8));
   }
 
   private static String read(Socket socket, int length) throws IOException {

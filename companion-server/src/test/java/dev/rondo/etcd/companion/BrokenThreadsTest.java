@@ -1,6 +1,6 @@
 package dev.rondo.etcd.companion;
 
-import static dev.rondo.etcd.testing.Patience.PATIENCE;
+import static dev.rondo.etcd.testing.Patience.PATIENCE_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -73,7 +73,7 @@ class BrokenThreadsTest {
   void clientsAreCutOffThoughNoEventLoopRuns() throws IOException {
     var url = URI.create(cluster.member(2).endpoint());
     try (var connection = new Socket(url.getHost(), url.getPort())) {
-      connection.setSoTimeout((int) PATIENCE.toMillis());
+      connection.setSoTimeout(PATIENCE_MILLIS);
       await().until(() -> cluster.member(2).snapshot(false).connections() == 1);
       for (EventExecutor loop : cluster.loops()) {
         var isStuck = new CompletableFuture<Void>();

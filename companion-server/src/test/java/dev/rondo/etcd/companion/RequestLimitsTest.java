@@ -100,7 +100,9 @@ class RequestLimitsTest {
   void theLargestWriteThatCanBeAllowedIsReplicatedAndReplayed() {
     int limit = 32 * 1024 * 1024;
     var count = CompanionClient.range("large").toBuilder().setCountOnly(true).build();
-    try (var cluster = stored().members(3).maxRequestBytes(limit).start();
+    // Heartbeats wait behind the write.
+    var timings = new Timings(Duration.ofSeconds(5), Duration.ofMillis(100));
+    try (var cluster = stored().members(3).timings(timings).maxRequestBytes(limit).start();
         var client = CompanionClient.of(cluster.member(1)).within(Duration.ofMinutes(1))) {
       client.put("large", "x".repeat(limit - 100));
 

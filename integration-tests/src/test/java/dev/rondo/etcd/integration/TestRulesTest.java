@@ -58,6 +58,13 @@ class TestRulesTest {
   }
 
   @Test
+  void noSocketHasATimeoutOfItsOwn() {
+    assertThat(containing("setSoTimeout\\(\\d"))
+        .as("reads that need PATIENCE_MILLIS or readUntilSilence")
+        .isEmpty();
+  }
+
+  @Test
   void onlyTimedChecksLimitTheWallClock() {
     assertThat(
             containing(

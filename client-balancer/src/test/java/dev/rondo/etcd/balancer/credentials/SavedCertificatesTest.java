@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.credentials;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -20,7 +21,6 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -129,7 +129,7 @@ class SavedCertificatesTest {
   private static void assertConnects(Tls.Builder tls) {
     try (Connection connection =
         Connection.builder().endpoints(server.endpoint()).tls(tls.build()).build()) {
-      connection.awaitReady(Duration.ofSeconds(10));
+      connection.awaitReady(PATIENCE);
     }
   }
 

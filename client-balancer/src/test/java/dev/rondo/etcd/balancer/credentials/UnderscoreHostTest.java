@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.credentials;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -17,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
-import java.time.Duration;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -32,7 +32,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests TLS with host names as Docker Compose makes them. */
 @Timeout(60)
 class UnderscoreHostTest {
-  private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final String HOST = "shop_etcd_1";
   private static final String NEW_KEY =
       " -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout ";
@@ -132,7 +131,7 @@ class UnderscoreHostTest {
       String host, CertificateFiles certificate, Tls.Builder tls) {
     try (ScriptedServer server = ScriptedServer.builder().tls(certificate).start();
         Connection connection = connect(host, server, tls)) {
-      connection.awaitReady(LIMIT);
+      connection.awaitReady(PATIENCE);
     }
   }
 
@@ -144,7 +143,7 @@ class UnderscoreHostTest {
         Connection connection = connect(host, server, tls)) {
       Polling.find(
           "a failure",
-          LIMIT,
+          PATIENCE,
           () -> connection.endpoints().get(0).lastFailure().flatMap(EndpointFailure::cause));
 
       assertThat(connection.outageReason().orElseThrow()).contains(reason);

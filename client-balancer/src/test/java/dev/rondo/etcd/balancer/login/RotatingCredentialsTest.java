@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.login;
 
 import static dev.rondo.etcd.balancer.GuardedServers.PASSWORD;
 import static dev.rondo.etcd.balancer.GuardedServers.USER;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -58,7 +59,7 @@ class RotatingCredentialsTest {
   private Connection connect(ConnectionBuilder<Connection> builder) {
     Connection connection = builder.endpoints(servers.urls()).build();
     connections.add(connection);
-    connection.awaitReady(Duration.ofSeconds(10));
+    connection.awaitReady(PATIENCE);
     return connection;
   }
 

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.transport;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE_MILLIS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -36,7 +37,7 @@ class ProxyHandshakeTest {
   private final String address = "127.0.0.1:" + proxy.getLocalPort();
 
   ProxyHandshakeTest() throws IOException {
-    proxy.setSoTimeout(10_000);
+    proxy.setSoTimeout(PATIENCE_MILLIS);
   }
 
   private Connection connect() {

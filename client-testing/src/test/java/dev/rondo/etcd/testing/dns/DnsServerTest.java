@@ -1,5 +1,6 @@
 package dev.rondo.etcd.testing.dns;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,6 +26,11 @@ class DnsServerTest {
   private record Answer(int code, int records, String bytes) {}
 
   private static Answer ask(DnsServer server, String name, int type) throws IOException {
+    return ask(server, name, type, PATIENCE_MILLIS);
+  }
+
+  private static Answer ask(DnsServer server, String name, int type, int millis)
+      throws IOException {
     var question = new ByteArrayOutputStream();
     var out = new DataOutputStream(question);
     for (int header : new int[] {7, 0x100, 1, 0, 0, 0}) {
@@ -38,7 +44,7 @@ class DnsServerTest {
     out.writeShort(type);
     out.writeShort(1);
     try (var socket = new DatagramSocket()) {
-      socket.setSoTimeout(500);
+      socket.setSoTimeout(millis);
       socket.send(new DatagramPacket(question.toByteArray(), question.size(), server.address()));
       var answer = new DatagramPacket(new byte[1500], 1500);
       socket.receive(answer);
@@ -86,7 +92,8 @@ class DnsServerTest {
   void saysNothingWhileFrozen() throws IOException {
     try (var server = DnsServer.start(new DnsRecords().host("a.test", "127.0.0.1"))) {
       server.pause();
-      assertThatThrownBy(() -> ask(server, "a.test", A)).isInstanceOf(SocketTimeoutException.class);
+      assertThatThrownBy(() -> ask(server, "a.test", A, 500))
+          .isInstanceOf(SocketTimeoutException.class);
 
       server.resume();
       assertThat(ask(server, "a.test", A).records()).isEqualTo(1);

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.testing.etcd;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE_MILLIS;
+import static dev.rondo.etcd.testing.Silence.readUntilSilence;
 import static dev.rondo.etcd.testing.timing.Timed.timeOf;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,7 +11,6 @@ import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.run.FullRun;
 import java.io.IOException;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -53,14 +54,13 @@ class EtcdMemberTest {
       for (int i = 0; i < 100; i++) {
         try (var socket = new Socket(endpoint.getHost(), endpoint.getPort())) {
           var response = socket.getInputStream();
-          socket.setSoTimeout(20);
+          socket.setSoTimeout(PATIENCE_MILLIS);
 
           member.pause();
           socket.getOutputStream().write(request);
-          assertThatThrownBy(response::read).isInstanceOf(SocketTimeoutException.class);
+          assertThat(readUntilSilence(socket, Duration.ofMillis(20))).isEmpty();
 
           member.resume();
-          socket.setSoTimeout(30_000);
           assertThat(response.readNBytes(12)).asString(US_ASCII).isEqualTo("HTTP/1.1 200");
         }
       }

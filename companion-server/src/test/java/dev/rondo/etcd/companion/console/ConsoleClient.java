@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.console;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE_MILLIS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonObject;
@@ -29,7 +30,7 @@ record ConsoleClient(CompanionCluster cluster) {
     lines.addAll(List.of(headers));
     lines.addAll(List.of("Host: localhost:" + port(), "Authorization: Bearer " + TOKEN, "", ""));
     var socket = new Socket(InetAddress.getLoopbackAddress(), port());
-    socket.setSoTimeout(60_000);
+    socket.setSoTimeout(PATIENCE_MILLIS);
     socket.getOutputStream().write(String.join("\r\n", lines).getBytes(UTF_8));
     return socket;
   }

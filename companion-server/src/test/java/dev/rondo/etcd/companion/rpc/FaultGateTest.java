@@ -1,6 +1,8 @@
 package dev.rondo.etcd.companion.rpc;
 
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
+import static dev.rondo.etcd.testing.Patience.PATIENCE_MILLIS;
+import static dev.rondo.etcd.testing.Silence.readUntilSilence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -15,11 +17,11 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.socket.DuplexChannel;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
-import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -31,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** The gate before handlers of the test's own, which write and close as they are told. */
 class FaultGateTest {
-  private static final int SILENCE_MILLIS = 300;
+
   private static final int NUMBERS = 4 * 1024 * 1024;
 
   private final EventLoopGroup loops = ServerLoops.of(2);
@@ -59,7 +61,7 @@ class FaultGateTest {
     client = new Socket();
     client.setReceiveBufferSize(16 * 1024);
     client.connect((InetSocketAddress) listening.localAddress());
-    client.setSoTimeout(SILENCE_MILLIS);
+    client.setSoTimeout(PATIENCE_MILLIS);
     server = accepted.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
   }
 
@@ -79,7 +81,6 @@ class FaultGateTest {
 
     gate.open();
 
-    client.setSoTimeout(10_000);
     assertThat(client.getInputStream().readNBytes(2)).containsExactly('b', 'a');
   }
 
@@ -94,13 +95,11 @@ class FaultGateTest {
     gate.shut(0);
     var input = client.getInputStream();
     var inTheSockets = new ByteArrayOutputStream();
-    assertThatThrownBy(() -> input.transferTo(inTheSockets))
-        .isInstanceOf(SocketTimeoutException.class);
+    inTheSockets.write(readUntilSilence(client));
     assertThat(inTheSockets.size()).isLessThan(4 * NUMBERS);
     assertThat(written.isDone()).isFalse();
     gate.open();
 
-    client.setSoTimeout(10_000);
     inTheSockets.write(input.readNBytes(4 * NUMBERS - inTheSockets.size()));
     var all = ByteBuffer.wrap(inTheSockets.toByteArray()).asIntBuffer();
     for (int i = 0; i < NUMBERS; i++) {
@@ -117,14 +116,12 @@ class FaultGateTest {
     assertThat(closed.isDone()).isFalse();
     gate.open();
 
-    client.setSoTimeout(10_000);
     assertThat(client.getInputStream().read()).isEqualTo(-1);
     assertThat(closed.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
   }
 
   @Test
   void canBeShutAndOpenedAgainAndAgain() throws Exception {
-    client.setSoTimeout(10_000);
     for (int i = 0; i < 100; i++) {
       gate.shut(0);
       client.getOutputStream().write(i);
@@ -157,7 +154,6 @@ class FaultGateTest {
     assertSilent();
     assertThat(beyond.isDone()).isFalse();
     gate.delay(Duration.ZERO);
-    client.setSoTimeout(60_000);
     client.getInputStream().skipNBytes(OutboundDelay.BUFFER_BYTES);
     assertThat(client.getInputStream().read()).isEqualTo('b');
     assertThat(beyond.await().isSuccess()).isTrue();
@@ -170,7 +166,6 @@ class FaultGateTest {
     server.writeAndFlush(server.alloc().buffer().writeZero(4 * NUMBERS)).sync();
     var unused = server.close();
 
-    client.setSoTimeout(60_000);
     assertThat(client.getInputStream().readAllBytes().length).isEqualTo(4 * NUMBERS);
   }
 
@@ -183,7 +178,6 @@ class FaultGateTest {
     assertSilent();
     gate.delay(Duration.ZERO);
 
-    client.setSoTimeout(60_000);
     assertThat(client.getInputStream().readAllBytes()).containsExactly('b');
   }
 
@@ -198,9 +192,8 @@ class FaultGateTest {
     await().atMost(Duration.ofMinutes(1)).until(() -> bytes.refCnt() == 0);
   }
 
-  private void assertSilent() {
-    assertThatThrownBy(() -> client.getInputStream().read())
-        .isInstanceOf(SocketTimeoutException.class);
+  private void assertSilent() throws IOException {
+    assertThat(readUntilSilence(client)).isEmpty();
   }
 
   private final class Echo extends ChannelInboundHandlerAdapter {

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.companion.rpc;
 
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
+import static dev.rondo.etcd.testing.Silence.readUntilSilence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,13 +16,11 @@ import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.PutResponse;
 import io.grpc.Channel;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.SocketException;
-import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,12 +36,15 @@ class MemberServerTest {
       PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
   private static final int SILENCE_MILLIS = 300;
 
+  private static final ByteString PING =
+      ByteString.copyFrom(new byte[] {0, 0, 8, 6, 0, 0, 0, 0, 0})
+          .concat(ByteString.copyFromUtf8("pingpong"));
+
   /** How a client of HTTP/2 begins, with empty settings and a ping. */
   private static final byte[] PREFACE_AND_PING =
       ByteString.copyFromUtf8("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n")
           .concat(ByteString.copyFrom(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0}))
-          .concat(ByteString.copyFrom(new byte[] {0, 0, 8, 6, 0, 0, 0, 0, 0}))
-          .concat(ByteString.copyFromUtf8("pingpong"))
+          .concat(PING)
           .toByteArray();
 
   private TestServer ours;
@@ -94,9 +96,7 @@ class MemberServerTest {
     socket.getOutputStream().write(PREFACE_AND_PING);
     var channel = ours.client();
     var held = put(channel);
-    socket.setSoTimeout(SILENCE_MILLIS);
-    assertThatThrownBy(() -> socket.getInputStream().read())
-        .isInstanceOf(SocketTimeoutException.class);
+    assertThat(readUntilSilence(socket)).isEmpty();
     assertSilent(held);
 
     ours.server.resume();
@@ -108,16 +108,13 @@ class MemberServerTest {
   @Test
   void answersNoPingWhilePaused() throws Exception {
     var socket = ours.socket();
-    // After its settings it says nothing more of itself.
-    socket.setSoTimeout(SILENCE_MILLIS);
-    assertThatThrownBy(() -> socket.getInputStream().transferTo(OutputStream.nullOutputStream()))
-        .isInstanceOf(SocketTimeoutException.class);
+    socket.getOutputStream().write(PREFACE_AND_PING);
+    awaitPong(socket.getInputStream());
 
     ours.server.pause();
-    socket.getOutputStream().write(PREFACE_AND_PING);
+    socket.getOutputStream().write(PING.toByteArray());
 
-    assertThatThrownBy(() -> socket.getInputStream().read())
-        .isInstanceOf(SocketTimeoutException.class);
+    assertThat(readUntilSilence(socket)).isEmpty();
     ours.server.resume();
     awaitPong(socket.getInputStream());
   }

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.companion.rpc;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE_MILLIS;
+
 import dev.rondo.etcd.companion.engine.RequestLimits;
 import dev.rondo.etcd.companion.recording.CallRecorder;
 import dev.rondo.etcd.companion.recording.RecordingInterceptor;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A server on loopback with services that a test scripts, and clients of it. */
 final class TestServer implements AutoCloseable {
-  private static final int PATIENCE_MILLIS = 10_000;
+
   private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(50);
 
   final FakeServices services = new FakeServices();

@@ -2,6 +2,7 @@ package dev.rondo.etcd.integration.cluster;
 
 import static dev.rondo.etcd.integration.Guarded.ALICE;
 import static dev.rondo.etcd.integration.Guarded.ALICE_PASSWORD;
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -180,7 +181,7 @@ class JwtTest {
     // the tokens expire so soon that they are rejected before the client renews them
     try (var guarded = Guarded.start(cluster(backend, ofSeconds(2)).members(3).proxied());
         Etcd alice = guarded.client().user(ALICE, ALICE_PASSWORD).grpc(logins.tuning()).build()) {
-      alice.awaitReady(ofSeconds(10));
+      alice.awaitReady(PATIENCE);
       BackgroundLoad load = BackgroundLoad.start(alice.kv(), "a/cut/", 0, 4);
 
       for (int i = 0; i < 40 || logins.count() < 3; i++) {

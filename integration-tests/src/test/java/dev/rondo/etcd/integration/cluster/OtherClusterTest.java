@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.cluster;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -105,7 +106,7 @@ class OtherClusterTest {
   @Test
   void aMemberOfAnotherClusterIsNeverUsedAndReportedOnce() {
     try (Etcd client = connect(member)) {
-      client.awaitReady(Duration.ofSeconds(10));
+      client.awaitReady(PATIENCE);
 
       client.connection().replaceEndpoints(List.of(member.endpoint(), odd.endpoint()));
 
@@ -169,7 +170,7 @@ class OtherClusterTest {
   @Test
   void aListWithNothingOfTheOldOneMayBeAnotherCluster() {
     try (Etcd client = connect(member)) {
-      client.awaitReady(Duration.ofSeconds(10));
+      client.awaitReady(PATIENCE);
       assertThat(served(client)).containsExactly(clusterId(member));
 
       client.connection().replaceEndpoints(other.endpoints());
@@ -198,7 +199,7 @@ class OtherClusterTest {
         GrpcTuning.builder().channel(channel -> channel.localSocketPicker(breaking)).build();
     try (Etcd client =
         Etcd.builder().endpoints(member.endpoint()).grpc(tuning).listener(events::add).build()) {
-      client.awaitReady(Duration.ofSeconds(10));
+      client.awaitReady(PATIENCE);
 
       member.pause(); // so that only the other cluster responds to the new channel
       try {

@@ -97,7 +97,7 @@ class AbandonedLockTest {
     }
   }
 
-  @FullRun.Scenarios // a JVM that has just started must keep a lease of three seconds
+  @FullRun.Scenarios // the holder must keep a lease of three seconds
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
   void aFrozenProcessSeesAtOnceThatItHasLostTheLock(EtcdBackend backend) throws IOException {

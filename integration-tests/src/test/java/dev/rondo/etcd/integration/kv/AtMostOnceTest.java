@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.kv;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -39,7 +40,7 @@ class AtMostOnceTest {
     try (EtcdCluster cluster = backend.cluster().members(3).proxied().start();
         Connection connection = Connection.builder().endpoints(cluster.endpoints()).build()) {
       KvClient kv = KvClient.over(connection);
-      connection.awaitReady(Duration.ofSeconds(10));
+      connection.awaitReady(PATIENCE);
       BackgroundLoad load = BackgroundLoad.start(kv, "cut/", 0, 8);
 
       for (int i = 0; i < cuts; i++) {

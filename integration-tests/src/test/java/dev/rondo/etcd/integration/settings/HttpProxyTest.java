@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.settings;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -23,7 +24,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
@@ -42,7 +42,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Reaches etcd through Tinyproxy. */
 @Timeout(60)
 class HttpProxyTest {
-  private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final List<Runnable> CLOSINGS = new ArrayList<>();
 
   @TempDir private static Path folder;
@@ -94,7 +93,7 @@ class HttpProxyTest {
             .redirectOutput(folder.resolve("log").toFile())
             .start();
     CLOSINGS.add(() -> process.destroyForcibly().onExit().join());
-    Polling.await("the proxy", LIMIT, () -> logged("Accepting connections") > 0);
+    Polling.await("the proxy", PATIENCE, () -> logged("Accepting connections") > 0);
   }
 
   private static long logged(String text) throws IOException {
@@ -128,7 +127,7 @@ class HttpProxyTest {
         var changes = etcd.kv().watchIterator(KeyRange.prefix("orders/"));
         Connection other = etcd.connection().connectTo(List.of(endpoint))) {
       etcd.kv().put("orders/17", large);
-      other.awaitReady(LIMIT);
+      other.awaitReady(PATIENCE);
 
       assertThat(etcd.kv().get("orders/17").orElseThrow().value().utf8()).isEqualTo(large);
       assertThat(changes.next().events()).hasSize(1);
@@ -157,7 +156,7 @@ class HttpProxyTest {
     try (Etcd etcd = builder.build()) {
       var failure =
           Polling.find(
-              "a failure", LIMIT, () -> etcd.connection().endpoints().get(0).lastFailure());
+              "a failure", PATIENCE, () -> etcd.connection().endpoints().get(0).lastFailure());
 
       assertThat(failure.reason()).contains(reason, "through the HTTP proxy");
       assertThat(failure + log.text()).doesNotContain("sesame");
