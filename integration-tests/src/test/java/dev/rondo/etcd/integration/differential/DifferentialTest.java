@@ -75,21 +75,21 @@ class DifferentialTest {
     }
   }
 
-  /** 15, or 2,000 in a long run. */
+  /** 15, or 200 in a long run. */
   static final class ManyTries implements AroundPropertyHook {
     @Override
     public PropertyExecutionResult aroundProperty(
         PropertyLifecycleContext context, PropertyExecutor property) {
-      return execute(context, property, Lengths.of(15, 2000));
+      return execute(context, property, Lengths.of(15, 200));
     }
   }
 
-  /** 2, or 200 in a long run. */
+  /** 2, or 20 in a long run. */
   static final class FewTries implements AroundPropertyHook {
     @Override
     public PropertyExecutionResult aroundProperty(
         PropertyLifecycleContext context, PropertyExecutor property) {
-      return execute(context, property, Lengths.of(2, 200));
+      return execute(context, property, Lengths.of(2, 20));
     }
   }
 

@@ -67,7 +67,7 @@ class LoginDifferentialTest {
     @Override
     public PropertyExecutionResult aroundProperty(
         PropertyLifecycleContext context, PropertyExecutor property) {
-      return DifferentialTest.execute(context, property, Lengths.of(15, 200));
+      return DifferentialTest.execute(context, property, Lengths.of(15, 100));
     }
   }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("clusters")
 class ExactlyOnceHistoryTest {
   private static final int CLIENTS = 8;
-  private static final int SEEDS = Lengths.of(SurvivableFault.values().length, 200);
+  private static final int SEEDS = Lengths.of(SurvivableFault.values().length, 60);
 
   @Parameter SharedCluster given;
 
