@@ -100,6 +100,8 @@
     <!-- For the JVMs of tests, which end before the optimizing compiler or a concurrent collector pays off. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=256m ${test.pages}</test.jvm>
     <test.pages/>
+    <!-- How many threads of an etcd run at once; 0 is Go's default. With one, a busy member takes half the CPU time. -->
+    <test.etcd.threads>1</test.etcd.threads>
 
     <!-- Whether faults last their full time; see the profile "long". -->
     <rondo.long>false</rondo.long>
@@ -495,6 +497,9 @@
           <!-- The same order everywhere, with the longest integration tests first. -->
           <runOrder>alphabetical</runOrder>
           <argLine>${test.jvm}</argLine>
+          <environmentVariables>
+            <GOMAXPROCS>${test.etcd.threads}</GOMAXPROCS>
+          </environmentVariables>
           <properties>
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled = ${test.concurrent}

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.Compare;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.RequestOp;
@@ -97,6 +98,7 @@ class RequestLimitsTest {
   }
 
   @Test
+  @FullRun.Heavy
   void theLargestWriteThatCanBeAllowedIsReplicatedAndReplayed() {
     int limit = 32 * 1024 * 1024;
     var count = CompanionClient.range("large").toBuilder().setCountOnly(true).build();

@@ -11,6 +11,7 @@ import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on simulated time that fifty clients do not herd or swing. Their reads queue for CPU. */
 @Slow
+@FullRun.Scenarios
 class ManyClientsTest {
   private static final Duration STEP = ofMillis(500);
 

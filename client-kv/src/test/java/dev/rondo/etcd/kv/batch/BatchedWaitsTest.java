@@ -12,6 +12,7 @@ import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * batching. {@code -Drondo.waitSeeds=20} gives steadier figures.
  */
 @Slow
+@FullRun.Scenarios
 class BatchedWaitsTest {
   private static final int SEEDS = Integer.getInteger("rondo.waitSeeds", 1);
 

@@ -19,6 +19,7 @@ import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.testing.Patience;
 import dev.rondo.etcd.testing.Polling;
 import dev.rondo.etcd.testing.RequestCounter;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.TxnRequest;
 import io.grpc.Status;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests which calls share a batch, and that each gets the result that it would have got alone. */
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.batch.BatchServer#ofEach")
+@FullRun.Scenarios
 class BatchedCallsTest extends BatchingClient {
   @Test
   void aCallThatFindsNothingToWaitForGoesAsItself() {

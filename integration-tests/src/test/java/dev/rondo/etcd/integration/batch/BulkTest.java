@@ -18,6 +18,7 @@ import dev.rondo.etcd.kv.bulk.BulkException;
 import dev.rondo.etcd.kv.bulk.BulkResult;
 import dev.rondo.etcd.testing.Patience;
 import dev.rondo.etcd.testing.Polling;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests {@code putAll}, {@code getAll} and {@code deleteAll}. */
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.batch.BatchServer#ofEach")
+@FullRun.Scenarios
 class BulkTest extends BatchingClient {
   private static final int MANY = 2000;
 

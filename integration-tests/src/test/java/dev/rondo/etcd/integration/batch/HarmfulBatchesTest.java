@@ -9,6 +9,7 @@ import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.TxnRequest;
 import java.time.Duration;
 import java.util.Map;
@@ -27,6 +28,7 @@ class HarmfulBatchesTest {
 
   /** For each put, etcd checks the user's permission for all keys of the lease. */
   @Test
+  @FullRun.Scenarios
   void putAllAddsFewKeysAtATimeToALargeLease() {
 
     try (Guarded guarded = Guarded.start(EtcdBackend.ofVersion("3.7"));
