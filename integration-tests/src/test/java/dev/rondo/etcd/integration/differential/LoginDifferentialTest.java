@@ -62,7 +62,7 @@ class LoginDifferentialTest {
     return LoginPrograms.of(Lengths.of(50, 200), 3);
   }
 
-  /** 15, or 200 in a long run: each login takes its time. */
+  /** 15, or 100 in a long run: each login takes its time. */
   static final class SomeTries implements AroundPropertyHook {
     @Override
     public PropertyExecutionResult aroundProperty(
