@@ -502,6 +502,7 @@
           </environmentVariables>
           <properties>
             <configurationParameters>
+              junit.platform.discovery.issue.severity.critical = WARNING
               junit.jupiter.execution.parallel.enabled = ${test.concurrent}
               junit.jupiter.execution.parallel.config.executor-service = worker_thread_pool
               junit.jupiter.execution.parallel.config.strategy = fixed

@@ -48,6 +48,7 @@ jobs:
         uses: gradle/actions/setup-gradle@v4
         with:
           gradle-version: current
+      - run: .ci/newest-etcd # if this fails, the scripts would go on with an older etcd
       - run: ${{ inputs.command }}
       - if: failure()
         uses: actions/upload-artifact@v4

@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -89,14 +91,35 @@ class TestRulesTest {
   void theFullRunSelectsEachOfItsMarks() throws IOException {
     String script = Files.readString(Path.of("../.ci/full"));
 
-    assertThat(
-            Stream.of(FullRun.class.getClasses())
-                .flatMap(mark -> Stream.of(mark.getAnnotationsByType(Tag.class))))
-        .extracting(Tag::value)
-        .filteredOn(tag -> !tag.equals("full"))
+    assertThat(tagsOfMarks())
         .isNotEmpty()
         .allSatisfy(
             tag -> assertThat(script).containsPattern("(tests|one_at_a_time|\\|) '?" + tag));
+  }
+
+  @Test
+  void jqwikTestsHaveTagsInPlaceOfMarks() {
+    Set<Path> ofJqwik =
+        containing("importnet\\.jqwik\\.api\\.Property$").stream()
+            .map(SourceStatement::file)
+            .collect(Collectors.toSet());
+
+    assertThat(containing("@(Slow|CiOnly|FullRun)[^{]*class[A-Z]"))
+        .extracting(SourceStatement::file)
+        .doesNotContainAnyElementsOf(ofJqwik);
+    assertThat(containing("@Tag\\(\"full\"\\)"))
+        .allSatisfy(
+            statement ->
+                assertThat(statement.text())
+                    .containsAnyOf(
+                        tagsOfMarks().map("@Tag(\"%s\")"::formatted).toArray(String[]::new)));
+  }
+
+  private static Stream<String> tagsOfMarks() {
+    return Stream.of(FullRun.class.getClasses())
+        .flatMap(mark -> Stream.of(mark.getAnnotationsByType(Tag.class)))
+        .map(Tag::value)
+        .filter(tag -> !tag.equals("full"));
   }
 
   @Test

@@ -82,9 +82,8 @@ public final class TestTotals {
         skipped++;
         Element reason = (Element) test.getElementsByTagName("skipped").item(0);
         Matcher need = NEED.matcher(reason.getAttribute("message") + reason.getTextContent());
-        if (need.find()) {
-          needs.merge(need.group(1), 1, Integer::sum);
-        }
+        String unexplained = "something that " + test.getAttribute("classname") + " does not name";
+        needs.merge(need.find() ? need.group(1) : unexplained, 1, Integer::sum);
       } else {
         passed++;
       }

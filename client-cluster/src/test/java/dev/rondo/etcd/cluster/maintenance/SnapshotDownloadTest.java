@@ -136,7 +136,8 @@ class SnapshotDownloadTest {
   @Test
   void keepsTheFileForItsOwnerAlone() throws Exception {
     Assumptions.assumeTrue(
-        FileSystems.getDefault().supportedFileAttributeViews().contains("posix"));
+        FileSystems.getDefault().supportedFileAttributeViews().contains("posix"),
+        "needs POSIX permissions");
     maintenance.async().snapshot(ENDPOINT, file);
 
     stream().deliver(piece(whole(), 0, 100));

@@ -9,11 +9,12 @@ import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
+import org.opentest4j.TestAbortedException;
 
 /**
  * Reports a parameterised test as skipped if its source of arguments throws {@link
- * MissingPrerequisite}. Surefire leaves such a test out of its reports, so this writes one beside
- * them.
+ * MissingPrerequisite}, or makes an assumption that fails. Surefire leaves such a test out of its
+ * reports, so this writes one beside them.
  */
 public final class SkipReporter implements TestExecutionListener {
   private static final String REPORT =
@@ -48,7 +49,7 @@ public final class SkipReporter implements TestExecutionListener {
   private void report(MethodSource method, TestExecutionResult result) throws IOException {
     Path file =
         reports.resolve("TEST-" + method.getClassName() + "-" + method.getMethodName() + ".xml");
-    if (result.getThrowable().orElse(null) instanceof MissingPrerequisite missing) {
+    if (result.getThrowable().orElse(null) instanceof TestAbortedException missing) {
       Files.createDirectories(reports);
       Files.writeString(
           file,

@@ -7,7 +7,6 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.coordination.Leadership;
-import dev.rondo.etcd.testing.program.JavaProgram;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -27,8 +26,7 @@ public final class CandidateProgram {
    */
   public static void main(String[] args) {
     try (Etcd etcd = Etcd.builder().endpoints(List.of(args[1].split(",", -1))).build()) {
-      // A JVM that has just started may need more than the TTL for its first campaign.
-      etcd.coordination().lock("warm-up-" + args[0]).acquire(JavaProgram.LIMIT).close();
+      WarmUp.locks(etcd);
       etcd.coordination()
           .withTtl(TTL)
           .election(ELECTION)

@@ -6,7 +6,6 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.kv.KvClient;
-import dev.rondo.etcd.testing.program.JavaProgram;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -30,8 +29,7 @@ public final class FrozenHolderProgram {
    */
   public static void main(String[] args) throws IOException {
     try (Etcd etcd = Etcd.builder().endpoints(List.of(args)).build()) {
-      // A JVM that has just started may need more than the TTL for its first lock.
-      etcd.coordination().lock("warm-up").acquire(JavaProgram.LIMIT).close();
+      WarmUp.locks(etcd);
       HeldLock held = etcd.coordination().withTtl(TTL).lock(LOCK).acquire(ofSeconds(30));
       KvClient kv = held.kv();
       AtomicInteger losses = new AtomicInteger();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
@@ -198,6 +199,8 @@ class JetcdClientTest {
 
   @Test
   void progressIsToldOnRequest() {
+    assumeTrue(
+        EtcdBackend.any().version().isAtLeast(3, 5), "needs another version of etcd: 3.5 or newer");
     try (Client client = builder().build()) {
       BlockingQueue<WatchResponse> seen = new LinkedBlockingQueue<>();
       client.getWatchClient().watch(bytes("quiet"), seen::add);

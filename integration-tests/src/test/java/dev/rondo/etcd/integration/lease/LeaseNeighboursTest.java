@@ -25,6 +25,8 @@ import dev.rondo.etcd.testing.etcd.EtcdVersion;
 import dev.rondo.etcd.testing.etcd.GrpcProxy;
 import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.run.Lengths;
+import dev.rondo.etcd.testing.timing.Measured;
+import dev.rondo.etcd.testing.timing.Timed;
 import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.LeaseTimeToLiveRequest;
 import java.time.Duration;
@@ -168,6 +170,7 @@ class LeaseNeighboursTest {
   @FullRun.Scenarios
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
+  @Measured
   void noLeaseIsAtRiskThroughAProxyThatAnswersLate(EtcdBackend backend) {
     try (var cluster = backend.cluster().members(1).start();
         GrpcProxy proxy = GrpcProxy.start(cluster);
@@ -181,8 +184,8 @@ class LeaseNeighboursTest {
 
       Sleep.of(Lengths.of(ofSeconds(6), ofMinutes(1)));
 
-      assertThat(sessions).allMatch(Session::isAlive);
-      assertThat(changes).isEmpty();
+      Timed.check(() -> assertThat(sessions).allMatch(Session::isAlive));
+      Timed.check(() -> assertThat(changes).isEmpty());
     }
   }
 }

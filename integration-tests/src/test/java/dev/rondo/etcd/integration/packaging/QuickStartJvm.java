@@ -1,6 +1,6 @@
 package dev.rondo.etcd.integration.packaging;
 
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.rondo.etcd.examples.QuickStart;
 import dev.rondo.etcd.testing.program.JavaProgram;
@@ -48,7 +48,7 @@ public final class QuickStartJvm {
    */
   public static ProgramResult run(List<String> jvmOptions, List<String> endpoints)
       throws IOException, InterruptedException {
-    assumeThat(modules().resolve(OLD_TCNATIVE)).doesNotExist();
+    assumeTrue(Files.notExists(modules().resolve(OLD_TCNATIVE)), "needs newer libraries");
     List<String> arguments = new ArrayList<>(jvmOptions);
     arguments.addAll(List.of("--module-path", modules().toString(), "--module", MAIN));
     arguments.addAll(endpoints);

@@ -5,8 +5,8 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
@@ -445,7 +445,8 @@ class WatchTest {
 
   @Test
   void progressIsToldWhenItIsAskedFor() {
-    assumeThat(shared.backend().version().isAtLeast(3, 5)).as("progress is reliable").isTrue();
+    assumeTrue(
+        shared.backend().version().isAtLeast(3, 5), "needs another version of etcd: 3.5 or newer");
     Watch watch = client.kv().watch(KeyRange.prefix(prefix), heard);
     Revision other = client.kv().put("other", "1").header().revision();
 
