@@ -3,6 +3,7 @@ package dev.rondo.etcd.seeds.progress;
 import dev.rondo.etcd.seeds.fault.FaultEffect;
 import dev.rondo.etcd.seeds.fault.FaultLog;
 import dev.rondo.etcd.seeds.fault.LoggedFault;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -137,6 +138,18 @@ final class ManualTimes {
             && fault.start() < since
             && TimeUnit.NANOSECONDS.toMillis(since - fault.start()) <= WITHOUT_FAULT;
     return promise == Promise.WRITE && !client.writesToLeader() && isJustBefore ? ETCD_TIMEOUT : 0;
+  }
+
+  /**
+   * Returns what several faults add beyond their sum. calls-and-retries.md, When they are retried:
+   * each move doubles the time after which a read is stuck.
+   */
+  static long ofRepeatedMoves(Promise promise, List<LoggedFault> met) {
+    long stuck =
+        met.stream().filter(fault -> fault.isAnyOf(FaultEffect.ISOLATED, FaultEffect.HUNG)).count();
+    long silent = met.stream().filter(fault -> fault.effect() == FaultEffect.SILENT).count();
+    long periods = ((1L << stuck) - 1) << silent;
+    return promise == Promise.READ ? (periods - stuck) * STUCK_READ : 0;
   }
 
   private long ofRead(LoggedFault fault) {

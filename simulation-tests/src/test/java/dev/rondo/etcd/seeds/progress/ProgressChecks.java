@@ -72,6 +72,7 @@ public final class ProgressChecks {
       return;
     }
     List<LoggedFault> met = met(promise, since);
+    allowed += ManualTimes.ofRepeatedMoves(promise, met);
     for (LoggedFault fault : met) {
       allowed +=
           times.delay(promise, fault) + (times.suspends(promise, fault) ? lasted(fault, since) : 0);
