@@ -68,7 +68,7 @@ public final class CompanionCluster implements AutoCloseable {
   private final FailureMonitor failures;
   private final MemberFactory memberFactory;
   private final List<CompanionMember> members = new CopyOnWriteArrayList<>();
-  private volatile @Nullable String consoleUrl;
+  private volatile @Nullable ConsoleServer consoleServer;
   private boolean closed; // guarded by this
 
   private CompanionCluster(CompanionSettings settings) {
@@ -160,7 +160,7 @@ public final class CompanionCluster implements AutoCloseable {
   private void startConsole() {
     var console = settings.console();
     if (console != null) {
-      consoleUrl =
+      consoleServer =
           ConsoleServer.start(
               console, new ClusterControl(this), loops().next(), resources.consoleActions());
     }
@@ -449,7 +449,7 @@ public final class CompanionCluster implements AutoCloseable {
    * token.
    */
   public Optional<String> consoleUrl() {
-    return Optional.ofNullable(consoleUrl);
+    return Optional.ofNullable(consoleServer).map(ConsoleServer::url);
   }
 
   CallRecorder recorder() {
@@ -523,6 +523,9 @@ public final class CompanionCluster implements AutoCloseable {
       closed = true; // not earlier, as there may be no memory to start with
       try (resources;
           memberFactory) {
+        if (consoleServer != null) {
+          consoleServer.close();
+        }
         closing.await(DEFAULT_TIMEOUT);
       }
     }

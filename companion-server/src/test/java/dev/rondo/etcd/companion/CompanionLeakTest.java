@@ -1,15 +1,23 @@
 package dev.rondo.etcd.companion;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE_MILLIS;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.run.Lengths;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +40,38 @@ class CompanionLeakTest {
   private static final int CLUSTERS = Lengths.of(20, 200);
 
   @TempDir private Path directory;
+
+  @Test
+  void closesTheConsoleWhileItsEventLoopIsBusy() throws Exception {
+    try (var cluster = CompanionCluster.builder().console(0, "a-token-for-tests").start()) {
+      var console = URI.create(cluster.consoleUrl().orElseThrow());
+      try (var viewer = new Socket(console.getHost(), console.getPort())) {
+        viewer.setSoTimeout(PATIENCE_MILLIS);
+        var request = "GET /events HTTP/1.1\r\nHost: " + console.getAuthority() + "\r\n\r\n";
+        viewer.getOutputStream().write(request.getBytes(US_ASCII));
+        assertThat(viewer.getInputStream().readNBytes(12)).asString(US_ASCII).endsWith("200");
+        cluster.member(0).kill(); // which needs the loops
+        for (var loop : cluster.loops()) {
+          var busy = new CountDownLatch(1);
+          loop.execute(
+              () -> {
+                busy.countDown();
+                await()
+                    .pollInSameThread()
+                    .dontCatchUncaughtExceptions()
+                    .until(loop::isShuttingDown);
+              });
+          busy.await();
+        }
+
+        cluster.close();
+
+        assertThatNoException().isThrownBy(viewer.getInputStream()::readAllBytes);
+      }
+      assertThatThrownBy(() -> new Socket(console.getHost(), console.getPort()).close())
+          .isInstanceOf(ConnectException.class);
+    }
+  }
 
   @Test
   void leavesNoThreadPortOrFile() throws IOException {

@@ -17,7 +17,7 @@ public final class EventLoops {
     return new NioEventLoopGroup(1, new DefaultThreadFactory(name, true));
   }
 
-  /** Closes all channels of the event loops, and then ends them. */
+  /** Ends the event loops. Close their channels first: a loop that is busy leaves them open. */
   public static void close(@Nullable EventLoopGroup loops) {
     if (loops != null) {
       var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
