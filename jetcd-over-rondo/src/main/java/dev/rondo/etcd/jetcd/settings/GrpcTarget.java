@@ -73,6 +73,9 @@ public record GrpcTarget(String scheme, String authority, String path) {
     if (!parts.matches()) {
       return new GrpcTarget("ip", "", text);
     }
+    if (parts.group(2).contains(":") && parts.group(3).contains("@")) {
+      throw noEndpoint(text); // a slash in a password has ended the authority early
+    }
     String scheme = parts.group(1).toLowerCase(Locale.ROOT);
     return switch (scheme) {
       case "http", "https" -> new GrpcTarget(scheme, "", address(url(text)));

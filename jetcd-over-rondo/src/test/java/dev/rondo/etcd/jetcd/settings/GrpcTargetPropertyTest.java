@@ -68,6 +68,12 @@ class GrpcTargetPropertyTest extends ParserContract {
   }
 
   @Test
+  void thePartOfAPasswordAfterASlashIsNoEndpoint() {
+    assertThat(refusal("ip://root:top/unix:secret/,unix:@etcd.invalid").orElseThrow())
+        .doesNotContain("secret");
+  }
+
+  @Test
   void aPasswordWithACommaIsNotShown() {
     assertThat(refusal("ip:///root:top,secret@etcd.invalid").orElseThrow())
         .endsWith("was \"***@etcd.invalid\"");
