@@ -1,5 +1,6 @@
 package dev.rondo.etcd.jetcd.settings;
 
+import dev.rondo.etcd.api.internal.UrlText;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Collection;
@@ -58,9 +59,7 @@ public record GrpcTarget(String scheme, String authority, String path) {
 
   private static IllegalArgumentException noEndpoint(String text) {
     return new IllegalArgumentException(
-        "endpoint must be a URL such as http://10.0.0.1:2379, was \""
-            + text.replaceFirst("(?s).*@", "...@")
-            + '"');
+        "endpoint must be a URL such as http://10.0.0.1:2379, was " + UrlText.quoted(text));
   }
 
   /**

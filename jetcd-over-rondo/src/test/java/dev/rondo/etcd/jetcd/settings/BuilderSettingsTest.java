@@ -106,7 +106,7 @@ class BuilderSettingsTest {
         .withMessageContaining("must have the scheme ip, dns, dns+srv, http or https, was consul");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Client.builder().endpoints("http://user:s3 cret@host"))
-        .withMessageEndingWith("was \"...@host\"")
+        .withMessageEndingWith("was \"http://***@host\"")
         .withNoCause();
     assertThatIllegalArgumentException()
         .isThrownBy(
