@@ -66,8 +66,11 @@ final class RenewalStreams {
     }
   }
 
+  /** Keeps a stream that was opened meanwhile, as happens when a lease is separated. */
   private void open() {
-    stream = new RenewalStream(this, renewer, calls.avoiding(reopener.avoided()));
+    if (stream == null) {
+      stream = new RenewalStream(this, renewer, calls.avoiding(reopener.avoided()));
+    }
     flush();
   }
 
@@ -97,6 +100,7 @@ final class RenewalStreams {
     } else if (stream.inFlight() == 0) {
       triedLeader = leader;
       stream.cancel("renewals move to the leader");
+      stream = null;
       reopener.avoidNone();
       open();
     }
@@ -144,8 +148,14 @@ final class RenewalStreams {
                 .orElseGet(() -> failure(Code.UNAVAILABLE, null, "no endpoint is connected")));
       }
       lease.awaitResponse();
+    } else if (!silent.isUnanswered(lease.id()) && !due.contains(lease)) {
+      // It was sent before the lease moved between the shared and the separate streams.
+      lease.awaitResponse();
+      send(lease);
     } else if (silent.hasSkipped(lease.id()) && renewer.separate(lease.id())) {
       log.debug("{} has not renewed lease {}, but later ones", silent.where(), lease.id());
+      lease.awaitResponse();
+      renewer.send(lease);
     } else if (silent.hasAnsweredSince(lease.waitingSince())) {
       lease.awaitResponse(); // it will come to this one
     } else {
