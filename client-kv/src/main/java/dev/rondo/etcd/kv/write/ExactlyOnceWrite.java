@@ -185,7 +185,10 @@ final class ExactlyOnceWrite {
     } else if (caller.nanosLeft() <= 0) {
       giveUp(slot, last);
     } else {
-      caller.then(close(slot), reading -> closed(slot, reading, last), again -> giveUp(slot, last));
+      caller.then(
+          close(slot),
+          reading -> closed(slot, reading, last),
+          again -> giveUp(slot, hasCode(again, Code.CLOSED) ? again : last));
     }
   }
 

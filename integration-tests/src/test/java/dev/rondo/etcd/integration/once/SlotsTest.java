@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.once;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +12,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.Blocking;
@@ -157,6 +159,18 @@ class SlotsTest extends OneMember {
     assertThat(catchThrowableOfType(EtcdException.class, () -> Blocking.await(put)).code())
         .isEqualTo(Code.CLOSED);
     await().until(() -> slots().isEmpty()); // far less than their time to live
+  }
+
+  @Test
+  void aRefusedWriteThatStillWaitsForItsSlotReportsTheCloseOfTheClient() {
+    CompletableFuture<Void> stalled = attempts.stallClosings();
+    var put = once.async().put("key", "", options -> options.lease(LeaseId.of(404)));
+    assertThat(stalled).succeedsWithin(PATIENCE);
+
+    etcd.close();
+
+    assertThat(catchThrowableOfType(EtcdException.class, () -> Blocking.await(put)).code())
+        .isEqualTo(Code.CLOSED);
   }
 
   @Test

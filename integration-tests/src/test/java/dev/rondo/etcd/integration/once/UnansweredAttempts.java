@@ -43,6 +43,7 @@ final class UnansweredAttempts implements ClientInterceptor {
   private final AtomicReference<HeldAttempt> next = new AtomicReference<>();
   private volatile boolean dropsAll;
   private volatile boolean refusesClosings;
+  private volatile CompletableFuture<Void> stalledClosing; // null unless closings stall
   volatile TxnRequest lastWrite;
 
   GrpcTuning tuning() {
@@ -86,6 +87,16 @@ final class UnansweredAttempts implements ClientInterceptor {
     refusesClosings = refuses;
   }
 
+  /** Lets no request that closes a slot reach the server. The result completes with the first. */
+  CompletableFuture<Void> stallClosings() {
+    stalledClosing = new CompletableFuture<>();
+    return stalledClosing;
+  }
+
+  private static boolean isClosing(TxnRequest request) {
+    return TextFormat.printer().printToString(request).contains(" VOID");
+  }
+
   private HeldAttempt fateOf(TxnRequest request) {
     if (!TextFormat.printer().printToString(request).contains(" THEN")) {
       return null; // it creates or closes a slot
@@ -110,6 +121,7 @@ final class UnansweredAttempts implements ClientInterceptor {
 
   private final class TxnCall extends SimpleForwardingClientCall<TxnRequest, TxnResponse> {
     private volatile HeldAttempt held;
+    private volatile boolean isStalled;
 
     TxnCall(ClientCall<TxnRequest, TxnResponse> call) {
       super(call);
@@ -117,7 +129,12 @@ final class UnansweredAttempts implements ClientInterceptor {
 
     @Override
     public void sendMessage(TxnRequest request) {
-      if (refusesClosings && TextFormat.printer().printToString(request).contains(" VOID")) {
+      if (stalledClosing != null && isClosing(request)) {
+        isStalled = true;
+        stalledClosing.complete(null);
+        return;
+      }
+      if (refusesClosings && isClosing(request)) {
         super.sendMessage(request.toBuilder().addAllSuccess(request.getSuccessList()).build());
         return; // it puts a key twice
       }
@@ -126,6 +143,13 @@ final class UnansweredAttempts implements ClientInterceptor {
         held.request = request;
       }
       super.sendMessage(held == null || held.isApplied ? request : TxnRequest.getDefaultInstance());
+    }
+
+    @Override
+    public void halfClose() {
+      if (!isStalled) {
+        super.halfClose();
+      }
     }
 
     @Override
