@@ -11,6 +11,7 @@ import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.CallOrder;
 import dev.rondo.etcd.simulation.network.NetworkLink;
 import dev.rondo.etcd.simulation.network.OrderlyChannel;
+import dev.rondo.etcd.simulation.network.PromptCancel;
 import dev.rondo.etcd.simulation.network.RetryingProxy;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -145,6 +146,7 @@ public final class SimulatedProcess {
       var builder =
           InProcessChannelBuilder.forTarget(target)
               .scheduledExecutorService(io)
+              .intercept(new PromptCancel())
               .assumedMessageSize(MESSAGE_BYTES);
       return new OrderlyChannel.Builder(builder, order);
     }
