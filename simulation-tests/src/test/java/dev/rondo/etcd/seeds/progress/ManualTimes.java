@@ -46,6 +46,9 @@ final class ManualTimes {
   /** calls-and-retries.md, When they are retried: a stuck read moves to another member. */
   private static final long STUCK_READ = 1_000 + TICK;
 
+  /** calls-and-retries.md, When they are retried: a read returns to the old leader. */
+  private static final long TWICE_STUCK_READ = 3 * STUCK_READ;
+
   /** slow-members.md, Limits: etcd's own timeout, for a request that it has lost. */
   private static final long ETCD_TIMEOUT = 7_000;
 
@@ -104,8 +107,8 @@ final class ManualTimes {
 
   /** Returns whether nothing is promised for as long as a fault lasts. */
   boolean suspends(Promise promise, LoggedFault fault) {
-    boolean hasNoChoice =
-        promise == Promise.WRITE || (promise == Promise.READ && client.readsFromLeader());
+    boolean reads = promise == Promise.READ || (promise == Promise.EVENT && client.checksHistory());
+    boolean hasNoChoice = promise == Promise.WRITE || (reads && client.readsFromLeader());
     return fault.isAnyOf(FaultEffect.OUTAGE, FaultEffect.PAUSED)
         || (fault.effect() == FaultEffect.LOGIN && promise != Promise.LOGIN)
         || (fault.effect() == FaultEffect.HUNG && hasNoChoice);
@@ -155,7 +158,8 @@ final class ManualTimes {
   private long ofRead(LoggedFault fault) {
     return switch (fault.effect()) {
       case SILENT -> client.readsFromLeader() ? DISCONNECT + BACKOFF : SUSPICION;
-      case ISOLATED, HUNG -> STUCK_READ;
+      case ISOLATED -> client.readsFromLeader() ? TWICE_STUCK_READ : STUCK_READ;
+      case HUNG -> STUCK_READ;
       case BEHIND, SLOW_DISK, LATE -> ofSlowMember(fault);
       case BROKEN -> BACKOFF + (client.logsIn() ? YOUNG_TOKEN : 0);
       case ELECTION, REPEATED, OUTAGE, PAUSED, LOGIN -> BACKOFF;
