@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
@@ -32,6 +33,25 @@ class FrozenLeaderTest {
 
       assertThat(took).isBetween(Duration.ofMillis(900), ELECTION);
       assertThat(kv.get("key").orElseThrow().version()).isEqualTo(3);
+    }
+  }
+
+  @Test
+  void writesGoThroughAFollowerIfTheNextLeaderIsSilentOnlyForThisClient() {
+    try (SimulatedCluster cluster = new SimulatedCluster(1)) {
+      var process = cluster.newProcess();
+      KvClient kv = KvClient.over(cluster.connect(process, Connection.builder()));
+      SimulatedMember next = cluster.followers().get(0);
+      cluster.members().forEach(member -> member.fixElectionTimeout(member.equals(next) ? 10 : 19));
+      cluster.advance(Duration.ofMillis(200));
+      cluster.leader().kill();
+      cluster.advance(Duration.ofMillis(500));
+      process.link(next).block();
+
+      Duration took = cluster.time(() -> kv.put("key", "value"));
+
+      assertThat(cluster.leader()).isEqualTo(next);
+      assertThat(took).isLessThan(ELECTION);
     }
   }
 

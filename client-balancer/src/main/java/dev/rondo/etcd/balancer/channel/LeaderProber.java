@@ -5,6 +5,7 @@ import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
 import dev.rondo.etcd.balancer.liveness.ContextTimers;
 import dev.rondo.etcd.balancer.probe.MemberProbes;
+import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import java.time.Duration;
 import java.util.Collection;
@@ -94,11 +95,22 @@ final class LeaderProber {
 
   private void probeAll() {
     next = null;
+    if (isUrgent) {
+      connectors.get().forEach(this::monitorIfLeader);
+    }
     connectors.get().forEach(EndpointConnector::probe);
     if (isUrgent && leaderTracker.isMissing()) {
       connectors.get().forEach(this::probeQuorum);
     }
     update(isUrgent);
+  }
+
+  /** Calls wait until the leader names itself, so none of them would notice that it is silent. */
+  private void monitorIfLeader(EndpointConnector connector) {
+    MemberReport said = connector.report();
+    if (connector.isConnected() && said != null && leaderTracker.isLeader(said)) {
+      connector.connection().monitorResponse();
+    }
   }
 
   /** Checks whether a quorum responds through this member. A learner cannot tell. */

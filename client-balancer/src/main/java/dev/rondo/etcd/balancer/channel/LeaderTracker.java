@@ -87,7 +87,7 @@ final class LeaderTracker {
   }
 
   /** Returns whether this member is the leader. Proxies report neither themselves nor a leader. */
-  private boolean isLeader(MemberReport member) {
+  boolean isLeader(MemberReport member) {
     return leaderId != 0 && member.memberId() == leaderId;
   }
 
