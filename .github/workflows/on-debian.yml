@@ -44,7 +44,7 @@ jobs:
         with:
           go-version-file: .ci/etcd/go.mod
           cache-dependency-path: .ci/etcd/go.sum
-      - if: inputs.name == 'release'
+      - if: inputs.name == 'first-put'
         uses: gradle/actions/setup-gradle@v4
         with:
           gradle-version: current
