@@ -105,7 +105,7 @@ public final class PublicClasses {
     Set<Path> packages =
         descriptor(directory)
             .map(module -> exports(module, directory))
-            .orElseGet(() -> Set.of(rootPackage(types), rootPackage(types).resolve("activity")));
+            .orElseGet(() -> usedWithoutDescriptor(rootPackage(types)));
     return types.stream().filter(type -> packages.contains(type.getParent())).toList();
   }
 
@@ -127,9 +127,11 @@ public final class PublicClasses {
     }
   }
 
-  /**
-   * Without a descriptor, applications use this package, and the companion's "activity" below it.
-   */
+  /** Returns the root package, the companion's "activity" and the starter's "integration". */
+  private static Set<Path> usedWithoutDescriptor(Path root) {
+    return Set.of(root, root.resolve("activity"), root.resolve("integration"));
+  }
+
   private static Path rootPackage(List<Path> types) {
     return types.stream()
         .map(Path::getParent)
