@@ -13,6 +13,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.testing.Patience;
 import dev.rondo.etcd.testing.Polling;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests that each call is told the truth when it, its batch or another call of that fails. */
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.batch.BatchServer#ofEach")
+@FullRun.Scenarios
 class BatchFailuresTest extends BatchingClient {
   @Test
   void aMissingLeaseFailsOnlyItsCall() {

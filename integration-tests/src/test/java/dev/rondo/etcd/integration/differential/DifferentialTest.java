@@ -9,6 +9,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AddLifecycleHook;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.AroundPropertyHook;
@@ -25,6 +26,8 @@ import net.jqwik.api.lifecycle.SkipExecutionHook;
  * difference are tests in {@link NamedProgramsTest}.
  */
 @AddLifecycleHook(DifferentialTest.SkippedWithoutEtcd.class)
+@Tag("full") // jqwik does not read the marks of FullRun
+@Tag("scenarios")
 class DifferentialTest {
   private static final String SEED = "42";
   private static final Contest ALONE = new Contest(1);
