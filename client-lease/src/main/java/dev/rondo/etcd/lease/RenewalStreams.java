@@ -150,12 +150,10 @@ final class RenewalStreams {
       lease.awaitResponse();
     } else if (!silent.isUnanswered(lease.id()) && !due.contains(lease)) {
       // It was sent before the lease moved between the shared and the separate streams.
-      lease.awaitResponse();
-      send(lease);
+      lease.renew();
     } else if (silent.hasSkipped(lease.id()) && renewer.separate(lease.id())) {
       log.debug("{} has not renewed lease {}, but later ones", silent.where(), lease.id());
-      lease.awaitResponse();
-      renewer.send(lease);
+      lease.renew();
     } else if (silent.hasAnsweredSince(lease.waitingSince())) {
       lease.awaitResponse(); // it will come to this one
     } else {

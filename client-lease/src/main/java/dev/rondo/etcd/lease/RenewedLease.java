@@ -127,6 +127,11 @@ final class RenewedLease implements LeaseRegistry.Keeper {
     checkTime();
   }
 
+  /** Sends a renewal, and starts or restarts the response timeout. */
+  void renew() {
+    renewal.renew();
+  }
+
   /** Renews the lease now if no renewal is due yet. */
   void renewUnlessDue() {
     if (!renewal.isDue() && !renewalState.isOver()) {

@@ -18,6 +18,17 @@ public final class MissingPrerequisite extends TestAbortedException {
   }
 
   /**
+   * Skips the test unless the etcd of this run fits. Another run has one that does.
+   *
+   * @param versions those that fit, in words
+   */
+  public static void assumeVersion(boolean fits, String versions) {
+    if (!fits) {
+      throw new MissingPrerequisite("another version of etcd: " + versions);
+    }
+  }
+
+  /**
    * Returns {@code found}, which are the arguments of a test.
    *
    * @throws MissingPrerequisite if there are none, so that the test is counted as skipped

@@ -1,18 +1,18 @@
 package dev.rondo.etcd.companion;
 
-import static dev.rondo.etcd.testing.Patience.PATIENCE_MILLIS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.etcd.companion.console.ConsoleClient;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.run.Lengths;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.Socket;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,12 +43,10 @@ class CompanionLeakTest {
 
   @Test
   void closesTheConsoleWhileItsEventLoopIsBusy() throws Exception {
-    try (var cluster = CompanionCluster.builder().console(0, "a-token-for-tests").start()) {
-      var console = URI.create(cluster.consoleUrl().orElseThrow());
-      try (var viewer = new Socket(console.getHost(), console.getPort())) {
-        viewer.setSoTimeout(PATIENCE_MILLIS);
-        var request = "GET /events HTTP/1.1\r\nHost: " + console.getAuthority() + "\r\n\r\n";
-        viewer.getOutputStream().write(request.getBytes(US_ASCII));
+    try (var cluster = CompanionCluster.builder().console(0, ConsoleClient.TOKEN).start()) {
+      var console = new ConsoleClient(cluster);
+      int port = console.port();
+      try (var viewer = console.send("GET /events")) {
         assertThat(viewer.getInputStream().readNBytes(12)).asString(US_ASCII).endsWith("200");
         cluster.member(0).kill(); // which needs the loops
         for (var loop : cluster.loops()) {
@@ -68,7 +66,7 @@ class CompanionLeakTest {
 
         assertThatNoException().isThrownBy(viewer.getInputStream()::readAllBytes);
       }
-      assertThatThrownBy(() -> new Socket(console.getHost(), console.getPort()).close())
+      assertThatThrownBy(() -> new Socket(InetAddress.getLoopbackAddress(), port).close())
           .isInstanceOf(ConnectException.class);
     }
   }

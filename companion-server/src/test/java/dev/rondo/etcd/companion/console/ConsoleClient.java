@@ -17,15 +17,15 @@ import java.util.Iterator;
 import java.util.List;
 
 /** Calls the console through a plain socket, because the JDK's clients choose the host header. */
-record ConsoleClient(CompanionCluster cluster) {
-  static final String TOKEN = "test-token";
+public record ConsoleClient(CompanionCluster cluster) {
+  public static final String TOKEN = "test-token";
 
-  int port() {
+  public int port() {
     return URI.create(cluster.consoleUrl().orElseThrow()).getPort();
   }
 
   /** Sends a method and path, such as "GET /". Of two headers with one name, the first counts. */
-  Socket send(String request, String... headers) throws IOException {
+  public Socket send(String request, String... headers) throws IOException {
     var lines = new ArrayList<>(List.of(request + " HTTP/1.0"));
     lines.addAll(List.of(headers));
     lines.addAll(List.of("Host: localhost:" + port(), "Authorization: Bearer " + TOKEN, "", ""));

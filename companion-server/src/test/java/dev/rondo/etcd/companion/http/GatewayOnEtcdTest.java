@@ -1,8 +1,8 @@
 package dev.rondo.etcd.companion.http;
 
+import static dev.rondo.etcd.testing.MissingPrerequisite.assumeVersion;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonParser;
 import dev.rondo.etcd.companion.CompanionCluster;
@@ -133,9 +133,9 @@ class GatewayOnEtcdTest {
     compare(
         backend,
         (etcd, ours) -> {
-          assumeTrue(
+          assumeVersion(
               etcd.post("/v3/lease/timetolive", "{'ID':1.0}").statusCode() == 200,
-              "needs another version of etcd: one with grpc-gateway 2");
+              "one with grpc-gateway 2");
           assertThat(parsed(ours)).containsExactlyElementsOf(parsed(etcd));
         });
   }
@@ -150,9 +150,7 @@ class GatewayOnEtcdTest {
   @ParameterizedTest
   @MethodSource("etcds")
   void answersProbesAsEtcdDoes(EtcdBackend backend) {
-    assumeTrue(
-        backend.version().isAtLeast(3, 5) && !backend.version().isAtLeast(3, 6),
-        "needs another version of etcd: 3.5");
+    assumeVersion(backend.version().isAtLeast(3, 5) && !backend.version().isAtLeast(3, 6), "3.5");
     compare(
         backend, (etcd, ours) -> assertThat(probes(ours)).containsExactlyElementsOf(probes(etcd)));
   }

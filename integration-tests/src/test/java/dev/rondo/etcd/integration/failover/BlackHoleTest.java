@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.failover;
 
+import static dev.rondo.etcd.integration.kv.KvCall.KvCallResult.longest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -23,7 +24,6 @@ import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.timing.Figure;
 import dev.rondo.etcd.testing.timing.Measured;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -211,12 +211,5 @@ class BlackHoleTest {
     // 100 ms until the probe, 500 ms for the probe, and a margin
     new Figure(backend + ", black hole: longest " + call, Duration.ofMillis(850))
         .check(longest(calls));
-  }
-
-  private static Duration longest(List<KvCall.KvCallResult> calls) {
-    return calls.stream()
-        .map(KvCall.KvCallResult::took)
-        .max(Comparator.naturalOrder())
-        .orElseThrow();
   }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.failover;
 
+import static dev.rondo.etcd.integration.BackgroundLoad.longest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -134,9 +135,5 @@ class LostWriteTest {
 
   private Figure figure(WritingClient client, String what, Duration goal) {
     return new Figure(backend + ", " + client.name + ": " + what, goal);
-  }
-
-  private static Duration longest(List<LoadCall> calls) {
-    return calls.stream().map(LoadCall::took).max(Duration::compareTo).orElseThrow();
   }
 }

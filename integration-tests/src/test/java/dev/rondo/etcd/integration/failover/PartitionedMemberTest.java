@@ -27,7 +27,6 @@ import dev.rondo.etcd.wire.KVGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -183,14 +182,7 @@ class PartitionedMemberTest {
 
   private void told(String what, List<KvCall.KvCallResult> calls) {
     System.out.printf(
-        "[figure] %s, %s: %d ms%n",
-        backend,
-        what,
-        calls.stream()
-            .map(KvCall.KvCallResult::took)
-            .max(Comparator.naturalOrder())
-            .get()
-            .toMillis());
+        "[figure] %s, %s: %d ms%n", backend, what, KvCall.KvCallResult.longest(calls).toMillis());
   }
 
   /** The member may detect the timeout before the client does. */

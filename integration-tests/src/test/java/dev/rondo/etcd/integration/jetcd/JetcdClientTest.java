@@ -1,10 +1,10 @@
 package dev.rondo.etcd.integration.jetcd;
 
+import static dev.rondo.etcd.testing.MissingPrerequisite.assumeVersion;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
@@ -199,8 +199,7 @@ class JetcdClientTest {
 
   @Test
   void progressIsToldOnRequest() {
-    assumeTrue(
-        EtcdBackend.any().version().isAtLeast(3, 5), "needs another version of etcd: 3.5 or newer");
+    assumeVersion(EtcdBackend.any().version().isAtLeast(3, 5), "3.5 or newer");
     try (Client client = builder().build()) {
       BlockingQueue<WatchResponse> seen = new LinkedBlockingQueue<>();
       client.getWatchClient().watch(bytes("quiet"), seen::add);

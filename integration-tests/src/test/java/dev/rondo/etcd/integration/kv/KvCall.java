@@ -9,6 +9,7 @@ import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The calls that are tested under each fault. */
@@ -28,6 +29,11 @@ public enum KvCall {
    */
   public record KvCallResult(
       @Nullable ResponseHeader header, @Nullable EtcdException failure, Duration took) {
+    /** Returns the time that the slowest of at least one call took. */
+    public static Duration longest(List<KvCallResult> calls) {
+      return calls.stream().map(KvCallResult::took).max(Duration::compareTo).orElseThrow();
+    }
+
     public boolean hasFailed() {
       return failure != null;
     }

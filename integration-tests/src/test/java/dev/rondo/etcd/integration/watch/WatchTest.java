@@ -1,12 +1,12 @@
 package dev.rondo.etcd.integration.watch;
 
+import static dev.rondo.etcd.testing.MissingPrerequisite.assumeVersion;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
@@ -445,8 +445,7 @@ class WatchTest {
 
   @Test
   void progressIsToldWhenItIsAskedFor() {
-    assumeTrue(
-        shared.backend().version().isAtLeast(3, 5), "needs another version of etcd: 3.5 or newer");
+    assumeVersion(shared.backend().version().isAtLeast(3, 5), "3.5 or newer");
     Watch watch = client.kv().watch(KeyRange.prefix(prefix), heard);
     Revision other = client.kv().put("other", "1").header().revision();
 
