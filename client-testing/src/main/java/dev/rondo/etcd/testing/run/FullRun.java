@@ -1,5 +1,6 @@
 package dev.rondo.etcd.testing.run;
 
+import dev.rondo.etcd.testing.timing.Measured;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -22,6 +23,13 @@ public final class FullRun {
   @Target({ElementType.TYPE, ElementType.METHOD})
   @Retention(RetentionPolicy.RUNTIME)
   public @interface Scenarios {}
+
+  /** Tests that assert nothing but times, so that only the part {@code figures} runs them. */
+  @Tag("full")
+  @Measured
+  @Target({ElementType.TYPE, ElementType.METHOD})
+  @Retention(RetentionPolicy.RUNTIME)
+  public @interface Figures {}
 
   /** Tests that load the processors or fill a heap. They run one at a time. */
   @Tag("full")

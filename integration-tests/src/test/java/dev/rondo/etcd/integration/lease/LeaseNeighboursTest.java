@@ -25,8 +25,6 @@ import dev.rondo.etcd.testing.etcd.EtcdVersion;
 import dev.rondo.etcd.testing.etcd.GrpcProxy;
 import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.run.Lengths;
-import dev.rondo.etcd.testing.timing.Measured;
-import dev.rondo.etcd.testing.timing.Timed;
 import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.LeaseTimeToLiveRequest;
 import java.time.Duration;
@@ -167,10 +165,9 @@ class LeaseNeighboursTest {
   }
 
   /** The proxy's delay leaves a lease of 3 s only 250 ms before it is at risk. */
-  @FullRun.Scenarios
+  @FullRun.Figures
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
-  @Measured
   void noLeaseIsAtRiskThroughAProxyThatAnswersLate(EtcdBackend backend) {
     try (var cluster = backend.cluster().members(1).start();
         GrpcProxy proxy = GrpcProxy.start(cluster);
@@ -182,10 +179,10 @@ class LeaseNeighboursTest {
         Sleep.of(Duration.ofMillis(53));
       }
 
-      Sleep.of(Lengths.of(ofSeconds(6), ofMinutes(1)));
+      Sleep.of(ofMinutes(1));
 
-      Timed.check(() -> assertThat(sessions).allMatch(Session::isAlive));
-      Timed.check(() -> assertThat(changes).isEmpty());
+      assertThat(sessions).allMatch(Session::isAlive);
+      assertThat(changes).isEmpty();
     }
   }
 }
