@@ -9,12 +9,15 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.simulation.network.NetworkLink;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on simulated time who holds a lock, and when. */
 class LockRecipeTest extends TwoProcesses {
@@ -49,6 +52,18 @@ class LockRecipeTest extends TwoProcesses {
     assertThat(failure.code()).isEqualTo(Code.DEADLINE_EXCEEDED);
     assertThat(took).isBetween(ofSeconds(42), ofSeconds(42).plus(MOMENT));
     assertThat(kv.get(KeyRange.prefix("a/")).kvs()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 5, 7})
+  void aLockIsAcquiredAfterAnOutageThatIsAsLongAsItsSession(int seconds) {
+    process.links().forEach(NetworkLink::block);
+    process.after(ofSeconds(seconds), () -> process.links().forEach(NetworkLink::heal));
+
+    HeldLock held = first.withTtl(ofSeconds(seconds)).lock("a").acquire(FOREVER);
+    cluster.advance(FOREVER);
+
+    assertThat(held.isHeld()).isTrue();
   }
 
   @Test

@@ -342,15 +342,40 @@ public class AsyncLeaseClient {
       long start,
       CompletableFuture<LeaseGrant> granted,
       Function<LeaseGrant, CompletableFuture<?>> revoke) {
-    return Operations.open(
-        KEEP,
-        granted,
-        grant -> {
-          KeptLeaseHandle lease = renewed(start, grant, revoke);
-          lease.start();
-          return lease;
-        },
-        AsyncLeaseClient::closeAbandoned);
+    SharedDeadline deadline = new SharedDeadline(calls);
+    CompletableFuture<KeptLeaseHandle> started =
+        Operations.open(
+            KEEP,
+            granted,
+            grant -> {
+              KeptLeaseHandle lease = renewed(start, grant, revoke);
+              lease.start();
+              return lease;
+            },
+            AsyncLeaseClient::closeAbandoned);
+    OperationFuture<KeptLease> kept =
+        Operations.thenCall(KEEP, started, lease -> withTimeLeft(lease, deadline));
+    kept.onAbandoned(
+        () -> {
+          var unused = started.thenAccept(AsyncLeaseClient::closeAbandoned);
+        });
+    return kept;
+  }
+
+  /**
+   * A lease counts from its request, so one that has waited for a connection seems about to expire.
+   * It is handed over after its first renewal, or as it is if that fails or takes too long.
+   */
+  private CompletableFuture<KeptLease> withTimeLeft(
+      KeptLeaseHandle lease, SharedDeadline deadline) {
+    if (lease.confirmation().isDone()) {
+      return CompletableFuture.completedFuture(lease);
+    }
+    OperationFuture<KeptLease> renewed =
+        new OperationFuture<>(KEEP, WriteOutcome.UNKNOWN, calls.scheduler(), calls.completion());
+    var unused = lease.confirmation().whenComplete((none, failure) -> renewed.end(lease, null));
+    deadline.unlessDone(renewed, () -> renewed.end(lease, null));
+    return renewed;
   }
 
   /** See {@link LeaseClient#selfHealing}. */

@@ -132,6 +132,9 @@ public class LeaseClient {
    * time, the client opens a stream to another endpoint. So several endpoints are tried before the
    * lease expires.
    *
+   * <p>If the grant takes more than half of the time to live, as during an outage, this call also
+   * waits for the first renewal, within its timeout.
+   *
    * <p>If this call is interrupted, or fails with an {@linkplain EtcdException#outcome() outcome}
    * of {@code UNKNOWN}, the server may have granted a lease. That lease is not renewed, so it
    * expires.

@@ -31,7 +31,10 @@ final class RenewedLease implements LeaseRegistry.Keeper {
   private final LeaseNotifier notifier;
   private final RenewalTimer renewal;
 
-  /** Completes when a server has confirmed that the lease exists, and fails if it does not. */
+  /**
+   * Completes with a grant that leaves half of the time to live, or else with the first renewal.
+   * Fails if the lease does not exist.
+   */
   private final CompletableFuture<Void> confirmation = new CompletableFuture<>();
 
   private volatile boolean isReleased; // by the handle, before a task changes the state
@@ -47,7 +50,9 @@ final class RenewedLease implements LeaseRegistry.Keeper {
     this.renewal = new RenewalTimer(renewer, this);
     LeaseGrant grant = known.grant();
     if (grant != null) {
-      confirmation.complete(null);
+      if (known.remaining(renewer.now()).compareTo(grant.ttl().dividedBy(2)) >= 0) {
+        confirmation.complete(null);
+      }
       notifier.renewed(grant);
     }
   }

@@ -5,6 +5,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on simulated time when a holder hears what has become of its lease. */
 class LeaseTimingTest {
@@ -56,6 +58,45 @@ class LeaseTimingTest {
     assertThat(told.get(LeaseState.EXPIRED_UNCONFIRMED)).isCloseTo(TTL, ROUND_TRIP);
     assertThat(lease.status().reason()).as("why it is not renewed").isPresent();
     assertThat(lease.whenLost()).isNotDone();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 4, 5, 7})
+  void aLeaseThatIsGrantedAfterAnOutageHasHalfOfItsTimeLeft(int seconds) {
+    process.links().forEach(NetworkLink::block);
+    process.after(ofSeconds(seconds), () -> process.links().forEach(NetworkLink::heal));
+
+    KeptLease lease = leases.keep(TTL);
+
+    assertThat(lease.status().remaining()).isGreaterThanOrEqualTo(TTL.dividedBy(2));
+  }
+
+  @Test
+  void aLateGrantIsHandedOverAtTheTimeoutIfItsRenewalGetsNoResponse() {
+    CompletableFuture<KeptLease> kept = keepUntilALateGrant();
+    process.links().forEach(NetworkLink::block);
+
+    assertThat(cluster.await(kept).isAlive()).isFalse();
+    assertThat(cluster.now()).isCloseTo(ofSeconds(10), ROUND_TRIP);
+  }
+
+  @Test
+  void aLateGrantIsRevokedIfTheCallerGivesUpBeforeItsRenewal() {
+    CompletableFuture<KeptLease> kept = keepUntilALateGrant();
+    LeaseId id = leases.keptLeases().get(0).id();
+
+    assertThat(kept.cancel(true)).isTrue();
+    cluster.advance(ofSeconds(1));
+
+    assertThat(leases.timeToLive(id)).isEmpty();
+  }
+
+  private CompletableFuture<KeptLease> keepUntilALateGrant() {
+    process.links().forEach(NetworkLink::block);
+    process.after(ofSeconds(4), () -> process.links().forEach(NetworkLink::heal));
+    CompletableFuture<KeptLease> kept = leases.async().keep(TTL);
+    cluster.runUntil("the grant arrives", () -> !leases.keptLeases().isEmpty());
+    return kept;
   }
 
   @Test

@@ -58,7 +58,7 @@ public final class Operations {
    * Starts the second call when the first one has succeeded. If the first one fails, so does the
    * result.
    */
-  public static <S, T> CompletableFuture<T> thenCall(
+  public static <S, T> OperationFuture<T> thenCall(
       String operation, CompletableFuture<S> first, Function<S, CompletableFuture<T>> second) {
     return chain(
         operation,

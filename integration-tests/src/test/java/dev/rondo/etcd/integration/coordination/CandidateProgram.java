@@ -26,7 +26,6 @@ public final class CandidateProgram {
    */
   public static void main(String[] args) {
     try (Etcd etcd = Etcd.builder().endpoints(List.of(args[1].split(",", -1))).build()) {
-      WarmUp.locks(etcd);
       etcd.coordination()
           .withTtl(TTL)
           .election(ELECTION)

@@ -29,7 +29,6 @@ public final class FrozenHolderProgram {
    */
   public static void main(String[] args) throws IOException {
     try (Etcd etcd = Etcd.builder().endpoints(List.of(args)).build()) {
-      WarmUp.locks(etcd);
       HeldLock held = etcd.coordination().withTtl(TTL).lock(LOCK).acquire(ofSeconds(30));
       KvClient kv = held.kv();
       AtomicInteger losses = new AtomicInteger();
