@@ -48,7 +48,9 @@ final class ReleaseOwner implements AutoCloseable {
             .replaceFirst("(<rondo.developer.email>)[^<]*", "$1test@example.org"));
     clone.run(".ci/set-version " + VERSION);
     clone.run("echo -DcentralBaseUrl=" + portal.url() + " >>.mvn/maven.config");
-    return clone;
+    // The bills of materials hash each library eight times, which takes minutes without the
+    // optimizing compiler.
+    return clone.with("MAVEN_OPTS", "-XX:TieredStopAtLevel=4");
   }
 
   @Override
