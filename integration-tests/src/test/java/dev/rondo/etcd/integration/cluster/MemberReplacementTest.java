@@ -32,10 +32,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that members can be replaced at any moment without losing the quorum. */
@@ -258,23 +260,25 @@ class MemberReplacementTest {
     private static final long serialVersionUID = 1;
   }
 
-  @Test
+  static IntStream seeds() {
+    return IntStream.range(0, Lengths.of(1, 10));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
   @Measured
-  void aReplacementThatWasKilledAnywhereIsFinishedByTheNextCall() {
-    for (int seed = 0; seed < Lengths.of(1, 10); seed++) {
-      try (EtcdCluster cluster = backend.cluster().members(3).flag(LAX).start();
-          Etcd application = connect(cluster);
-          BackgroundLoad load = BackgroundLoad.start(application.kv(), "application/", 0, 1)) {
-        long start = System.nanoTime();
-        Random random = new Random(seed);
-        for (int run = 0; run < 10; run++) {
-          replaceInTwoCalls(cluster, random.nextInt(3), run % 5);
-          application.connection().replaceEndpoints(clientUrls(voters(cluster)));
-        }
-        Duration gap = BackgroundLoad.longestGap(load.stop(), false, start, System.nanoTime());
-        new Figure(backend + ", members replaced: longest time without a write", ELECTION)
-            .check(gap);
+  void aReplacementThatWasKilledAnywhereIsFinishedByTheNextCall(int seed) {
+    try (EtcdCluster cluster = backend.cluster().members(3).flag(LAX).start();
+        Etcd application = connect(cluster);
+        BackgroundLoad load = BackgroundLoad.start(application.kv(), "application/", 0, 1)) {
+      long start = System.nanoTime();
+      Random random = new Random(seed);
+      for (int run = 0; run < 10; run++) {
+        replaceInTwoCalls(cluster, random.nextInt(3), run % 5);
+        application.connection().replaceEndpoints(clientUrls(voters(cluster)));
       }
+      Duration gap = BackgroundLoad.longestGap(load.stop(), false, start, System.nanoTime());
+      new Figure(backend + ", members replaced: longest time without a write", ELECTION).check(gap);
     }
   }
 

@@ -177,6 +177,7 @@ class TransactTest {
   }
 
   @Test
+  @Timeout(600) // for the full length
   void randomCodeSeesAndLeavesWhatItWouldInAMap() {
     Random random = new Random(1);
     Map<String, String> model = new TreeMap<>();
