@@ -16,7 +16,6 @@
   <description>Endpoints, resolver, balancer, credentials and retry: the connection under all clients.</description>
 
   <properties>
-    <test.forks>2</test.forks>
     <slow.forks>4</slow.forks>
     <test.concurrent>true</test.concurrent>
   </properties>

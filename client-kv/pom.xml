@@ -16,7 +16,6 @@
   <description>Reads, writes, transactions and watches.</description>
 
   <properties>
-    <test.forks>2</test.forks>
     <slow.forks>2</slow.forks>
     <test.concurrent>true</test.concurrent>
   </properties>

@@ -15,10 +15,6 @@
   <name>Rondo client lease</name>
   <description>Grants leases and keeps them.</description>
 
-  <properties>
-    <test.forks>2</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>

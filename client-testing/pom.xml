@@ -18,7 +18,6 @@
   <properties>
     <documentation.phase>none</documentation.phase>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <test.forks>2</test.forks>
     <slow.forks>2</slow.forks>
   </properties>
 

@@ -23,6 +23,8 @@
     <quick.phase>none</quick.phase>
     <slow.tags>any() | none()</slow.tags>
     <slow.forks>6</slow.forks>
+    <!-- So mvn test need not compile them. -->
+    <test-compile.phase>${slow.phase}</test-compile.phase>
   </properties>
 
   <dependencies>
@@ -129,6 +131,16 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <phase>${test-compile.phase}</phase>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <skipIfEmpty>true</skipIfEmpty>
@@ -165,6 +177,9 @@
           <name>rondo.tags</name>
         </property>
       </activation>
+      <properties>
+        <test-compile.phase>test-compile</test-compile.phase>
+      </properties>
       <!-- Only for the order of the build: tests here read the shaded jar, the starters and the examples. -->
       <dependencies>
         <dependency>

@@ -90,15 +90,16 @@
     <quick.phase>test</quick.phase>
     <slow.tags>slow</slow.tags>
 
-    <!-- How many JVMs run the tests of a module, and its slow tests. Each takes seconds to warm up, so only large modules set more. -->
-    <test.forks>1</test.forks>
+    <!-- How many JVMs run the slow tests of a module. Each takes seconds to warm up, so only large modules set more. -->
     <slow.forks>1</slow.forks>
 
     <!-- Whether tests that are marked CONCURRENT, because they only wait, do so beside the others of their class. -->
     <test.concurrent>false</test.concurrent>
 
     <!-- For the JVMs of tests, which end before the optimizing compiler or a concurrent collector pays off. -->
-    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=256m ${test.pages}</test.jvm>
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=256m ${test.pages} ${test.verifier}</test.jvm>
+    <!-- Verifying the bytecode of libraries costs each JVM a second. Profiles with other libraries do it, as do the programs that tests start. -->
+    <test.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verifier>
     <test.pages/>
     <!-- How many threads of an etcd run at once; 0 is Go's default. With one, a busy member takes half the CPU time. -->
     <test.etcd.threads>1</test.etcd.threads>
@@ -529,7 +530,6 @@
             <phase>${quick.phase}</phase>
             <configuration>
               <groups>!slow &amp; (${rondo.tags})</groups>
-              <forkCount>${test.forks}</forkCount>
             </configuration>
           </execution>
           <execution>
@@ -596,6 +596,24 @@
       <!-- mvn verify -Pci: format, warnings, nullness, dependencies, and the tests that are marked with @CiOnly. -->
       <id>ci</id>
       <properties>
+        <!-- Checks that look at every call, for what we do not use: Flogger, Joda, Truth, Mockito, JUnit 4, Android, Guice, GWT, RxJava, javac. -->
+        <errorprone.unused>
+          -Xep:FloggerArgumentToString:OFF -Xep:FloggerFormatString:OFF -Xep:FloggerLogString:OFF -Xep:FloggerLogVarargs:OFF
+          -Xep:FloggerPerWithoutRateLimit:OFF -Xep:FloggerStringConcatenation:OFF
+          -Xep:JodaDateTimeConstants:OFF -Xep:JodaDurationWithMillis:OFF -Xep:JodaInstantWithMillis:OFF -Xep:JodaNewPeriod:OFF
+          -Xep:JodaPlusMinusLong:OFF -Xep:JodaTimeConverterManager:OFF -Xep:JodaToSelf:OFF -Xep:JodaWithDurationAddedLong:OFF
+          -Xep:ChainedAssertionLosesContext:OFF -Xep:MissingTestCall:OFF -Xep:ProtoTruthMixedDescriptors:OFF -Xep:ShouldHaveEvenArgs:OFF
+          -Xep:TruthAssertExpected:OFF -Xep:TruthConstantAsserts:OFF -Xep:TruthGetOrDefault:OFF -Xep:TruthIncompatibleType:OFF
+          -Xep:DirectInvocationOnMock:OFF -Xep:DoNotMock:OFF -Xep:DoNotMockAutoValue:OFF -Xep:MockIllegalThrows:OFF -Xep:MockitoUsage:OFF
+          -Xep:MockNotUsedInProduction:OFF
+          -Xep:AssertEqualsArgumentOrderChecker:OFF -Xep:JUnit3FloatingPointComparisonWithoutDelta:OFF -Xep:JUnit4ClassUsedInJUnit3:OFF
+          -Xep:JUnitAssertSameCheck:OFF -Xep:JUnitIncompatibleType:OFF
+          -Xep:IsLoggableTagLength:OFF -Xep:MislabeledAndroidString:OFF -Xep:RectIntersectReturnValueIgnored:OFF -Xep:RobolectricShadowDirectlyOn:OFF
+          -Xep:WakelockReleasedDangerously:OFF
+          -Xep:GuiceNestedCombine:OFF -Xep:OutlineNone:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:RxReturnValueIgnored:OFF
+          -Xep:ASTHelpersSuggestions:OFF -Xep:MisformattedTestData:OFF -Xep:PreferInstanceofOverGetKind:OFF -Xep:TreeToString:OFF -Xep:TypeEquals:OFF
+          -Xep:UnnecessaryMethodInvocationMatcher:OFF -Xep:WithSignatureDiscouraged:OFF
+        </errorprone.unused>
         <rondo.tags>!full</rondo.tags>
         <quick.phase>none</quick.phase>
         <slow.phase>test</slow.phase>
@@ -640,7 +658,7 @@
                 <!-- See .ci/mvn-with-lint. -->
                 <arg>-XDprocloader=SharedLoader</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.unused} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -665,7 +683,7 @@
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>-XDprocloader=SharedLoader</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                    <arg>-Xplugin:ErrorProne ${errorprone.unused} -XepDisableWarningsInGeneratedCode -Xep:NullAway:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -839,6 +857,7 @@
       <!-- mvn verify -Poldest: everything against the oldest libraries that we support. -->
       <id>oldest</id>
       <properties>
+        <test.verifier/>
         <grpc.version>1.68.1</grpc.version>
         <netty.version>4.1.110.Final</netty.version>
         <tcnative.version>2.0.65.Final</tcnative.version>
@@ -851,6 +870,7 @@
       <!-- mvn verify -Pnewest: everything with the newest libraries that we support. -->
       <id>newest</id>
       <properties>
+        <test.verifier/>
         <micrometer.version>1.18.0</micrometer.version>
         <micrometer-tracing.version>1.8.0</micrometer-tracing.version>
         <netty.version>4.2.21.Final</netty.version>

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.seeds;
 
+import dev.rondo.etcd.testing.Slow;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.Test;
  * Runs the whole client under faults that are drawn from seeds. {@code -Drondo.seed=7} replays one
  * seed, and {@code -Drondo.seeds=1..100000} runs others than the usual ones.
  */
+@Slow
 class SeedsTest {
   private static final String USUAL = "1..200";
 
