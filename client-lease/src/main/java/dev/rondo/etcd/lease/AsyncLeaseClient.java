@@ -257,13 +257,41 @@ public class AsyncLeaseClient {
    * KeptLease#closeAsync}.
    */
   public CompletableFuture<KeptLease> keep(Duration ttl) {
-    return observe(
-        KEEP,
-        steps ->
-            keep(
-                calls.scheduler().nanoTime(),
-                steps.grant(ttl),
-                grant -> revokeClosed(grant.id(), grant.ttl())));
+    return observe(KEEP, steps -> keepNew(ttl, steps));
+  }
+
+  private CompletableFuture<KeptLease> keepNew(Duration ttl, AsyncLeaseClient steps) {
+    long start = calls.scheduler().nanoTime();
+    SharedDeadline deadline = new SharedDeadline(calls);
+    CompletableFuture<KeptLeaseHandle> granted =
+        Operations.open(
+            KEEP,
+            steps.grant(ttl),
+            grant -> started(start, grant, last -> revokeClosed(last.id(), last.ttl())),
+            AsyncLeaseClient::closeAbandoned);
+    OperationFuture<KeptLease> kept =
+        Operations.thenCall(KEEP, granted, lease -> steps.withTimeLeft(lease, deadline));
+    kept.onAbandoned(
+        () -> {
+          var unused = granted.thenAccept(AsyncLeaseClient::closeAbandoned);
+        });
+    return kept;
+  }
+
+  /**
+   * A lease counts from its request, so one that has waited for a connection seems about to expire.
+   * It is handed over after its first renewal, or as it is if that fails or takes too long.
+   */
+  private CompletableFuture<KeptLease> withTimeLeft(
+      KeptLeaseHandle lease, SharedDeadline deadline) {
+    if (lease.confirmation().isDone()) {
+      return CompletableFuture.completedFuture(lease);
+    }
+    OperationFuture<KeptLease> renewed =
+        new OperationFuture<>(KEEP, WriteOutcome.UNKNOWN, calls.scheduler(), calls.completion());
+    var unused = lease.confirmation().whenComplete((none, failure) -> renewed.end(lease, null));
+    deadline.unlessDone(renewed, () -> renewed.end(lease, null));
+    return renewed;
   }
 
   /** See {@link LeaseClient#keep(LeaseId)}. */
@@ -274,7 +302,7 @@ public class AsyncLeaseClient {
 
   private CompletableFuture<KeptLease> keepExisting(LeaseId id) {
     if (!calls.settings().isWaitForReady()) { // as only calls do, but not streams
-      return keep(calls.scheduler().nanoTime(), keepAliveOnce(id), AsyncLeaseClient::revokeNothing);
+      return keep(calls.scheduler().nanoTime(), keepAliveOnce(id));
     }
     LeaseRenewer renewer = renewer();
     KeptLeaseHandle lease = KeptLeaseHandle.existing(renewer, id, calls.executor());
@@ -324,8 +352,7 @@ public class AsyncLeaseClient {
 
   /** Grants a lease under the id of one that was lost, and keeps it. */
   CompletableFuture<KeptLease> keepAgain(LeaseId id, Duration ttl) {
-    CompletableFuture<KeptLease> granted =
-        keep(calls.scheduler().nanoTime(), grant(ttl, id), AsyncLeaseClient::revokeNothing);
+    CompletableFuture<KeptLease> granted = keep(calls.scheduler().nanoTime(), grant(ttl, id));
     // If the lease exists, an earlier attempt has granted it, or a copy of this process that has
     // shared it all along.
     return Operations.chain(
@@ -333,49 +360,23 @@ public class AsyncLeaseClient {
   }
 
   /**
-   * Keeps a lease once it is granted or renewed.
+   * Keeps a lease once it is granted or renewed. Closing the handle does not revoke it.
    *
    * @param start the time before that was requested
-   * @param revoke what closing the last handle does
    */
-  private CompletableFuture<KeptLease> keep(
-      long start,
-      CompletableFuture<LeaseGrant> granted,
-      Function<LeaseGrant, CompletableFuture<?>> revoke) {
-    SharedDeadline deadline = new SharedDeadline(calls);
-    CompletableFuture<KeptLeaseHandle> started =
-        Operations.open(
-            KEEP,
-            granted,
-            grant -> {
-              KeptLeaseHandle lease = renewed(start, grant, revoke);
-              lease.start();
-              return lease;
-            },
-            AsyncLeaseClient::closeAbandoned);
-    OperationFuture<KeptLease> kept =
-        Operations.thenCall(KEEP, started, lease -> withTimeLeft(lease, deadline));
-    kept.onAbandoned(
-        () -> {
-          var unused = started.thenAccept(AsyncLeaseClient::closeAbandoned);
-        });
-    return kept;
+  private CompletableFuture<KeptLease> keep(long start, CompletableFuture<LeaseGrant> granted) {
+    return Operations.open(
+        KEEP,
+        granted,
+        grant -> started(start, grant, AsyncLeaseClient::revokeNothing),
+        AsyncLeaseClient::closeAbandoned);
   }
 
-  /**
-   * A lease counts from its request, so one that has waited for a connection seems about to expire.
-   * It is handed over after its first renewal, or as it is if that fails or takes too long.
-   */
-  private CompletableFuture<KeptLease> withTimeLeft(
-      KeptLeaseHandle lease, SharedDeadline deadline) {
-    if (lease.confirmation().isDone()) {
-      return CompletableFuture.completedFuture(lease);
-    }
-    OperationFuture<KeptLease> renewed =
-        new OperationFuture<>(KEEP, WriteOutcome.UNKNOWN, calls.scheduler(), calls.completion());
-    var unused = lease.confirmation().whenComplete((none, failure) -> renewed.end(lease, null));
-    deadline.unlessDone(renewed, () -> renewed.end(lease, null));
-    return renewed;
+  private KeptLeaseHandle started(
+      long start, LeaseGrant grant, Function<LeaseGrant, CompletableFuture<?>> revoke) {
+    KeptLeaseHandle lease = renewed(start, grant, revoke);
+    lease.start();
+    return lease;
   }
 
   /** See {@link LeaseClient#selfHealing}. */
