@@ -51,6 +51,7 @@ class BoundKeyTest {
   }
 
   @Test
+  @Timeout(600) // for the full length
   void deletedKeysComeBackThroughAProxy() {
     int count = Lengths.of(50, 5_000);
     try (var cluster = backend.cluster().start();
