@@ -106,6 +106,7 @@
 
     <!-- Whether faults last their full time; see the profile "long". -->
     <rondo.long>false</rondo.long>
+    <test.timeouts>enabled</test.timeouts>
 
     <!-- Set by client-wire: generated code is neither linted nor formatted. -->
     <lint.arguments>-Xlint:all,-module,-requires-automatic,-requires-transitive-automatic,-missing-explicit-ctor,-processing</lint.arguments>
@@ -504,6 +505,7 @@
           <properties>
             <configurationParameters>
               junit.platform.discovery.issue.severity.critical = WARNING
+              junit.jupiter.execution.timeout.mode = ${test.timeouts}
               junit.jupiter.execution.parallel.enabled = ${test.concurrent}
               junit.jupiter.execution.parallel.config.executor-service = worker_thread_pool
               junit.jupiter.execution.parallel.config.strategy = fixed
@@ -889,6 +891,8 @@
       <id>long</id>
       <properties>
         <rondo.long>true</rondo.long>
+        <!-- @Timeout is for the brief forms; a full one may have forty times as many rounds. -->
+        <test.timeouts>disabled</test.timeouts>
       </properties>
     </profile>
   </profiles>

@@ -160,7 +160,6 @@ class ClusterTest {
   }
 
   @Test
-  @Timeout(600) // for the full length
   void noChangeIsDroppedThatFollowsAnotherAtOnce() {
     for (int i = 0; i < Lengths.of(100, 3000); i++) {
       assertThat(codeOf(() -> cluster.update(UNKNOWN, NOBODY))).isEqualTo(Code.MEMBER_NOT_FOUND);

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests defragmentation of members that are in use. */
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
-@Timeout(600) // each of three members may take two minutes
+@Timeout(300)
 @FullRun.Scenarios
 class DefragmentTest {
   private static final int CALLERS = 4;

@@ -177,7 +177,6 @@ class TransactTest {
   }
 
   @Test
-  @Timeout(600) // for the full length
   void randomCodeSeesAndLeavesWhatItWouldInAMap() {
     Random random = new Random(1);
     Map<String, String> model = new TreeMap<>();

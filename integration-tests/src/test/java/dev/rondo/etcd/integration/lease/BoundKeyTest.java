@@ -51,7 +51,6 @@ class BoundKeyTest {
   }
 
   @Test
-  @Timeout(600) // for the full length
   void deletedKeysComeBackThroughAProxy() {
     int count = Lengths.of(50, 5_000);
     try (var cluster = backend.cluster().start();
