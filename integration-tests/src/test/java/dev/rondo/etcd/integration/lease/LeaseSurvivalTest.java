@@ -10,12 +10,12 @@ import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
+import dev.rondo.etcd.lease.LeaseLoss;
 import dev.rondo.etcd.lease.LeaseState;
 import dev.rondo.etcd.testing.RequestCounter;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
-import dev.rondo.etcd.testing.etcd.EtcdVersion;
 import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
@@ -98,16 +98,13 @@ class LeaseSurvivalTest {
   }
 
   /**
-   * Returns whether etcd may revoke leases that have been renewed. Before 3.4.31 and 3.5.13, a
-   * leader that was frozen may revoke leases that have expired by its own clock, before it learns
-   * that it is no longer the leader (https://github.com/etcd-io/etcd/issues/15247).
+   * Returns whether etcd may revoke leases that have been renewed. A leader that was frozen may
+   * revoke those that have expired by its own clock, before it learns that it is no longer the
+   * leader (https://github.com/etcd-io/etcd/issues/15247). Since 3.4.31 and 3.5.13 it asks the
+   * other members first, but not if its Raft timer has already ticked again.
    */
-  private boolean mayRevokeFalsely(MemberFault memberFault, FaultyMember faultyMember) {
-    var version = backend.version();
-    var mended = version.isAtLeast(3, 5) ? new EtcdVersion(3, 5, 13) : new EtcdVersion(3, 4, 31);
-    return memberFault == MemberFault.FROZEN
-        && faultyMember == FaultyMember.LEADER
-        && version.compareTo(mended) < 0;
+  private static boolean mayRevokeFalsely(MemberFault memberFault, FaultyMember faultyMember) {
+    return memberFault == MemberFault.FROZEN && faultyMember == FaultyMember.LEADER;
   }
 
   @ParameterizedTest(name = "{0}, {1}")
@@ -146,7 +143,9 @@ class LeaseSurvivalTest {
       var seconds = (System.nanoTime() - start) / 1e9;
       var renewals = sent.count() - before;
 
-      var most = 2 * seconds * (SHORT_LEASES / 5.0 + LONG_LEASES / 30.0);
+      var regular = 2 * seconds * (SHORT_LEASES / 5.0 + LONG_LEASES / 30.0);
+      // Renewals go to the leader. Those that it leaves unanswered may go to both other members.
+      int repeated = faultyMember == FaultyMember.LEADER ? 2 * SHORT_LEASES : 0;
       System.out.printf(
           "[figure] %s, %s %s for %d s, %d leases of 5 s and %d of 30 s: %d renewals sent in %.1f s"
               + " (two for each lease and time to live are %.0f), %d lost, %d unconfirmed for a"
@@ -159,13 +158,17 @@ class LeaseSurvivalTest {
           LONG_LEASES,
           renewals,
           seconds,
-          most,
+          regular,
           lost.size(),
           unconfirmed.size());
-      if (!mayRevokeFalsely(memberFault, faultyMember)) {
+      if (mayRevokeFalsely(memberFault, faultyMember)) {
+        assertThat(lost)
+            .as("leases that were lost although the client had renewed them in time")
+            .allMatch(lease -> lease.whenLost().join().reason() == LeaseLoss.Reason.REVOKED);
+      } else {
         assertThat(lost).isEmpty();
       }
-      assertThat(renewals).isLessThanOrEqualTo((long) most);
+      assertThat(renewals).isLessThanOrEqualTo((long) regular + repeated);
       await().until(() -> kept.stream().allMatch(lease -> isSettled(lease.status().state())));
       // If etcd revokes leases falsely, the client must report exactly these as lost.
       assertThat(leases.list())
