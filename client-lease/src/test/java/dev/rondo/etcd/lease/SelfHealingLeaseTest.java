@@ -301,7 +301,7 @@ class SelfHealingLeaseTest {
     var lease = start(leases.with(call -> call.timeout(ofMillis(500))));
     server.on(LeaseGrpc.getLeaseGrantMethod(), (request, call) -> call.fail(Status.UNAVAILABLE));
     lose(lease);
-    await().until(() -> lease.status().state() == LeaseState.LOST);
+    await().until(() -> states.contains(LeaseState.LOST));
 
     var failure = failure(() -> lease.bind(KEY, VALUE));
 
@@ -416,7 +416,7 @@ class SelfHealingLeaseTest {
     lease.bind(KEY, VALUE);
     server.on(LeaseGrpc.getLeaseGrantMethod(), (request, call) -> call.fail(Status.UNAVAILABLE));
     lose(lease);
-    await().until(() -> lease.status().state() == LeaseState.LOST);
+    await().until(() -> states.contains(LeaseState.LOST));
 
     lease.unbind(KEY);
 
