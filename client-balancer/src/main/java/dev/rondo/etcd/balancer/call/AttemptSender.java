@@ -2,7 +2,6 @@ package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.channel.EndpointChannel;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
@@ -113,19 +112,28 @@ final class AttemptSender<Q, R> {
     }
   }
 
-  /** A login gets twice the time after each member that it has left, which may only be busy. */
+  /**
+   * A login gets twice the time after each member that it has left, which may only be busy. It does
+   * not leave the only endpoint, where another connection may lead to the same member.
+   */
   private @Nullable Duration patience() {
-    return rpc.kind() == Rpc.Idempotency.LOGIN
+    if (rpc.kind() != Rpc.Idempotency.LOGIN) {
+      return calls.patience();
+    }
+    return hasSeveralEndpoints()
         ? LOGIN_PATIENCE.multipliedBy(1L << evictions)
-        : calls.patience();
+        : Duration.ofNanos(calls.timeoutNanos());
+  }
+
+  private boolean hasSeveralEndpoints() {
+    return calls.context().channel().endpoints().size() > 1;
   }
 
   private boolean mayHedge() {
-    EndpointChannel channel = calls.context().channel();
     return rpc.kind() == Rpc.Idempotency.READ
         && calls.pinned() == null
-        && channel.settings().policy() == PickPolicy.QUICKEST
-        && channel.endpoints().size() > 1;
+        && calls.context().channel().settings().policy() == PickPolicy.QUICKEST
+        && hasSeveralEndpoints();
   }
 
   private HedgedRead<R> hedged(

@@ -13,6 +13,7 @@ import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.RangeRequest;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -24,16 +25,16 @@ import org.junit.jupiter.api.Timeout;
 class SlowLoginTest {
   @AutoClose private final GuardedServers servers = new GuardedServers(2);
 
-  @AutoClose
-  private final Connection connection =
-      Connection.builder()
-          .endpoints(servers.urls())
-          .user(GuardedServers.USER, GuardedServers.PASSWORD)
-          .calls(call -> call.timeout(PATIENCE))
-          .build();
+  @AutoClose private Connection connection;
 
   /** Starts a read, and returns once a member holds its login. */
-  private CompletableFuture<?> read() {
+  private CompletableFuture<?> read(List<String> endpoints) {
+    connection =
+        Connection.builder()
+            .endpoints(endpoints)
+            .user(GuardedServers.USER, GuardedServers.PASSWORD)
+            .calls(call -> call.timeout(PATIENCE))
+            .build();
     servers.all().forEach(server -> server.on(LOGIN.method(), (request, call) -> {}));
     var read =
         Calls.over(connection)
@@ -49,7 +50,7 @@ class SlowLoginTest {
 
   @Test
   void itOutlastsADisconnectAndSeveralSeconds() {
-    var read = read();
+    var read = read(servers.urls());
     ScriptedServer busy = hashing();
     var login = busy.calls(LOGIN.method()).get(0);
 
@@ -62,8 +63,22 @@ class SlowLoginTest {
   }
 
   @Test
+  void itIsNotRepeatedAtTheOnlyEndpoint() {
+    ScriptedServer only = servers.get(0);
+    var read = read(List.of(only.endpoint()));
+    long connections = only.proxy().accepted();
+
+    only.proxy().forget();
+    await().until(() -> only.proxy().accepted() > connections);
+
+    await().during(Duration.ofSeconds(4)).until(() -> servers.logins() == 1);
+    only.proxy().cut();
+    assertThat(read).succeedsWithin(PATIENCE);
+  }
+
+  @Test
   void itLeavesAMemberThatStaysSilent() {
-    var read = read();
+    var read = read(servers.urls());
 
     hashing().proxy().blackhole();
 
