@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -257,40 +258,71 @@ public class AsyncLeaseClient {
    * KeptLease#closeAsync}.
    */
   public CompletableFuture<KeptLease> keep(Duration ttl) {
-    return observe(KEEP, steps -> keepNew(ttl, steps));
+    return observe(
+        KEEP,
+        steps ->
+            keep(
+                steps,
+                () -> steps.grant(ttl),
+                grant -> revokeClosed(grant.id(), grant.ttl()),
+                AsyncLeaseClient::started));
   }
 
-  private CompletableFuture<KeptLease> keepNew(Duration ttl, AsyncLeaseClient steps) {
-    long start = calls.scheduler().nanoTime();
+  /**
+   * Keeps the lease that a request grants or renews.
+   *
+   * @param steps makes the steps of the call, which are observed as part of it
+   * @param revoke is called when the handle is closed
+   * @param start starts the renewals, and returns the caller's handle
+   */
+  private <H extends LeaseHandle> CompletableFuture<H> keep(
+      AsyncLeaseClient steps,
+      Supplier<CompletableFuture<LeaseGrant>> request,
+      Function<LeaseGrant, CompletableFuture<?>> revoke,
+      Function<KeptLeaseHandle, H> start) {
+    long requestedAt = calls.scheduler().nanoTime();
     SharedDeadline deadline = new SharedDeadline(calls);
-    CompletableFuture<KeptLeaseHandle> granted =
+    CompletableFuture<Started<H>> started =
         Operations.open(
             KEEP,
-            steps.grant(ttl),
-            grant -> started(start, grant, last -> revokeClosed(last.id(), last.ttl())),
-            AsyncLeaseClient::closeAbandoned);
-    OperationFuture<KeptLease> kept =
-        Operations.thenCall(KEEP, granted, lease -> steps.withTimeLeft(lease, deadline));
+            request.get(),
+            grant -> {
+              var lease =
+                  new KeptLeaseHandle(
+                      renewer(), grant, requestedAt, () -> revoke.apply(grant), calls.executor());
+              return new Started<>(start.apply(lease), lease.confirmation());
+            },
+            Started::abandon);
+    OperationFuture<H> kept =
+        Operations.thenCall(KEEP, started, lease -> steps.withTimeLeft(lease, deadline));
     kept.onAbandoned(
         () -> {
-          var unused = granted.thenAccept(AsyncLeaseClient::closeAbandoned);
+          var unused = started.thenAccept(Started::abandon);
         });
     return kept;
+  }
+
+  /** A handle whose renewals have begun, and which its caller does not have yet. */
+  private record Started<H extends LeaseHandle>(H handle, CompletableFuture<Void> confirmation) {
+    void abandon() {
+      var unused = handle.closeAsync();
+    }
   }
 
   /**
    * A lease counts from its request, so one that has waited for a connection seems about to expire.
    * It is handed over after its first renewal, or as it is if that fails or takes too long.
    */
-  private CompletableFuture<KeptLease> withTimeLeft(
-      KeptLeaseHandle lease, SharedDeadline deadline) {
+  private <H extends LeaseHandle> CompletableFuture<H> withTimeLeft(
+      Started<H> lease, SharedDeadline deadline) {
     if (lease.confirmation().isDone()) {
-      return CompletableFuture.completedFuture(lease);
+      return CompletableFuture.completedFuture(lease.handle());
     }
-    OperationFuture<KeptLease> renewed =
+    OperationFuture<H> renewed =
         new OperationFuture<>(KEEP, WriteOutcome.UNKNOWN, calls.scheduler(), calls.completion());
-    var unused = lease.confirmation().whenComplete((none, failure) -> renewed.end(lease, null));
-    deadline.unlessDone(renewed, () -> renewed.end(lease, null));
+    Runnable handOver = () -> renewed.end(lease.handle(), null);
+    var unused = lease.confirmation().whenComplete((none, failure) -> handOver.run());
+    deadline.unlessDone(renewed, handOver);
     return renewed;
   }
 
@@ -302,7 +334,7 @@ public class AsyncLeaseClient {
 
   private CompletableFuture<KeptLease> keepExisting(LeaseId id) {
     if (!calls.settings().isWaitForReady()) { // as only calls do, but not streams
-      return keep(calls.scheduler().nanoTime(), keepAliveOnce(id));
+      return keepWithoutRevoking(() -> keepAliveOnce(id));
     }
     LeaseRenewer renewer = renewer();
     KeptLeaseHandle lease = KeptLeaseHandle.existing(renewer, id, calls.executor());
@@ -352,60 +384,39 @@ public class AsyncLeaseClient {
 
   /** Grants a lease under the id of one that was lost, and keeps it. */
   CompletableFuture<KeptLease> keepAgain(LeaseId id, Duration ttl) {
-    CompletableFuture<KeptLease> granted = keep(calls.scheduler().nanoTime(), grant(ttl, id));
+    CompletableFuture<KeptLease> granted = keepWithoutRevoking(() -> grant(ttl, id));
     // If the lease exists, an earlier attempt has granted it, or a copy of this process that has
     // shared it all along.
     return Operations.chain(
         KEEP, granted, (lease, failure) -> hasCode(failure, Code.LEASE_EXIST) ? keep(id) : granted);
   }
 
-  /**
-   * Keeps a lease once it is granted or renewed. Closing the handle does not revoke it.
-   *
-   * @param start the time before that was requested
-   */
-  private CompletableFuture<KeptLease> keep(long start, CompletableFuture<LeaseGrant> granted) {
-    return Operations.open(
-        KEEP,
-        granted,
-        grant -> started(start, grant, AsyncLeaseClient::revokeNothing),
-        AsyncLeaseClient::closeAbandoned);
+  private CompletableFuture<KeptLease> keepWithoutRevoking(
+      Supplier<CompletableFuture<LeaseGrant>> request) {
+    return keep(this, request, AsyncLeaseClient::revokeNothing, AsyncLeaseClient::started);
   }
 
-  private KeptLeaseHandle started(
-      long start, LeaseGrant grant, Function<LeaseGrant, CompletableFuture<?>> revoke) {
-    KeptLeaseHandle lease = renewed(start, grant, revoke);
+  private static KeptLease started(KeptLeaseHandle lease) {
     lease.start();
     return lease;
   }
 
   /** See {@link LeaseClient#selfHealing}. */
   public CompletableFuture<SelfHealingLease> selfHealing(Duration ttl) {
-    return observe(KEEP, steps -> selfHealing(ttl, steps));
-  }
-
-  private CompletableFuture<SelfHealingLease> selfHealing(Duration ttl, AsyncLeaseClient steps) {
-    long start = calls.scheduler().nanoTime();
-    return Operations.open(
+    return observe(
         KEEP,
-        steps.grant(ttl),
-        grant -> {
-          KeptLeaseHandle first = renewed(start, grant, AsyncLeaseClient::revokeNothing);
-          RegrantingLease lease = new RegrantingLease(calls, namespace, background(), ttl, first);
-          lease.start();
-          return lease;
-        },
-        AsyncLeaseClient::closeAbandoned);
+        steps ->
+            keep(
+                steps,
+                () -> steps.grant(ttl),
+                AsyncLeaseClient::revokeNothing,
+                first -> startedHealing(first, ttl)));
   }
 
-  private static void closeAbandoned(LeaseHandle lease) {
-    var unused = lease.closeAsync();
-  }
-
-  private KeptLeaseHandle renewed(
-      long start, LeaseGrant grant, Function<LeaseGrant, CompletableFuture<?>> revoke) {
-    return new KeptLeaseHandle(
-        renewer(), grant, start, () -> revoke.apply(grant), calls.executor());
+  private SelfHealingLease startedHealing(KeptLeaseHandle first, Duration ttl) {
+    RegrantingLease lease = new RegrantingLease(calls, namespace, background(), ttl, first);
+    lease.start();
+    return lease;
   }
 
   LeaseRenewer renewer() {

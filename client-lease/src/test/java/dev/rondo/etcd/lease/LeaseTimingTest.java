@@ -63,12 +63,26 @@ class LeaseTimingTest {
   @ParameterizedTest
   @ValueSource(ints = {2, 4, 5, 7})
   void aLeaseThatIsGrantedAfterAnOutageHasHalfOfItsTimeLeft(int seconds) {
-    process.links().forEach(NetworkLink::block);
-    process.after(ofSeconds(seconds), () -> process.links().forEach(NetworkLink::heal));
+    blockFor(ofSeconds(seconds));
 
     KeptLease lease = leases.keep(TTL);
 
     assertThat(lease.status().remaining()).isGreaterThanOrEqualTo(TTL.dividedBy(2));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 4, 5, 7})
+  void aSelfHealingLeaseThatIsGrantedAfterAnOutageHasHalfOfItsTimeLeft(int seconds) {
+    blockFor(ofSeconds(seconds));
+
+    SelfHealingLease lease = leases.selfHealing(TTL);
+
+    assertThat(lease.status().remaining()).isGreaterThanOrEqualTo(TTL.dividedBy(2));
+  }
+
+  private void blockFor(Duration outage) {
+    process.links().forEach(NetworkLink::block);
+    process.after(outage, () -> process.links().forEach(NetworkLink::heal));
   }
 
   @Test
@@ -92,8 +106,7 @@ class LeaseTimingTest {
   }
 
   private CompletableFuture<KeptLease> keepUntilALateGrant() {
-    process.links().forEach(NetworkLink::block);
-    process.after(ofSeconds(4), () -> process.links().forEach(NetworkLink::heal));
+    blockFor(ofSeconds(4));
     CompletableFuture<KeptLease> kept = leases.async().keep(TTL);
     cluster.runUntil("the grant arrives", () -> !leases.keptLeases().isEmpty());
     return kept;
