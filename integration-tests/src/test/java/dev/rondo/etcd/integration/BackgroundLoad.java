@@ -177,9 +177,9 @@ public final class BackgroundLoad implements AutoCloseable {
         .orElse(Duration.ZERO);
   }
 
-  /** Returns the time that the slowest call took. */
+  /** Returns the time that the slowest call took. There must be a call. */
   public static Duration longest(List<LoadCall> loadCalls) {
-    return loadCalls.stream().map(LoadCall::took).max(Duration::compareTo).orElse(Duration.ZERO);
+    return loadCalls.stream().map(LoadCall::took).max(Duration::compareTo).orElseThrow();
   }
 
   /** Returns the time from {@code from} to the start of the last call, or zero without calls. */

@@ -152,8 +152,10 @@ class FailoverTest {
     new Figure(
             backend + ", leader killed: reads are back after the election", Duration.ofMillis(500))
         .check(BackgroundLoad.firstSuccess(loadCalls, true, elected));
-    new Figure(backend + ", leader killed: longest unknown write", Duration.ofMillis(2_500))
-        .check(BackgroundLoad.longest(unknown));
+    if (!unknown.isEmpty()) { // a write is not always in flight
+      new Figure(backend + ", leader killed: longest unknown write", Duration.ofMillis(2_500))
+          .check(BackgroundLoad.longest(unknown));
+    }
     System.out.printf(
         "[figure] %s, leader killed: elected after %d ms, %d of %d writes unknown%n",
         backend,
