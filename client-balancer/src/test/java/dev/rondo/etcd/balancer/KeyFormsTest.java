@@ -11,6 +11,7 @@ import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
@@ -119,10 +120,9 @@ class KeyFormsTest {
     assertAccepted(Tls.builder().identity(certificate, bare), certificate);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {2048, 4096})
-  void anRsaKeyAloneIsTaken(int bits) {
-    Path key = openSsl.rsaKey(bits);
+  @Test
+  void anRsaKeyAloneIsTaken() {
+    Path key = openSsl.rsaKey(Lengths.of(2048, 4096));
     Path certificate = openSsl.certificate(key);
 
     assertThat(key).content().startsWith("-----BEGIN RSA PRIVATE KEY-----");
@@ -149,7 +149,7 @@ class KeyFormsTest {
   void aWrongPasswordIsSaidAndNotShown() {
     Path plain = openSsl.ecKey("prime256v1");
     Path certificate = openSsl.certificate(plain);
-    Path key = encrypted(plain);
+    Path key = encrypted(plain, "-iter", "1");
 
     for (int i = 0; i < 300; i++) { // one in 256 wrong passwords yields valid padding
       char[] wrong = ("wrong " + i).toCharArray();

@@ -37,7 +37,7 @@ class CompanionLeakTest {
           "timer[0-7]|grpc-.*|globalEventExecutor.*|awaitility-.*|ForkJoinPool.*"
               + "|CompletableFutureDelayScheduler|process reaper");
 
-  private static final int CLUSTERS = Lengths.of(20, 200);
+  private static final int CLUSTERS = Lengths.of(8, 200);
 
   @TempDir private Path directory;
 

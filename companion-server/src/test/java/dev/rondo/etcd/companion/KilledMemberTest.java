@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeResponse;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 /** What a test that kills members finds on its console. */
 @Timeout(120)
 @Slow
+@FullRun.Scenarios
 class KilledMemberTest {
   private static final Logger GRPC = Logger.getLogger("io.grpc.netty.NettyServerHandler");
 

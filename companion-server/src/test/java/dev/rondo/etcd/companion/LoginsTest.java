@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.wire.CampaignRequest;
 import dev.rondo.etcd.companion.wire.ElectionGrpc;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.AuthGrpc;
 import dev.rondo.etcd.wire.AuthUserAddRequest;
 import dev.rondo.etcd.wire.AuthUserChangePasswordRequest;
@@ -138,6 +139,7 @@ class LoginsTest {
   }
 
   @Test
+  @FullRun.Scenarios
   void aBurstOfWrongPasswordsLocksNobodyOut() throws InterruptedException {
     try (var cluster = withUsers().start();
         var client = CompanionClient.of(cluster.member(0))) {

@@ -125,6 +125,7 @@ class RequestLimitsTest {
   }
 
   @Test
+  @FullRun.Scenarios
   void theUsersOfTheBuilderMayBeLargerThanARequest() {
     var builder = CompanionCluster.builder().maxRequestBytes(1024);
     for (int i = 0; i < 20; i++) {

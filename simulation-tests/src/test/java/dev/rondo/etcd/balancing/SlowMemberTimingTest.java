@@ -17,6 +17,7 @@ import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.Lengths;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,16 +25,18 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on simulated time which members the default policy avoids, and how soon. */
 @ParameterizedClass(name = "seed {0}")
-@ValueSource(longs = {1, 2})
+@MethodSource("seeds")
 @Slow
 class SlowMemberTimingTest {
   enum Slowness {
@@ -58,6 +61,10 @@ class SlowMemberTimingTest {
   private final AsyncKvClient kv;
   private final SimulatedReaders readers;
   private final SimulatedMember follower;
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, Lengths.of(1, 2));
+  }
 
   SlowMemberTimingTest(long seed) {
     cluster = new SimulatedCluster(seed);

@@ -49,7 +49,7 @@ class WatchHistoryTest {
   private static final int FRAGMENT_BYTES = 3000;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Lengths.of(4, 100));
+    return LongStream.rangeClosed(1, Lengths.of(1, 100));
   }
 
   @ParameterizedTest

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.Event;
 import dev.rondo.etcd.wire.KeyValue;
 import dev.rondo.etcd.wire.RequestOp;
@@ -319,6 +320,7 @@ class WatchSemanticsTest {
   }
 
   @Test
+  @FullRun.Scenarios
   void putsAThousandRevisionsOfHistoryIntoOneResponse() {
     long first = watched.put("long history", "v");
     for (int i = 1; i < 2300; i++) {

@@ -66,6 +66,7 @@ class WatchServiceTest {
   }
 
   @Test
+  @FullRun.Scenarios
   void aClientThatDoesNotReadSlowsNobodyAndIsOwedABoundedAmount() {
     var meter = new OutboundMeter();
     var value = "v".repeat(1000);

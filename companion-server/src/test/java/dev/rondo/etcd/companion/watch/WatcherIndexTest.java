@@ -6,14 +6,16 @@ import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.storage.Interval;
 import dev.rondo.etcd.companion.storage.Store;
 import dev.rondo.etcd.testing.FakeTime;
+import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.WatchCreateRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class WatcherIndexTest {
   private static final ByteString OPEN = ByteString.copyFrom(new byte[1]);
@@ -28,8 +30,12 @@ class WatcherIndexTest {
               WatchSettings.DEFAULT)
           .open(new FakeOutlet());
 
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, Lengths.of(1, 5));
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @MethodSource("seeds")
   void findsTheSameAsALookAtEachWatcher(long seed) {
     var random = new Random(seed);
     var index = new WatcherIndex();

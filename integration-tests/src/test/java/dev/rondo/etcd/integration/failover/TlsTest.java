@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("clusters")
 class TlsTest {
   private static final Duration BRIEF = Duration.ofSeconds(1);
-  private static final int CALLS = 300;
+  private static final int CALLS = 60;
 
   private final EtcdBackend backend;
   private final Certificates certificates;

@@ -1,5 +1,10 @@
 package dev.rondo.etcd.integration.kv;
 
+import static dev.rondo.etcd.integration.kv.SurvivableFault.LEADER_FROZEN;
+import static dev.rondo.etcd.integration.kv.SurvivableFault.LEADER_ISOLATED;
+import static dev.rondo.etcd.integration.kv.SurvivableFault.LEADER_KILLED;
+import static dev.rondo.etcd.integration.kv.SurvivableFault.RESPONSES_LOST;
+
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.kv.KvClient;
@@ -21,7 +26,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("clusters")
 class ExactlyOnceHistoryTest {
   private static final int CLIENTS = 8;
-  private static final int SEEDS = Lengths.of(SurvivableFault.values().length, 60);
+  private static final List<SurvivableFault> FAULTS =
+      Lengths.areFull()
+          ? List.of(SurvivableFault.values())
+          : List.of(LEADER_KILLED, LEADER_FROZEN, LEADER_ISOLATED, RESPONSES_LOST);
+  private static final int SEEDS = Lengths.of(FAULTS.size(), 60);
 
   @Parameter SharedCluster given;
 
@@ -31,15 +40,13 @@ class ExactlyOnceHistoryTest {
 
   @TestFactory
   Stream<DynamicTest> noCallFailsAndAllAreLinearizable() {
-
     return IntStream.range(0, SEEDS)
         .mapToObj(
             seed -> DynamicTest.dynamicTest("seed " + seed + ", " + fault(seed), () -> run(seed)));
   }
 
   private static SurvivableFault fault(int seed) {
-    List<SurvivableFault> all = List.of(SurvivableFault.values());
-    return all.get(seed % all.size());
+    return FAULTS.get(seed % FAULTS.size());
   }
 
   private void run(int seed) {

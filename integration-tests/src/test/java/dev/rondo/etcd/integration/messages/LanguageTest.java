@@ -6,6 +6,7 @@ import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.Ports;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.OutsideProgram;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the advice in messages on a machine whose C library speaks German. */
 @Timeout(120)
+@FullRun.Programs
 class LanguageTest {
   private static final String GERMAN = "de_DE.UTF-8";
 

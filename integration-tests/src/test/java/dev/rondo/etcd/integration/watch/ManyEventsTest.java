@@ -11,6 +11,7 @@ import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.integration.SingleMember;
 import dev.rondo.etcd.jetcd.RondoJetcd;
 import dev.rondo.etcd.testing.RequestCounter;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.wire.WatchRequest;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests that etcd need not split many small events into fragments, which takes it minutes. */
 @ParameterizedClass
 @MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
+@FullRun.Scenarios
 class ManyEventsTest {
   /** Their events take more than the 2 MiB at which etcd splits. */
   private static final int KEYS = 25_000;

@@ -14,6 +14,7 @@ import dev.rondo.etcd.companion.consensus.NotProposedException;
 import dev.rondo.etcd.companion.consensus.NotProposedException.NotProposedReason;
 import dev.rondo.etcd.companion.consensus.ProposalOutcomeUnknownException;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 @Slow
+@FullRun.Scenarios
 final class RatisProposalTest {
   private static final ByteString ENTRY = ByteString.copyFromUtf8("entry");
 

@@ -12,10 +12,12 @@ import dev.rondo.etcd.companion.consensus.ConsensusTimings;
 import dev.rondo.etcd.companion.consensus.NotProposedException;
 import dev.rondo.etcd.companion.consensus.NotProposedException.NotProposedReason;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 @Slow
+@FullRun.Scenarios
 final class RatisReconfigurationTest {
   private static final Configuration THREE = Configuration.of(Set.of(1L, 2L, 3L));
   private static final Configuration THREE_AND_LEARNER =

@@ -10,9 +10,11 @@ import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.consensus.Configuration;
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.run.FullRun;
 import org.junit.jupiter.api.Test;
 
 @Slow
+@FullRun.Scenarios
 final class RatisSnapshotTest {
   private static final int MANY = 120_000;
 
