@@ -18,6 +18,7 @@
   <properties>
     <slf4j.version>${spring-boot.slf4j.version}</slf4j.version>
     <tcnative.version>${spring-boot.tcnative.version}</tcnative.version>
+    <slow.forks>2</slow.forks>
   </properties>
 
   <dependencyManagement>
