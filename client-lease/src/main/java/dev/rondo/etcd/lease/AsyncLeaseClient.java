@@ -258,48 +258,50 @@ public class AsyncLeaseClient {
    * KeptLease#closeAsync}.
    */
   public CompletableFuture<KeptLease> keep(Duration ttl) {
+    return keepNew(ttl, grant -> revokeClosed(grant.id(), grant.ttl()), AsyncLeaseClient::started);
+  }
+
+  /** Grants a lease and keeps it, as {@link #start} does. Waits until it has time left. */
+  private <H extends LeaseHandle> CompletableFuture<H> keepNew(
+      Duration ttl,
+      Function<LeaseGrant, CompletableFuture<?>> revoke,
+      Function<KeptLeaseHandle, H> start) {
     return observe(
         KEEP,
-        steps ->
-            keep(
-                steps,
-                () -> steps.grant(ttl),
-                grant -> revokeClosed(grant.id(), grant.ttl()),
-                AsyncLeaseClient::started));
+        steps -> {
+          SharedDeadline deadline = new SharedDeadline(calls);
+          CompletableFuture<Started<H>> started = start(() -> steps.grant(ttl), revoke, start);
+          OperationFuture<H> kept =
+              Operations.thenCall(KEEP, started, lease -> steps.withTimeLeft(lease, deadline));
+          kept.onAbandoned(
+              () -> {
+                var unused = started.thenAccept(Started::abandon);
+              });
+          return kept;
+        });
   }
 
   /**
    * Keeps the lease that a request grants or renews.
    *
-   * @param steps makes the steps of the call, which are observed as part of it
    * @param revoke is called when the handle is closed
    * @param start starts the renewals, and returns the caller's handle
    */
-  private <H extends LeaseHandle> CompletableFuture<H> keep(
-      AsyncLeaseClient steps,
+  private <H extends LeaseHandle> CompletableFuture<Started<H>> start(
       Supplier<CompletableFuture<LeaseGrant>> request,
       Function<LeaseGrant, CompletableFuture<?>> revoke,
       Function<KeptLeaseHandle, H> start) {
     long requestedAt = calls.scheduler().nanoTime();
-    SharedDeadline deadline = new SharedDeadline(calls);
-    CompletableFuture<Started<H>> started =
-        Operations.open(
-            KEEP,
-            request.get(),
-            grant -> {
-              var lease =
-                  new KeptLeaseHandle(
-                      renewer(), grant, requestedAt, () -> revoke.apply(grant), calls.executor());
-              return new Started<>(start.apply(lease), lease.confirmation());
-            },
-            Started::abandon);
-    OperationFuture<H> kept =
-        Operations.thenCall(KEEP, started, lease -> steps.withTimeLeft(lease, deadline));
-    kept.onAbandoned(
-        () -> {
-          var unused = started.thenAccept(Started::abandon);
-        });
-    return kept;
+    return Operations.open(
+        KEEP,
+        request.get(),
+        grant -> {
+          var lease =
+              new KeptLeaseHandle(
+                  renewer(), grant, requestedAt, () -> revoke.apply(grant), calls.executor());
+          return new Started<>(start.apply(lease), lease.confirmation());
+        },
+        Started::abandon);
   }
 
   /** A handle whose renewals have begun, and which its caller does not have yet. */
@@ -393,7 +395,9 @@ public class AsyncLeaseClient {
 
   private CompletableFuture<KeptLease> keepWithoutRevoking(
       Supplier<CompletableFuture<LeaseGrant>> request) {
-    return keep(this, request, AsyncLeaseClient::revokeNothing, AsyncLeaseClient::started);
+    CompletableFuture<Started<KeptLease>> started =
+        start(request, AsyncLeaseClient::revokeNothing, AsyncLeaseClient::started);
+    return Operations.open(KEEP, started, Started::handle, KeptLease::release);
   }
 
   private static KeptLease started(KeptLeaseHandle lease) {
@@ -403,14 +407,7 @@ public class AsyncLeaseClient {
 
   /** See {@link LeaseClient#selfHealing}. */
   public CompletableFuture<SelfHealingLease> selfHealing(Duration ttl) {
-    return observe(
-        KEEP,
-        steps ->
-            keep(
-                steps,
-                () -> steps.grant(ttl),
-                AsyncLeaseClient::revokeNothing,
-                first -> startedHealing(first, ttl)));
+    return keepNew(ttl, AsyncLeaseClient::revokeNothing, first -> startedHealing(first, ttl));
   }
 
   private SelfHealingLease startedHealing(KeptLeaseHandle first, Duration ttl) {

@@ -82,6 +82,8 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
 
   private void follow(KeptLease kept) {
     kept.onStateChange(status -> tasks.execute(() -> changed(kept, status)));
+    // Unlike a change of the state, a loss is reported even if it has happened before.
+    kept.onLoss(loss -> tasks.execute(() -> changed(kept, kept.status())));
   }
 
   private void followRenewals(KeptLease kept) {

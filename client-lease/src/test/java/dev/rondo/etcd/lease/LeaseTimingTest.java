@@ -80,6 +80,21 @@ class LeaseTimingTest {
     assertThat(lease.status().remaining()).isGreaterThanOrEqualTo(TTL.dividedBy(2));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {2, 4, 8, 16})
+  void aSelfHealingLeaseHealsIfALateGrantIsLostBeforeItsFirstRenewal(int millisBetweenOutages) {
+    SelfHealingLease lease = leases.selfHealing(ofSeconds(2));
+    leases.revoke(lease.id());
+    cluster.runUntil("the loss is known", () -> lease.status().state() == LeaseState.LOST);
+    blockFor(ofSeconds(2));
+    cluster.advance(ofSeconds(2).plusMillis(millisBetweenOutages));
+
+    blockFor(ofSeconds(4));
+    cluster.advance(ofMinutes(1));
+
+    assertThat(lease.isAlive()).isTrue();
+  }
+
   private void blockFor(Duration outage) {
     process.links().forEach(NetworkLink::block);
     process.after(outage, () -> process.links().forEach(NetworkLink::heal));
