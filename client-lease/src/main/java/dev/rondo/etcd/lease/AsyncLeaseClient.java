@@ -261,7 +261,10 @@ public class AsyncLeaseClient {
     return keepNew(ttl, grant -> revokeClosed(grant.id(), grant.ttl()), AsyncLeaseClient::started);
   }
 
-  /** Grants a lease and keeps it, as {@link #start} does. Waits until it has time left. */
+  /**
+   * Grants a lease, keeps it, and waits until it has time left. See {@link #open} for the
+   * functions.
+   */
   private <H extends LeaseHandle> CompletableFuture<H> keepNew(
       Duration ttl,
       Function<LeaseGrant, CompletableFuture<?>> revoke,
@@ -270,7 +273,12 @@ public class AsyncLeaseClient {
         KEEP,
         steps -> {
           SharedDeadline deadline = new SharedDeadline(calls);
-          CompletableFuture<Started<H>> started = start(() -> steps.grant(ttl), revoke, start);
+          CompletableFuture<Started<H>> started =
+              open(
+                  () -> steps.grant(ttl),
+                  revoke,
+                  lease -> new Started<>(start.apply(lease), lease.confirmation()),
+                  Started::abandon);
           OperationFuture<H> kept =
               Operations.thenCall(KEEP, started, lease -> steps.withTimeLeft(lease, deadline));
           kept.onAbandoned(
@@ -285,23 +293,23 @@ public class AsyncLeaseClient {
    * Keeps the lease that a request grants or renews.
    *
    * @param revoke is called when the handle is closed
-   * @param start starts the renewals, and returns the caller's handle
+   * @param start starts the renewals, and returns the result
+   * @param abandon is called with the result if the caller has given up
    */
-  private <H extends LeaseHandle> CompletableFuture<Started<H>> start(
+  private <T> CompletableFuture<T> open(
       Supplier<CompletableFuture<LeaseGrant>> request,
       Function<LeaseGrant, CompletableFuture<?>> revoke,
-      Function<KeptLeaseHandle, H> start) {
+      Function<KeptLeaseHandle, T> start,
+      Consumer<T> abandon) {
     long requestedAt = calls.scheduler().nanoTime();
     return Operations.open(
         KEEP,
         request.get(),
-        grant -> {
-          var lease =
-              new KeptLeaseHandle(
-                  renewer(), grant, requestedAt, () -> revoke.apply(grant), calls.executor());
-          return new Started<>(start.apply(lease), lease.confirmation());
-        },
-        Started::abandon);
+        grant ->
+            start.apply(
+                new KeptLeaseHandle(
+                    renewer(), grant, requestedAt, () -> revoke.apply(grant), calls.executor())),
+        abandon);
   }
 
   /** A handle whose renewals have begun, and which its caller does not have yet. */
@@ -384,7 +392,10 @@ public class AsyncLeaseClient {
         .orElseGet(() -> calls.timedOut(operation, WriteOutcome.UNKNOWN, detail, last));
   }
 
-  /** Grants a lease under the id of one that was lost, and keeps it. */
+  /**
+   * Grants a lease under the id of one that was lost, and keeps it. Does not wait for its first
+   * renewal, because the owner has to hear what that brings.
+   */
   CompletableFuture<KeptLease> keepAgain(LeaseId id, Duration ttl) {
     CompletableFuture<KeptLease> granted = keepWithoutRevoking(() -> grant(ttl, id));
     // If the lease exists, an earlier attempt has granted it, or a copy of this process that has
@@ -395,9 +406,8 @@ public class AsyncLeaseClient {
 
   private CompletableFuture<KeptLease> keepWithoutRevoking(
       Supplier<CompletableFuture<LeaseGrant>> request) {
-    CompletableFuture<Started<KeptLease>> started =
-        start(request, AsyncLeaseClient::revokeNothing, AsyncLeaseClient::started);
-    return Operations.open(KEEP, started, Started::handle, KeptLease::release);
+    return open(
+        request, AsyncLeaseClient::revokeNothing, AsyncLeaseClient::started, KeptLease::release);
   }
 
   private static KeptLease started(KeptLeaseHandle lease) {
