@@ -419,14 +419,21 @@ class LoggedInCallsTest {
     assertThat(failure).hasMessage("get: the client was closed");
   }
 
+  /** Closes in good order on another thread, and returns once new calls are refused. */
+  private CompletableFuture<Boolean> beginToClose() {
+    var closed = CompletableFuture.supplyAsync(() -> connection.close(Duration.ofSeconds(20)));
+    await().until(() -> connection.outageReason().isPresent());
+    assertThat(failure(get()).code()).isEqualTo(Code.CLOSED);
+    return closed;
+  }
+
   @Test
   void closingInGoodOrderLetsCallsLogInAndFinish() throws Exception {
     holdLogins();
     var waiting = get();
     await().until(() -> servers.logins() == 1);
 
-    var closed = CompletableFuture.supplyAsync(() -> connection.close(Duration.ofSeconds(20)));
-    await().until(() -> failure(get()).code() == Code.CLOSED);
+    var closed = beginToClose();
     servers.logIn(logins().get(0).requests().get(0), logins().get(0));
 
     Blocking.await(waiting);
@@ -453,8 +460,7 @@ class LoggedInCallsTest {
     var write = put("a");
     await().until(() -> heldPuts() == 1);
 
-    var closed = CompletableFuture.supplyAsync(() -> connection.close(Duration.ofSeconds(20)));
-    await().until(() -> failure(get()).code() == Code.CLOSED);
+    var closed = beginToClose();
     for (ScriptedServer server : servers.all()) {
       server.on(
           KVGrpc.getPutMethod(), (request, call) -> call.reply(PutResponse.getDefaultInstance()));
