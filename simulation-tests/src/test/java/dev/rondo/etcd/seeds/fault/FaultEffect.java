@@ -6,6 +6,8 @@ public enum FaultEffect {
   BROKEN,
   /** Connections stay open, but nothing arrives. */
   SILENT,
+  /** Requests are held up, but a message of the member arrives, so its silence begins anew. */
+  ONE_WAY,
   /** A member responds, but has lost its peers. */
   ISOLATED,
   /** A member responds and has a leader, but applies nothing. */

@@ -99,6 +99,7 @@ public final class FaultInjector {
           FaultEffect effect = delay.isZero() ? FaultEffect.BROKEN : FaultEffect.SILENT;
           log.begin(effect, member, process).endAt(loop.now() + delay.toNanos());
         });
+    link.onOneWay(time -> log.add(FaultEffect.ONE_WAY, member, process).setDelay(time));
     link.disturb(rate);
   }
 

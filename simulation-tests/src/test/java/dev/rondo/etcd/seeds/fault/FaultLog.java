@@ -32,9 +32,11 @@ public final class FaultLog {
   }
 
   /** Adds a fault that takes no time. */
-  void add(
+  LoggedFault add(
       FaultEffect effect, @Nullable SimulatedMember member, @Nullable SimulatedProcess process) {
-    begin(effect, member, process).endAt(loop.now());
+    LoggedFault fault = begin(effect, member, process);
+    fault.endAt(loop.now());
+    return fault;
   }
 
   /** Returns the faults that were there at some moment since this time, the oldest first. */

@@ -42,7 +42,9 @@ public final class LoggedFault {
     return start;
   }
 
-  /** Returns by how much a slow member is late. */
+  /**
+   * Returns by how much a slow member is late, or by how much a message has put off its silence.
+   */
   public Duration delay() {
     return delay;
   }

@@ -159,6 +159,7 @@ final class ManualTimes {
     return switch (fault.effect()) {
       case SILENT -> client.readsFromLeader() ? DISCONNECT + BACKOFF : SUSPICION;
       case ISOLATED -> client.readsFromLeader() ? TWICE_STUCK_READ : STUCK_READ;
+      case ONE_WAY -> fault.delay().toMillis();
       case HUNG -> STUCK_READ;
       case BEHIND, SLOW_DISK, LATE -> ofSlowMember(fault);
       case BROKEN -> BACKOFF + (client.logsIn() ? YOUNG_TOKEN : 0);
@@ -180,6 +181,7 @@ final class ManualTimes {
   private static long ofEvent(LoggedFault fault) {
     return switch (fault.effect()) {
       case SILENT -> IDLE_DISCONNECT + REOPEN;
+      case ONE_WAY -> fault.delay().toMillis();
       case ISOLATED -> LEADERLESS_STREAM + REOPEN;
       case LATE -> ofSlowMember(fault);
       case BROKEN, OUTAGE, PAUSED, LOGIN -> REOPEN;

@@ -29,6 +29,7 @@ public final class NetworkLink {
   private boolean isBlocked;
   private double faultRate;
   private Consumer<Duration> onDisturbance = delay -> {};
+  private Consumer<Duration> onOneWay = time -> {};
 
   /** Creates a link without faults. */
   public NetworkLink(
@@ -79,6 +80,14 @@ public final class NetworkLink {
     onDisturbance = listener;
   }
 
+  /**
+   * Calls {@code listener} when the member sends a message while a disturbed request holds up all
+   * requests, with the time since that request or the member's previous message.
+   */
+  public void onOneWay(Consumer<Duration> listener) {
+    onOneWay = listener;
+  }
+
   /** Breaks all connections. What is under way may still arrive. */
   public void cut() {
     List.copyOf(sockets).forEach(SimulatedSocket::cut);
@@ -109,6 +118,10 @@ public final class NetworkLink {
 
   void disturbed(Duration delay) {
     onDisturbance.accept(delay);
+  }
+
+  void workedOneWay(Duration time) {
+    onOneWay.accept(time);
   }
 
   void closed(SimulatedSocket socket) {

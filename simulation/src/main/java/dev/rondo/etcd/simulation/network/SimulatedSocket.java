@@ -65,6 +65,8 @@ final class SimulatedSocket extends HandlerRegistry {
   private final Runnable onKill = this::memberKilled;
   private boolean isCut;
   private int calls;
+  private long requestsHeldUntil;
+  private long silentSince; // while requests are held
 
   SimulatedSocket(NetworkLink link, SocketAddress address) {
     this.link = link;
@@ -145,12 +147,26 @@ final class SimulatedSocket extends HandlerRegistry {
       } else {
         latency = loop.millis(10, 3_000);
         link.disturbed(latency);
+        if (direction == toMember) {
+          holdRequests(latency);
+        }
       }
+    }
+    if (direction == toClient && loop.now() < requestsHeldUntil) {
+      link.workedOneWay(Duration.ofNanos(loop.now() - silentSince));
+      silentSince = loop.now();
     }
     if (!isCut) {
       direction.send(
           direction == toClient ? latency.plus(link.member.clientDelay()) : latency, arrival);
     }
+  }
+
+  private void holdRequests(Duration time) {
+    if (loop.now() >= requestsHeldUntil) {
+      silentSince = loop.now();
+    }
+    requestsHeldUntil = Math.max(requestsHeldUntil, loop.now() + time.toNanos());
   }
 
   private final class CloseListener extends ServerTransportFilter {
