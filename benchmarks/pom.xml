@@ -31,6 +31,10 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
+
+    <!-- All tests here belong to mvn verify. Most modules would start a JVM in mvn test only to find none. -->
+    <quick.phase>none</quick.phase>
+    <slow.tags>any() | none()</slow.tags>
   </properties>
 
   <build>

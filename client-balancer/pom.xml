@@ -16,6 +16,7 @@
   <description>Endpoints, resolver, balancer, credentials and retry: the connection under all clients.</description>
 
   <properties>
+    <quick.forks>2</quick.forks>
     <slow.forks>4</slow.forks>
     <test.concurrent>true</test.concurrent>
   </properties>

@@ -18,6 +18,7 @@
   <properties>
     <documentation.phase>none</documentation.phase>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <quick.forks>2</quick.forks>
     <slow.forks>2</slow.forks>
   </properties>
 

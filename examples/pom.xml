@@ -32,6 +32,10 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- java -cp 'target/lib/*' …: a program and all that it needs in one folder. -->
     <example.folder>lib</example.folder>
+
+    <!-- All tests here belong to mvn verify. Most modules would start a JVM in mvn test only to find none. -->
+    <quick.phase>none</quick.phase>
+    <slow.tags>any() | none()</slow.tags>
   </properties>
 
   <build>

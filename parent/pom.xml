@@ -90,7 +90,8 @@
     <quick.phase>test</quick.phase>
     <slow.tags>slow</slow.tags>
 
-    <!-- How many JVMs run the slow tests of a module. Each takes seconds to warm up, so only large modules set more. -->
+    <!-- How many JVMs run the tests of a module. Each takes seconds to warm up, so only modules that others wait for, or large ones, set more. -->
+    <quick.forks>1</quick.forks>
     <slow.forks>1</slow.forks>
 
     <!-- Whether tests that are marked CONCURRENT, because they only wait, do so beside the others of their class. -->
@@ -532,6 +533,7 @@
             <phase>${quick.phase}</phase>
             <configuration>
               <groups>!slow &amp; (${rondo.tags})</groups>
+              <forkCount>${quick.forks}</forkCount>
             </configuration>
           </execution>
           <execution>
