@@ -13,6 +13,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,7 @@ public class OperationFuture<T extends @Nullable Object> extends CompletableFutu
 
   // The owner may end this future before it is observed. Whoever writes second reports the end.
   private volatile @Nullable ObservedCall observed;
-  private volatile @Nullable OwnersEnd ownersEnd;
+  private final AtomicReference<@Nullable OwnersEnd> ownersEnd = new AtomicReference<>();
 
   private record OwnersEnd(@Nullable Throwable failure) {
     static final OwnersEnd SUCCESS = new OwnersEnd(null);
@@ -94,7 +95,7 @@ public class OperationFuture<T extends @Nullable Object> extends CompletableFutu
 
   private void reportOwnersEnd() {
     ObservedCall call = observed;
-    OwnersEnd end = ownersEnd;
+    OwnersEnd end = ownersEnd.get();
     if (call != null && end != null && !isDone()) {
       call.end(end.failure());
     }
@@ -143,10 +144,13 @@ public class OperationFuture<T extends @Nullable Object> extends CompletableFutu
     Timer.stop(deadline);
   }
 
-  /** Ends this future, unless the caller has; with {@code failure} unless that is null. */
+  /** Ends this future, with {@code failure} unless that is null. Only the first end counts. */
   public final void end(@Nullable T result, @Nullable Throwable failure) {
     stopDeadline();
-    ownersEnd = failure == null ? OwnersEnd.SUCCESS : new OwnersEnd(failure);
+    OwnersEnd end = failure == null ? OwnersEnd.SUCCESS : new OwnersEnd(failure);
+    if (!ownersEnd.compareAndSet(null, end)) {
+      return; // or it could overtake the first one, which the observers have got
+    }
     reportOwnersEnd();
     completion.execute(
         () -> {
@@ -162,9 +166,11 @@ public class OperationFuture<T extends @Nullable Object> extends CompletableFutu
   public final void abort(Supplier<EtcdException> reason) {
     completion.execute(
         () -> {
-          if (ownersEnd == null) {
-            EtcdException failure = reason.get();
-            ownersEnd = new OwnersEnd(failure);
+          if (ownersEnd.get() != null) {
+            return;
+          }
+          EtcdException failure = reason.get();
+          if (ownersEnd.compareAndSet(null, new OwnersEnd(failure))) {
             reportOwnersEnd();
             completeExceptionally(failure);
           }

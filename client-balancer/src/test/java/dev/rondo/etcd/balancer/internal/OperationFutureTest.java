@@ -10,6 +10,8 @@ import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.testing.FakeTime;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -90,6 +92,18 @@ class OperationFutureTest {
 
     assertThat(read).isCancelled();
     assertThat(told.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
+  }
+
+  @Test
+  void aSecondEndDoesNotOvertakeTheFirst() {
+    Deque<Runnable> newestFirst = new ArrayDeque<>();
+    var call = new OperationFuture<String>("put", WriteOutcome.UNKNOWN, null, newestFirst::push);
+
+    call.end("result", null);
+    call.end(null, new TimeoutException());
+    newestFirst.forEach(Runnable::run);
+
+    assertThat(call).isCompletedWithValue("result");
   }
 
   @Test
