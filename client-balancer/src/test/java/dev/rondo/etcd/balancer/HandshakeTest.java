@@ -215,8 +215,9 @@ class HandshakeTest {
             answering(
                 ScriptedServer.builder().tls(OWN).protocols("TLSv1.2").cipherSuites(cbc).start());
         Connection connection = connect(server, Tls.builder().trust(CERTIFICATES.ca()).build())) {
-      // etcd and newer versions of Netty send an alert; older ones close the connection
-      assertRefused(connection, "HANDSHAKE_FAILURE|Connection closed while performing TLS");
+      // etcd and newer versions of Netty send an alert; older ones close the connection.
+      // BoringSSL names it in upper case, and the JDK, which is tried next, in lower case.
+      assertRefused(connection, "(?i)handshake_failure|Connection closed while performing TLS");
     }
   }
 
