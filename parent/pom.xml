@@ -881,7 +881,7 @@
         <tcnative.version>2.0.85.Final</tcnative.version>
         <protobuf.version>4.36.2</protobuf.version>
         <spring-boot.version>4.2.0</spring-boot.version>
-        <spring-cloud-context.version>5.1.0</spring-cloud-context.version>
+        <spring-cloud.version>5.1.0</spring-cloud.version>
         <!-- protobuf 4 has deprecated what older generated code calls. -->
         <lint.arguments>-Xlint:none</lint.arguments>
         <!-- These look at what is released, which is compiled against the versions above. -->
