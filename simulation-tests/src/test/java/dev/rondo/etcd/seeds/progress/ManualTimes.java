@@ -37,6 +37,11 @@ final class ManualTimes {
   /** endpoints-tls-login.md, Login: a login leaves a silent member. */
   private static final long SILENT_LOGIN = 4_000;
 
+  /** endpoints-tls-login.md, Login: the shortest and the longest pause after a timeout. */
+  private static final long FIRST_LOGIN_PAUSE = 500;
+
+  private static final long LAST_LOGIN_PAUSE = 8_000;
+
   /** endpoints-tls-login.md, Login: a refused token is tried again in its first second. */
   private static final long YOUNG_TOKEN = 1_000;
 
@@ -141,6 +146,11 @@ final class ManualTimes {
             && fault.start() < since
             && TimeUnit.NANOSECONDS.toMillis(since - fault.start()) <= WITHOUT_FAULT;
     return promise == Promise.WRITE && !client.writesToLeader() && isJustBefore ? ETCD_TIMEOUT : 0;
+  }
+
+  /** Returns the pause after a login that has timed out, as have so many before it. */
+  static long loginPause(int earlierTimeouts) {
+    return (long) Math.min(FIRST_LOGIN_PAUSE * Math.pow(2, earlierTimeouts), LAST_LOGIN_PAUSE);
   }
 
   /**

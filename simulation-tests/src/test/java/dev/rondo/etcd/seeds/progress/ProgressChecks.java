@@ -1,5 +1,6 @@
 package dev.rondo.etcd.seeds.progress;
 
+import dev.rondo.etcd.balancer.login.Login;
 import dev.rondo.etcd.balancer.observer.CallObservation;
 import dev.rondo.etcd.balancer.observer.CallStart;
 import dev.rondo.etcd.seeds.fault.FaultEffect;
@@ -27,6 +28,7 @@ public final class ProgressChecks {
   private final ClientTraits client;
   private final ManualTimes times;
   private final OutageTracker outages;
+  private int loginTimeouts; // since the last login that has succeeded
 
   public ProgressChecks(
       SimulatedCluster cluster, FaultLog faults, SimulatedProcess process, ClientTraits client) {
@@ -47,7 +49,7 @@ public final class ProgressChecks {
 
   /**
    * Observes the client's logins. Each has a time of its own, and whatever needs a token waits for
-   * it.
+   * it, and for the pause after a timeout.
    */
   public CallObservation observeLogin(CallStart call) {
     if (!call.operation().equals("login")) {
@@ -55,7 +57,12 @@ public final class ProgressChecks {
     }
     LoggedFault login = faults.begin(FaultEffect.LOGIN, null, process);
     return end -> {
-      login.endAt(loop.now());
+      boolean hasTimedOut = end.code().filter(Login::isTimeout).isPresent();
+      long pause = hasTimedOut ? ManualTimes.loginPause(loginTimeouts++) : 0;
+      if (end.failure().isEmpty()) {
+        loginTimeouts = 0;
+      }
+      login.endAt(loop.now() + TimeUnit.MILLISECONDS.toNanos(pause));
       check(Promise.LOGIN, login.start());
     };
   }
