@@ -236,7 +236,8 @@ class AuthTest {
                 .user(ROOT, ROOT_PASSWORD)
                 .build();
         Etcd service = guarded.client().userFrom(user, password).grpc(logins.tuning()).build();
-        var lease = service.leases().keep(ofSeconds(4))) {
+        // The lease must outlast both rotations, during which no credentials are valid.
+        var lease = service.leases().keep(ofSeconds(20))) {
       var heard = new RecordedEvents();
       var watch = service.kv().watch(KeyRange.prefix("a/"), heard);
 
@@ -315,11 +316,12 @@ class AuthTest {
         Etcd root = guarded.root();
         Etcd alice = guarded.alice()) {
       var changes = new CopyOnWriteArrayList<LeaseState>();
-      var lease = alice.leases().keep(ofSeconds(2));
+      var lease = alice.leases().keep(ofSeconds(10));
       lease.onStateChange(status -> changes.add(status.state()));
       alice.kv().put("a/here", "x", put -> put.lease(lease.id()));
 
-      await().during(ofSeconds(3)).until(changes::isEmpty);
+      awaitRenewal(lease);
+      assertThat(changes).isEmpty();
       assertThat(alice.leases().timeToLiveWithKeys(lease.id()).orElseThrow().keys()).hasSize(1);
       lease.close();
       assertThat(alice.kv().get("a/here")).isEmpty();
