@@ -27,8 +27,8 @@ import dev.rondo.etcd.cluster.auth.Permission;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.integration.RecordedEvents;
+import dev.rondo.etcd.integration.Renewals;
 import dev.rondo.etcd.kv.Txn;
-import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseState;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import java.io.IOException;
@@ -40,7 +40,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -262,18 +261,8 @@ class AuthTest {
       heard.awaitChanges(2);
       assertThat(heard.told()).containsExactly("a/key=1", "a/key=2");
       assertThat(watch.end()).isEmpty();
-      awaitRenewal(lease);
+      Renewals.awaitConfirmed(lease);
     }
-  }
-
-  private static void awaitRenewal(KeptLease lease) {
-    var before = new AtomicReference<>(lease.status().remaining());
-    await()
-        .until(
-            () -> {
-              Duration now = lease.status().remaining();
-              return now.compareTo(before.getAndSet(now)) > 0;
-            });
   }
 
   @ParameterizedTest
@@ -320,7 +309,7 @@ class AuthTest {
       lease.onStateChange(status -> changes.add(status.state()));
       alice.kv().put("a/here", "x", put -> put.lease(lease.id()));
 
-      awaitRenewal(lease);
+      Renewals.awaitAtEtcd(alice.leases(), lease.id());
       assertThat(changes).isEmpty();
       assertThat(alice.leases().timeToLiveWithKeys(lease.id()).orElseThrow().keys()).hasSize(1);
       lease.close();

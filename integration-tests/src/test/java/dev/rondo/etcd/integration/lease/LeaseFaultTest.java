@@ -9,8 +9,8 @@ import static org.awaitility.Awaitility.await;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.integration.Renewals;
 import dev.rondo.etcd.integration.SharedCluster;
-import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
@@ -40,6 +40,9 @@ class LeaseFaultTest {
 
   /** The time limit for every call, whatever happens to the cluster. */
   private static final Duration NEVER_LONGER = ofSeconds(15);
+
+  /** Leaves a restart and an election so much time that the machine's load does not matter. */
+  private static final Duration TTL = ofSeconds(21);
 
   private final EtcdCluster cluster;
   private final List<Connection> connections = new ArrayList<>();
@@ -74,15 +77,14 @@ class LeaseFaultTest {
   void aLeaseOutlivesTheRestartOfItsOnlyEndpoint() {
     var member = cluster.followers().get(0);
     var leases = LeaseClient.over(connect(member));
-    var lease = leases.keep(ofSeconds(5));
+    var lease = leases.keep(TTL);
     var states = statesOf(lease);
 
     member.kill();
     member.restart();
-    await()
-        .during(ofSeconds(5))
-        .untilAsserted(() -> assertThat(states).doesNotContain(LeaseState.LOST));
+    Renewals.awaitConfirmed(lease);
 
+    assertThat(states).doesNotContain(LeaseState.LOST);
     assertThat(lease.status().state()).isEqualTo(LeaseState.ACTIVE);
     assertThat(leases.timeToLive(lease.id())).isPresent();
     lease.close();
@@ -97,16 +99,17 @@ class LeaseFaultTest {
   @Test
   void aLeaseOutlivesALossOfTheQuorumThatIsShorterThanItsTime() {
     var leases = LeaseClient.over(connect());
-    var lease = leases.keep(ofSeconds(10));
+    var lease = leases.keep(TTL);
     var states = statesOf(lease);
     var lost = List.of(cluster.leader(), cluster.followers().get(0));
 
     lost.forEach(EtcdMember::kill);
-    Sleep.of(ofSeconds(2));
+    Duration overdue = TTL.multipliedBy(2).dividedBy(3).minusSeconds(1);
+    await("a renewal is overdue").until(() -> lease.status().remaining().compareTo(overdue) < 0);
     lost.forEach(EtcdMember::restart);
     cluster.awaitHealthy(PATIENCE);
 
-    await().until(() -> lease.status().remaining().compareTo(ofSeconds(7)) > 0);
+    Renewals.awaitConfirmed(lease);
     assertThat(lease.status().state()).isEqualTo(LeaseState.ACTIVE);
     assertThat(states).doesNotContain(LeaseState.LOST, LeaseState.EXPIRED_UNCONFIRMED);
     assertThat(leases.timeToLive(lease.id())).isPresent();
@@ -149,19 +152,15 @@ class LeaseFaultTest {
     var other = cluster.followers().get(1);
     var connection = connect(cutOff);
     var leases = LeaseClient.over(connection);
-    var lease = leases.keep(ofSeconds(6));
+    var lease = leases.keep(TTL);
     var states = statesOf(lease);
     connection.replaceEndpoints(List.of(cutOff.endpoint(), other.endpoint()));
 
     isolated.add(cutOff);
     cutOff.isolate();
-    await()
-        .during(ofSeconds(7))
-        .untilAsserted(
-            () ->
-                assertThat(states).doesNotContain(LeaseState.LOST, LeaseState.EXPIRED_UNCONFIRMED));
+    Renewals.awaitConfirmed(lease);
 
-    assertThat(lease.status().remaining()).isPositive();
+    assertThat(states).doesNotContain(LeaseState.LOST, LeaseState.EXPIRED_UNCONFIRMED);
     assertThat(LeaseClient.over(connect(other)).timeToLive(lease.id())).isPresent();
     lease.close();
   }

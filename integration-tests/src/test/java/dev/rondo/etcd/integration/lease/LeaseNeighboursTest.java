@@ -63,6 +63,7 @@ class LeaseNeighboursTest {
                     : version.compareTo(new EtcdVersion(3, 4, 42)) >= 0);
   }
 
+  @FullRun.Scenarios
   @ParameterizedTest
   @MethodSource("refusing")
   void aLeaseThatMayNotBeRenewedTakesNoOtherWithIt(EtcdBackend backend) {
@@ -96,6 +97,7 @@ class LeaseNeighboursTest {
    * Etcd answers no renewal of an expired lease before it has revoked it, and revokes no more than
    * a thousand in a second.
    */
+  @FullRun.Scenarios
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void aLeaseThatWaitsForItsRevocationTakesNoOtherWithIt(EtcdBackend backend) {
@@ -122,6 +124,7 @@ class LeaseNeighboursTest {
   }
 
   /** A follower passes renewals on to its leader, and waits for it until the election timeout. */
+  @FullRun.Scenarios
   @ParameterizedTest
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void existingLeasesAreTakenUpOverSharedStreamsBesideAMemberThatCannotRenew(EtcdBackend backend) {

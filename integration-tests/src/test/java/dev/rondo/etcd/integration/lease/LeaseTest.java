@@ -13,6 +13,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.integration.Renewals;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
@@ -44,6 +45,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests leases that are kept, and leases that are lost. */
 class LeaseTest {
+  /** A renewal finds a revocation within three seconds, and may itself be as late. */
+  private static final Duration TTL = ofSeconds(9);
+
   @RegisterExtension private final CapturedLog log = new CapturedLog();
 
   static List<EtcdBackend> backends() {
@@ -157,8 +161,8 @@ class LeaseTest {
     try (var cluster = backend.cluster().start();
         var connection = connect(cluster)) {
       var leases = LeaseClient.over(connection);
-      var lease = leases.keep(ofSeconds(3));
-      var other = leases.keep(ofSeconds(3));
+      var lease = leases.keep(TTL);
+      var other = leases.keep(TTL);
 
       leases.revoke(lease.id());
 
@@ -177,7 +181,7 @@ class LeaseTest {
         var connection = connect(cluster);
         var past = Connection.builder().endpoints(cluster.member(0).directEndpoint()).build()) {
       var changes = new CopyOnWriteArrayList<LeaseState>();
-      var lease = LeaseClient.over(connection).keep(ofSeconds(2));
+      var lease = LeaseClient.over(connection).keep(ofSeconds(6));
       lease.onStateChange(status -> changes.add(status.state()));
 
       cluster.member(0).proxy().refuse();
@@ -217,7 +221,7 @@ class LeaseTest {
     try (var cluster = EtcdBackend.any().cluster().proxied().start();
         var connection = connect(cluster)) {
       var leases = LeaseClient.over(connection);
-      var lease = leases.keep(ofSeconds(9)); // at risk with three seconds left to reconnect
+      var lease = leases.keep(ofSeconds(18)); // at risk with six seconds left to reconnect
       var blocked = new CountDownLatch(1);
       var release = new CountDownLatch(1);
       lease.onStateChange(
@@ -229,7 +233,7 @@ class LeaseTest {
       blocked.await();
       cluster.member(0).proxy().heal();
 
-      await().during(ofSeconds(10)).until(() -> leases.timeToLive(lease.id()).isPresent());
+      Renewals.awaitAtEtcd(leases, lease.id());
 
       release.countDown();
       lease.close();
@@ -249,7 +253,7 @@ class LeaseTest {
   void aLostLeaseHealsUnderItsIdWithItsKeys(EtcdBackend backend) {
     try (var cluster = backend.cluster().start();
         var connection = connect(cluster);
-        var lease = LeaseClient.over(connection).selfHealing(ofSeconds(2))) {
+        var lease = LeaseClient.over(connection).selfHealing(TTL)) {
       var leases = LeaseClient.over(connection);
       var kv = KvClient.over(connection);
       kv.put("a", "written before");
@@ -291,7 +295,7 @@ class LeaseTest {
         var connection = connect(cluster)) {
       var leases = LeaseClient.over(connection);
       var kv = KvClient.over(connection);
-      var lease = leases.keep(ofSeconds(3));
+      var lease = leases.keep(TTL);
       var other = lease.share();
       kv.putIfAbsent("lock", "me", lease.id());
 

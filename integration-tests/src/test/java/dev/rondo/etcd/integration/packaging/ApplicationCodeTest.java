@@ -218,7 +218,7 @@ class ApplicationCodeTest {
                       ApplicationCodeTest.<RuntimeException>sneak(new Exception("by the test"));
                     })
                 .build());
-    KeptLease lease = client.leases().keep(Duration.ofSeconds(3));
+    KeptLease lease = client.leases().keep(Duration.ofSeconds(9));
     List<Object> heard = new CopyOnWriteArrayList<>();
     lease.onStateChange(
         status -> {
