@@ -54,7 +54,15 @@ final class RenewalTimer {
         pace.isHurried()
             ? renewer.spread(RenewalPace.afterAnswer(ttl(), passed), latest - passed)
             : renewer.spread(usual, latest) - passed,
-        this::renew);
+        this::renewWhenDue);
+  }
+
+  /** A repetition that has just missed a proxy's answer is too old to stand in for this renewal. */
+  private void renewWhenDue() {
+    if (pace.isRepeated(ttl())) {
+      renewer.sendAgain(lease.id());
+    }
+    renew();
   }
 
   /** Sends a renewal. */

@@ -17,8 +17,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests that no lease is forgotten while its renewals move from one stream to another. */
+/** Tests that no lease is forgotten while responses are late, or renewals move between streams. */
 class LateRenewalsTest {
+  private static final Duration SHORT_TTL = Duration.ofSeconds(3);
+
   @RegisterExtension final CapturedLog log = new CapturedLog();
 
   @Test
@@ -35,6 +37,48 @@ class LateRenewalsTest {
     given.advance(TTL);
 
     assertThat(given.heard).doesNotContain(LeaseState.EXPIRED_UNCONFIRMED);
+  }
+
+  @Test
+  void aRepetitionThatHasJustMissedAProxysAnswerHoldsNoRenewalBack() {
+    var given = behindAProxy();
+    given.advance(Duration.ofMillis(1_001));
+    var stream = given.server.stream();
+    assertThat(stream.requests).as("a renewal and its repetition").hasSize(2);
+    stream.answer(stream.requests.remove(0), SHORT_TTL.toSeconds());
+
+    answerAllAfter(given, 999);
+    answerAllAfter(given, 1_500);
+
+    assertThat(given.heard).isEmpty();
+  }
+
+  @Test
+  void aProxyThatAnswersPromptlyOnceStillGetsEarlyRenewals() {
+    var given = behindAProxy();
+    answerAllAfter(given, 800);
+
+    answerAllAfter(given, 1_000);
+    answerAllAfter(given, 1_500);
+
+    assertThat(given.heard).isEmpty();
+  }
+
+  /** Keeps a short lease whose first renewal has just got a late answer. */
+  private static RenewerFixture behindAProxy() {
+    var given = new RenewerFixture();
+    given.keep(LEASE, SHORT_TTL);
+    given.server.silence();
+    answerAllAfter(given, 1_400);
+    return given;
+  }
+
+  private static void answerAllAfter(RenewerFixture given, long millis) {
+    given.advance(Duration.ofMillis(millis));
+    var stream = given.server.stream();
+    stream.requests.forEach(id -> stream.answer(id, SHORT_TTL.toSeconds()));
+    stream.requests.clear();
+    given.run();
   }
 
   @Test

@@ -36,8 +36,13 @@ public final class RenewalPace {
     }
     // After a quarter, a proxy takes another twelfth at least.
     boolean isPrompt = latency < ttl / 24;
-    answers =
-        !isPrompt ? Answers.LATE : answers == Answers.NONE ? Answers.ONE_PROMPT : Answers.PROMPT;
+    if (!isPrompt) {
+      answers = Answers.LATE;
+    } else if (answers == Answers.NONE || answers == Answers.LATE) {
+      answers = Answers.ONE_PROMPT;
+    } else {
+      answers = Answers.PROMPT;
+    }
   }
 
   /** Returns whether the server may answer late, so that the next renewal is sent early. */
