@@ -6,7 +6,7 @@ import java.time.Duration;
 
 /**
  * When the member of one connection has last shown that it has a quorum. Used in gRPC's
- * synchronization context, except for {@link #confirm}.
+ * synchronization context, except for {@link #confirm} and {@link #isMissing}.
  */
 public final class QuorumState {
   private static final int PROBE_TICKS = LivenessSettings.ticks(Duration.ofMillis(100));
@@ -15,7 +15,7 @@ public final class QuorumState {
   private final GrowingTimeout probeTimeout =
       new GrowingTimeout(Duration.ofSeconds(1), Duration.ofSeconds(8));
   private volatile int confirmedAt = -1;
-  private int probedSince = -1; // the tick of the first probe after confirmedAt
+  private volatile int probedSince = -1; // the tick of the first probe after confirmedAt
   private int probeStart; // the tick in which the latest probe began
   private int successfulProbeStart = -1;
   private boolean isProbeInFlight;
@@ -94,5 +94,11 @@ public final class QuorumState {
   /** Returns the tick of the first probe since a quorum was last confirmed; -1 for none. */
   public int missingSince() {
     return probedSince > confirmedAt ? probedSince : -1;
+  }
+
+  /** Returns whether probes have found no quorum for longer than one usually takes. */
+  public boolean isMissing() {
+    int since = missingSince();
+    return since >= 0 && clock.now() - since >= PROBE_TICKS;
   }
 }

@@ -127,6 +127,9 @@ public final class EndpointPicker extends SubchannelPicker {
     }
     List<EndpointConnection> others =
         prefer(connections, connection -> !request.avoided().contains(connection.endpoint()));
+    if (attempt.earlierEvictions() > 0) { // so that it does not get stuck again
+      others = prefer(others, connection -> !connection.quorum().isMissing());
+    }
     List<EndpointConnection> suitable = inTurn(withFreeStream(others, attempt), request);
     return suitable.get(scheduler.random().nextInt(suitable.size()));
   }

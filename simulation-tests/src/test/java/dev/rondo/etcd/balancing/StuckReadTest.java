@@ -1,0 +1,33 @@
+package dev.rondo.etcd.balancing;
+
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.endpoint.PickPolicy;
+import dev.rondo.etcd.kv.AsyncKvClient;
+import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.simulation.SimulatedCluster;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests on simulated time where a read goes that is stuck at its member. */
+class StuckReadTest {
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void movesToTheMemberThatHasAnsweredTheProbe(long seed) {
+    try (SimulatedCluster cluster = new SimulatedCluster(seed)) {
+      var inTurn = Connection.builder().policy(PickPolicy.ROUND_ROBIN);
+      AsyncKvClient kv = KvClient.over(cluster.connect(cluster.newProcess(), inTurn)).async();
+      cluster.followers().forEach(member -> member.lag(ofHours(1)));
+      KvClient.over(cluster.connect()).put("key", "value");
+
+      var reads = Stream.generate(() -> kv.get("key")).limit(12).toList();
+      cluster.advance(ofMillis(1_150));
+
+      assertThat(reads).allSatisfy(read -> assertThat(read).isCompleted());
+    }
+  }
+}
