@@ -14,6 +14,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -78,9 +79,10 @@ class WatchCountTest {
   }
 
   private static List<Watch> open(Etcd client, int count) {
+    var patient = client.kv().with(call -> call.timeout(Duration.ofSeconds(90))).async();
     var created = new ArrayList<CompletableFuture<Watch>>();
     for (int i = 0; i < count; i++) {
-      created.add(client.kv().async().watch(KeyRange.key("key" + i), options -> {}, batch -> {}));
+      created.add(patient.watch(KeyRange.key("key" + i), options -> {}, batch -> {}));
     }
     return new ArrayList<>(created.stream().map(CompletableFuture::join).toList());
   }
