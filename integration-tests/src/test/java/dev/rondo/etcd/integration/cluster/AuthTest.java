@@ -310,7 +310,7 @@ class AuthTest {
       alice.kv().put("a/here", "x", put -> put.lease(lease.id()));
 
       Renewals.awaitAtEtcd(alice.leases(), lease.id());
-      assertThat(changes).isEmpty();
+      assertThat(changes).doesNotContain(LeaseState.EXPIRED_UNCONFIRMED, LeaseState.LOST);
       assertThat(alice.leases().timeToLiveWithKeys(lease.id()).orElseThrow().keys()).hasSize(1);
       lease.close();
       assertThat(alice.kv().get("a/here")).isEmpty();

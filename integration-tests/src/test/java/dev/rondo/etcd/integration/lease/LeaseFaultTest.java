@@ -99,13 +99,12 @@ class LeaseFaultTest {
   @Test
   void aLeaseOutlivesALossOfTheQuorumThatIsShorterThanItsTime() {
     var leases = LeaseClient.over(connect());
-    var lease = leases.keep(TTL);
+    var lease = leases.keep(ofSeconds(30)); // its renewal is due after 16.5 s at the latest
     var states = statesOf(lease);
     var lost = List.of(cluster.leader(), cluster.followers().get(0));
 
     lost.forEach(EtcdMember::kill);
-    Duration overdue = TTL.multipliedBy(2).dividedBy(3).minusSeconds(1);
-    await("a renewal is overdue").until(() -> lease.status().remaining().compareTo(overdue) < 0);
+    await("a renewal is overdue").until(() -> lease.status().remaining().toSeconds() < 13);
     lost.forEach(EtcdMember::restart);
     cluster.awaitHealthy(PATIENCE);
 

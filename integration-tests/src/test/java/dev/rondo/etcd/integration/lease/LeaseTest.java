@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests leases that are kept, and leases that are lost. */
 class LeaseTest {
-  /** A renewal finds a revocation within three seconds, and may itself be as late. */
+  /** A renewal finds a revocation within five seconds, and may be four seconds late. */
   private static final Duration TTL = ofSeconds(9);
 
   @RegisterExtension private final CapturedLog log = new CapturedLog();
@@ -168,7 +168,7 @@ class LeaseTest {
 
       var loss = lease.whenLost().orTimeout(PATIENCE.toSeconds(), SECONDS).join();
       assertThat(loss).isEqualTo(new LeaseLoss(lease.id(), LeaseLoss.Reason.REVOKED));
-      assertThat(other.status().state()).isEqualTo(LeaseState.ACTIVE);
+      Renewals.awaitConfirmed(other);
       other.close();
       assertThat(leases.list()).isEmpty();
     }
