@@ -355,10 +355,13 @@ class MemberIdentificationTest {
     member(2, CLUSTER, 7, 1, false);
 
     await().until(() -> connection.endpoints().stream().noneMatch(EndpointStatus::isLearner));
+    await("calls go there, a moment after the status says so")
+        .until(() -> put(calls).thenApply(response -> puts().get(2) > 0).join());
+    List<Integer> before = puts();
     for (int i = 0; i < 6; i++) {
       Blocking.await(put(calls));
     }
-    assertThat(puts()).containsExactly(2, 2, 2);
+    assertThat(puts()).isEqualTo(before.stream().map(count -> count + 2).toList());
   }
 
   @Test
@@ -394,6 +397,8 @@ class MemberIdentificationTest {
     Blocking.await(put(calls));
 
     await().until(() -> connection.endpoints().get(1).isLeader());
+    var next = Optional.of(connection.endpoints().get(1).endpoint());
+    await("writes go there, a moment later").until(() -> calls.leader().equals(next));
     Blocking.await(put(calls));
     assertThat(puts()).containsExactly(1, 1, 0);
     await()
