@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.internal.Blocking;
@@ -294,11 +295,18 @@ class ConnectionTest {
   static void awaitAllInUse(Connection connection) {
     await().until(() -> connected(connection) == connection.endpoints().size());
     for (EndpointStatus status : connection.endpoints()) {
-      Calls pinned = Calls.over(connection).at(status.endpoint());
-      await()
-          .untilAsserted(
-              () -> assertThatThrownBy(() -> hash(pinned)).hasMessageContaining("no script"));
+      awaitFailureAt(connection, status.endpoint(), "no script");
     }
+  }
+
+  /** Waits until calls no longer go to a server. Its status has the reason a moment earlier. */
+  static void awaitOutOfUse(Connection connection, ScriptedServer server, String reason) {
+    awaitFailureAt(connection, Endpoint.parse(server.endpoint()), reason);
+  }
+
+  private static void awaitFailureAt(Connection connection, Endpoint endpoint, String text) {
+    Calls pinned = Calls.over(connection).at(endpoint);
+    await().untilAsserted(() -> assertThatThrownBy(() -> hash(pinned)).hasMessageContaining(text));
   }
 
   private static void hash(Calls calls) {

@@ -4,6 +4,7 @@ import static dev.rondo.etcd.balancer.ConnectionTest.GET;
 import static dev.rondo.etcd.balancer.ConnectionTest.LOCAL_GET;
 import static dev.rondo.etcd.balancer.ConnectionTest.PUT;
 import static dev.rondo.etcd.balancer.ConnectionTest.awaitAllInUse;
+import static dev.rondo.etcd.balancer.ConnectionTest.awaitOutOfUse;
 import static dev.rondo.etcd.balancer.ConnectionTest.connected;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -199,6 +200,7 @@ class MemberIdentificationTest {
     Calls calls = startToConnect(PickPolicy.ROUND_ROBIN);
 
     awaitRefusal(2);
+    awaitOutOfUse(connection, servers.get(2), "cluster ID mismatch");
 
     for (int i = 0; i < 6; i++) {
       Blocking.await(put(calls));
@@ -325,6 +327,7 @@ class MemberIdentificationTest {
 
     made.replaceEndpoints(List.of(servers.get(2).endpoint()));
     await().until(() -> made.endpoints().get(0).endpoint().port() == servers.get(2).port());
+    awaitAllInUse(made);
     Blocking.await(put(Calls.over(made)));
 
     assertThat(puts()).containsExactly(1, 0, 1);
