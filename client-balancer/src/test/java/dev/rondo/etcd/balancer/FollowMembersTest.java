@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer;
 
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
+import static dev.rondo.etcd.balancer.ConnectionTest.awaitAllInUse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -107,6 +108,7 @@ class FollowMembersTest {
     list(other, CLUSTER, member(other.endpoint()));
     try (Connection connection = builder(EVERY_SECOND).build()) {
       awaitEndpoints(connection, other.endpoint());
+      awaitAllInUse(connection);
       get(connection);
 
       assertThat(seed.received(KVGrpc.getRangeMethod())).isEmpty();

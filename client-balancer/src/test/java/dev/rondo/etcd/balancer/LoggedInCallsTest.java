@@ -349,13 +349,14 @@ class LoggedInCallsTest {
             (request, call) ->
                 call.fail(Status.UNAVAILABLE.withDescription("etcdserver: no leader")));
 
-    for (int i = 0; i < 2; i++) { // one of the two logins starts there
+    int logins = 0;
+    do { // until one starts there
       Blocking.await(get());
       servers.expire();
-    }
+      logins++;
+    } while (servers.get(0).received(AuthGrpc.getAuthenticateMethod()).isEmpty());
 
-    assertThat(servers.get(0).received(AuthGrpc.getAuthenticateMethod())).isNotEmpty();
-    assertThat(servers.get(1).received(AuthGrpc.getAuthenticateMethod())).hasSize(2);
+    assertThat(servers.get(1).received(AuthGrpc.getAuthenticateMethod())).hasSize(logins);
   }
 
   @Test

@@ -15,6 +15,7 @@ import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.internal.Blocking;
@@ -473,7 +474,13 @@ class RetryTest {
   @Test
   void aCallThatReachesNobodySaysWhyForEachEndpoint() {
     servers.forEach(ScriptedServer::stop);
-    await().until(() -> connected(connection) == 0);
+    await("each endpoint has refused an attempt to reconnect")
+        .untilAsserted(
+            () ->
+                assertThat(connection.endpoints())
+                    .extracting(
+                        status -> status.lastFailure().map(EndpointFailure::reason).orElse(""))
+                    .allMatch(reason -> reason.contains(SystemTexts.CONNECTION_REFUSED)));
     Calls calls = Calls.over(connection);
 
     var thrown =

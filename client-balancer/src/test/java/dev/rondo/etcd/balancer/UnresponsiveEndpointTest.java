@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer;
 
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
 import static dev.rondo.etcd.balancer.ConnectionTest.PUT;
+import static dev.rondo.etcd.balancer.ConnectionTest.awaitAllInUse;
 import static dev.rondo.etcd.balancer.ConnectionTest.connected;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -106,7 +107,7 @@ class UnresponsiveEndpointTest {
     List<String> urls = List.of(servers).stream().map(ScriptedServer::endpoint).toList();
     Connection made = settings.endpoints(urls).listener(events::add).build();
     connection = made;
-    await().until(() -> connected(made) == servers.length);
+    awaitAllInUse(made);
     return Calls.over(made);
   }
 
