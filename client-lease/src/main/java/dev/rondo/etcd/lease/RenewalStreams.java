@@ -130,6 +130,8 @@ final class RenewalStreams {
           return;
         }
         stream.send(next.id());
+      } else if (next.isRepeated()) {
+        stream.send(next.id()); // a repetition that just missed a proxy's answer is too old
       }
       due.remove(next);
       next.sent();

@@ -30,6 +30,11 @@ final class RenewalTimer {
     return waitingSince;
   }
 
+  /** Returns whether renewals are sent again until they are answered. */
+  boolean isRepeated() {
+    return lease.isConfirmed() && pace.isRepeated(ttl());
+  }
+
   private long ttl() {
     return lease.ttl().toNanos();
   }
@@ -54,15 +59,7 @@ final class RenewalTimer {
         pace.isHurried()
             ? renewer.spread(RenewalPace.afterAnswer(ttl(), passed), latest - passed)
             : renewer.spread(usual, latest) - passed,
-        this::renewWhenDue);
-  }
-
-  /** A repetition that has just missed a proxy's answer is too old to stand in for this renewal. */
-  private void renewWhenDue() {
-    if (pace.isRepeated(ttl())) {
-      renewer.sendAgain(lease.id());
-    }
-    renew();
+        this::renew);
   }
 
   /** Sends a renewal. */
@@ -85,7 +82,7 @@ final class RenewalTimer {
 
   private void awaitResponse(long timeout) {
     long repetition = RenewalPace.untilRepeated(ttl());
-    if (lease.isConfirmed() && pace.isRepeated(ttl()) && repetition < timeout) {
+    if (isRepeated() && repetition < timeout) {
       set(
           repetition,
           () -> {

@@ -172,6 +172,11 @@ final class RenewedLease implements LeaseRegistry.Keeper {
     renewal.awaitResponse();
   }
 
+  /** Returns whether renewals are sent again until they are answered. */
+  boolean isRepeated() {
+    return renewal.isRepeated();
+  }
+
   /** Returns when the wait for a response began. */
   long waitingSince() {
     return renewal.waitingSince();
