@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer;
 
 import static dev.rondo.etcd.balancer.ConnectionTest.GET;
 import static dev.rondo.etcd.balancer.ConnectionTest.PUT;
+import static dev.rondo.etcd.balancer.ConnectionTest.awaitAllInUse;
 import static dev.rondo.etcd.balancer.ConnectionTest.connected;
 import static dev.rondo.etcd.balancer.GuardedServers.PASSWORD;
 import static dev.rondo.etcd.balancer.GuardedServers.USER;
@@ -349,14 +350,16 @@ class LoggedInCallsTest {
             (request, call) ->
                 call.fail(Status.UNAVAILABLE.withDescription("etcdserver: no leader")));
 
-    int logins = 0;
-    do { // until one starts there
-      Blocking.await(get());
-      servers.expire();
-      logins++;
-    } while (servers.get(0).received(AuthGrpc.getAuthenticateMethod()).isEmpty());
+    awaitAllInUse(connection); // which logs in
+    int before = servers.get(1).received(AuthGrpc.getAuthenticateMethod()).size();
 
-    assertThat(servers.get(1).received(AuthGrpc.getAuthenticateMethod())).hasSize(logins);
+    for (int i = 0; i < 2; i++) { // one of the two logins starts there
+      servers.expire();
+      Blocking.await(get());
+    }
+
+    assertThat(servers.get(0).received(AuthGrpc.getAuthenticateMethod())).isNotEmpty();
+    assertThat(servers.get(1).received(AuthGrpc.getAuthenticateMethod())).hasSize(before + 2);
   }
 
   @Test

@@ -3,9 +3,11 @@ package dev.rondo.etcd.integration;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
@@ -15,15 +17,16 @@ public final class Renewals {
 
   /** Waits until etcd has confirmed a renewal to the client. */
   public static void awaitConfirmed(KeptLease lease) {
-    awaitRise(() -> lease.status().remaining());
+    var heard = new AtomicInteger();
+    Subscription renewals = lease.onRenewal(grant -> heard.incrementAndGet());
+    try (renewals) {
+      await("a renewal after the latest one, which is told first").until(() -> heard.get() > 1);
+    }
   }
 
   /** Waits until etcd reports more time than before. A new leader extends leases, too. */
   public static void awaitAtEtcd(LeaseClient leases, LeaseId id) {
-    awaitRise(() -> leases.timeToLive(id).orElseThrow().remaining());
-  }
-
-  private static void awaitRise(Supplier<Duration> remaining) {
+    Supplier<Duration> remaining = () -> leases.timeToLive(id).orElseThrow().remaining();
     var before = new AtomicReference<>(remaining.get());
     await("a renewal")
         .until(

@@ -31,6 +31,8 @@ import dev.rondo.etcd.integration.Renewals;
 import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.lease.LeaseState;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.timing.Measured;
+import dev.rondo.etcd.testing.timing.Timed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -298,6 +300,7 @@ class AuthTest {
     }
   }
 
+  @Measured
   @ParameterizedTest
   @MethodSource(BACKENDS)
   void leasesAreGrantedKeptAndRevokedByUsers(EtcdBackend backend) {
@@ -311,6 +314,7 @@ class AuthTest {
 
       Renewals.awaitAtEtcd(alice.leases(), lease.id());
       assertThat(changes).doesNotContain(LeaseState.EXPIRED_UNCONFIRMED, LeaseState.LOST);
+      Timed.check(() -> assertThat(changes).isEmpty());
       assertThat(alice.leases().timeToLiveWithKeys(lease.id()).orElseThrow().keys()).hasSize(1);
       lease.close();
       assertThat(alice.kv().get("a/here")).isEmpty();

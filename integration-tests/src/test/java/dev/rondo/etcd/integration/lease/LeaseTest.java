@@ -155,6 +155,7 @@ class LeaseTest {
     }
   }
 
+  @Measured
   @ParameterizedTest
   @MethodSource("backends")
   void hearsThatALeaseWasRevokedElsewhereAndKeepsTheOthers(EtcdBackend backend) {
@@ -168,6 +169,7 @@ class LeaseTest {
 
       var loss = lease.whenLost().orTimeout(PATIENCE.toSeconds(), SECONDS).join();
       assertThat(loss).isEqualTo(new LeaseLoss(lease.id(), LeaseLoss.Reason.REVOKED));
+      Timed.check(() -> assertThat(other.status().state()).isEqualTo(LeaseState.ACTIVE));
       Renewals.awaitConfirmed(other);
       other.close();
       assertThat(leases.list()).isEmpty();
