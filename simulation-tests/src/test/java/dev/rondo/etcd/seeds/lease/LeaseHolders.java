@@ -2,6 +2,7 @@ package dev.rondo.etcd.seeds.lease;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.lease.KeptLease;
+import dev.rondo.etcd.lease.LeaseHandle;
 import dev.rondo.etcd.lease.SelfHealingLease;
 import dev.rondo.etcd.seeds.run.Application;
 import dev.rondo.etcd.seeds.run.Ending;
@@ -54,6 +55,7 @@ public final class LeaseHolders implements SeededWorkload {
             application.etcd.leases().async().with(settings -> settings.timeout(timeout)).keep(ttl),
         ending -> {
           if (ending.isSuccess()) {
+            maybeRevoke(ending.value(), 0.1);
             look(application, ending, run.loop.random().nextInt(100), next);
           } else {
             next.run();
@@ -99,15 +101,15 @@ public final class LeaseHolders implements SeededWorkload {
             ending -> {
               if (ending.isSuccess()) {
                 registrations.add(registration);
-                maybeRevoke(registration.lease());
+                maybeRevoke(registration.lease(), 0.2);
                 registration.application().repeat(next -> bindBriefly(registration, next));
               }
             });
   }
 
   /** Few of the other faults end this very lease. */
-  private void maybeRevoke(SelfHealingLease lease) {
-    if (run.loop.chance(0.2)) {
+  private void maybeRevoke(LeaseHandle lease, double chance) {
+    if (run.loop.chance(chance)) {
       run.after(run.loop.millis(1, 3_000), () -> run.injector.revoke(lease.id().value()));
     }
   }
