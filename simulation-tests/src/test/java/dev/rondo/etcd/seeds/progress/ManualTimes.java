@@ -130,7 +130,6 @@ final class ManualTimes {
       case HUNG -> lasted + WITHOUT_FAULT;
       case BEHIND -> fault.delay().toMillis();
       case SLOW_DISK -> 2 * fault.delay().toMillis(); // a new stream asks for the version
-
       default -> 0;
     };
   }

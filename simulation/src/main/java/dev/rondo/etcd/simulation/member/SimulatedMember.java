@@ -53,6 +53,7 @@ public final class SimulatedMember {
   private final int id;
   private final ClusterSetup setup;
   private final List<PendingRead> reads = new ArrayList<>();
+  private final List<Runnable> awaitingDisk = new ArrayList<>();
   private final MemberLoad load;
   private final Set<Runnable> onKill = new LinkedHashSet<>();
 
@@ -101,6 +102,7 @@ public final class SimulatedMember {
       leader = null;
       consensus.resigned(this);
       reads.clear();
+      awaitingDisk.clear();
       lane.shutdownNow();
       List.copyOf(onKill).forEach(Runnable::run);
       loop.wake();
@@ -198,6 +200,7 @@ public final class SimulatedMember {
     life = Life.RUNNING;
     isIsolated = false;
     diskDelay = Duration.ZERO;
+    awaitingDisk.forEach(task -> whenRunning(() -> finishDiskWait(task)));
     lag = Duration.ZERO;
     clientDelay = Duration.ZERO;
     peerDelay = Duration.ZERO;
@@ -269,7 +272,14 @@ public final class SimulatedMember {
     if (diskDelay.isZero()) {
       task.run();
     } else {
-      lane.after(diskDelay, task);
+      awaitingDisk.add(task);
+      lane.after(diskDelay, () -> finishDiskWait(task));
+    }
+  }
+
+  private void finishDiskWait(Runnable task) {
+    if (awaitingDisk.remove(task)) {
+      task.run();
     }
   }
 
