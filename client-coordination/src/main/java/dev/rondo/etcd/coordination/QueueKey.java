@@ -1,6 +1,7 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
@@ -13,6 +14,8 @@ import dev.rondo.etcd.kv.DeleteResult;
 import dev.rondo.etcd.kv.RangeResult;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -112,23 +115,28 @@ final class QueueKey {
     var unused =
         session
             .releaseWait()
-            .start(delete(observed))
+            .start(delete(recipes.stepsOf(observed)))
             .handle((deleted, failure) -> wait.complete(null));
   }
 
-  /** Deletes the key as {@link #remove(ObservedCall, CompletableFuture)} does. */
+  /**
+   * Deletes the key as {@link #remove(ObservedCall, CompletableFuture)} does, with no caller who
+   * waits. Others may wait for the key, so a caller's short timeout must not cut this off.
+   */
   void remove() {
-    var unused = delete(ObservedCall.NONE);
+    Duration timeout =
+        Collections.max(List.of(recipes.kv().settings().timeout(), CallSettings.DEFAULT.timeout()));
+    var unused = delete(recipes.background().with(settings -> settings.timeout(timeout)));
   }
 
-  private CompletableFuture<?> delete(ObservedCall observed) {
+  private CompletableFuture<?> delete(AsyncKvClient kv) {
     isRemoved = true;
     stopWatching();
     if (!mayExist && !mayAppearLater) {
       session.remove(this, Revision.NONE);
       return CompletableFuture.completedFuture(null);
     }
-    AsyncKvClient client = recipes.stepsOf(observed).with(settings -> settings.idempotent(true));
+    AsyncKvClient client = kv.with(settings -> settings.idempotent(true));
     return client.delete(key).whenComplete((deleted, failure) -> removed(client, deleted, failure));
   }
 

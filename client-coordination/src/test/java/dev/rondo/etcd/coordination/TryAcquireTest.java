@@ -87,6 +87,21 @@ class TryAcquireTest extends TwoProcesses {
     assertTimesOut(ofSeconds(2).plus(CALL_TIMEOUT), () -> lock.tryAcquire(ofSeconds(2)));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theKeyOfAnAttemptWithTooShortATimeoutHoldsNobodyUp(boolean isExactlyOnce) {
+    Lock hasty = first.with(call -> call.timeout(MOMENT).exactlyOnce(isExactlyOnce)).lock("a");
+    hasty.acquire(FOREVER).close();
+    Duration disk = MOMENT.multipliedBy(3);
+    cluster.members().forEach(member -> member.slowDisk(disk));
+
+    assertTimesOut(MOMENT, hasty::tryAcquire);
+
+    cluster.runUntil("the key is put", () -> !cluster.history().current().range("a/").isEmpty());
+    assertThat(cluster.runUntil("it goes", () -> cluster.history().current().range("a/").isEmpty()))
+        .isLessThan(disk.multipliedBy(2));
+  }
+
   @Test
   void aNegativeWaitIsRefused() {
     assertThatThrownBy(() -> lock.tryAcquire(ofSeconds(-1)))
