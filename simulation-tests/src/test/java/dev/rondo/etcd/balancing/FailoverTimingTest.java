@@ -13,6 +13,7 @@ import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.simulation.network.NetworkLink;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -144,6 +145,24 @@ class FailoverTimingTest {
     Duration took = cluster.time(() -> kv.watch(RANGE, batch -> {}));
 
     assertThat(took).isBetween(ofMillis(100), ofMillis(1_100));
+  }
+
+  @Test
+  void aMemberIsNotDroppedBecauseAnEarlierProbeHasTimedOut() {
+    cluster.advance(ofSeconds(5));
+    SimulatedMember killed = cluster.followers().get(0);
+    process.link(cluster.leader()).block();
+    process.link(cluster.followers().get(1)).block();
+    killed.kill(); // so the others are probed, with a timeout of 3 s
+    cluster.advance(ofSeconds(2));
+    var read = kv.async().with(call -> call.timeout(ofMillis(500))).get("key");
+    cluster.advance(ofSeconds(2));
+
+    process.links().forEach(NetworkLink::heal);
+    cluster.advance(ofSeconds(5));
+
+    assertThat(read).isCompletedExceptionally();
+    assertThat(dropped()).containsExactly(killed.endpoint());
   }
 
   @ParameterizedTest

@@ -115,8 +115,16 @@ final class ConnectedMember {
                       () -> {
                         asked.probeCompleted(said == null ? null : took);
                         then.accept(said);
+                        if (said == null && took.compareTo(limit) >= 0 && isAwaited(asked)) {
+                          probe(asked, context, then);
+                        }
                       });
             });
+  }
+
+  /** The wait for a sign of life may have begun later than the probe that was in flight then. */
+  private static boolean isAwaited(EndpointConnection asked) {
+    return !asked.isEnded() && asked.liveness().isProbing();
   }
 
   /** Handles a new token, with which a member may report its leader. */
