@@ -28,10 +28,18 @@ final class CatchingUp {
    */
   private static final Duration PAUSE = Duration.ofMillis(100);
 
+  /** While no more than this is held back, the other watches of the stream do not notice it. */
+  private static final int MAX_HELD_BYTES = 1 << 20;
+
+  /** What a small message counts for, so that their number is limited too. */
+  private static final int MIN_MESSAGE_BYTES = 1 << 10;
+
   private final WatchManager manager;
   private final WatchStream stream;
   private final Set<WatchPlacement> unchecked = new LinkedHashSet<>();
-  private final List<WatchResponse> held = new ArrayList<>(); // few: no others are requested
+  private final List<WatchResponse> held = new ArrayList<>();
+  private long heldBytes;
+  private int excessMessages;
   private @Nullable EtcdException heldEnd;
   private boolean isChecking;
   private @Nullable CompletableFuture<Long> reads; // of the last check
@@ -59,9 +67,16 @@ final class CatchingUp {
     boolean mustWait = response.getWatchId() < 0 || unchecked.contains(placement);
     if (mustWait) {
       held.add(response);
+      heldBytes += Math.max(response.getSerializedSize(), MIN_MESSAGE_BYTES);
+      excessMessages += heldBytes > MAX_HELD_BYTES ? 1 : 0;
       checkSoon();
     }
     return mustWait;
+  }
+
+  /** Returns for how many held messages the stream must not request others. */
+  int excessMessages() {
+    return excessMessages;
   }
 
   /**
@@ -134,7 +149,10 @@ final class CatchingUp {
     isChecking = false;
     List<WatchResponse> again = List.copyOf(held);
     held.clear();
-    again.forEach(stream::onMessage);
+    heldBytes = 0;
+    excessMessages = 0;
+    again.forEach(stream::receive);
+    stream.requestMessages();
     if (heldEnd != null) {
       stream.onEnd(heldEnd);
     }

@@ -67,6 +67,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   private final MemberFixes fixes;
   private final CatchingUp catchingUp;
   private State state = State.OPEN;
+  private int requested; // messages that have not arrived yet
   private int live; // placements that still have a watch
   private long lowestId = Long.MAX_VALUE; // of all that were assigned
   private long highestId = Long.MIN_VALUE;
@@ -89,7 +90,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     int limit = Math.min(MAX_UNFRAGMENTED_BYTES, calls.affordableResponseBytes());
     var method = isFragmented() ? Rpcs.Watch.STREAM : Rpcs.Watch.STREAM.limitedTo(limit);
     this.rpc = calls.open(method, manager.tasks()::executeInline, this);
-    rpc.request(MAX_PENDING_MESSAGES);
+    requestMessages();
   }
 
   /**
@@ -260,11 +261,17 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
 
   @Override
   public void onMessage(WatchResponse response) {
-    if (state == State.OVER) {
-      return;
+    requested--;
+    if (state != State.OVER) {
+      creationTimers.messageReceived();
+      receive(response);
+      requestMessages();
     }
-    creationTimers.messageReceived();
-    if (catchingUp.holdsBack(response, created.get(response.getWatchId()))) {
+  }
+
+  /** Handles a message that has just arrived, or was held back. */
+  void receive(WatchResponse response) {
+    if (state == State.OVER || catchingUp.holdsBack(response, created.get(response.getWatchId()))) {
       return;
     }
     try {
@@ -273,13 +280,17 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
       manager.malformed(this, malformed);
       return;
     }
-    if (state == State.OVER) {
-      return;
-    }
-    if (live == 0) {
+    if (state != State.OVER && live == 0) {
       manager.close(this);
-    } else {
-      rpc.request(1);
+    }
+  }
+
+  /** Requests as many messages as there is room for. */
+  void requestMessages() {
+    int room = MAX_PENDING_MESSAGES - requested - catchingUp.excessMessages();
+    if (room > 0 && state != State.OVER) {
+      requested += room;
+      rpc.request(room);
     }
   }
 

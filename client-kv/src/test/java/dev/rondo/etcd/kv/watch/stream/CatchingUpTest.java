@@ -9,10 +9,12 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests watches that start in the past, on servers that may not report a compaction. */
@@ -101,6 +103,30 @@ class CatchingUpTest {
   /** Starts a watch that has no events so far, because there are only puts. */
   private Watch watchDeletesFrom(long revision) {
     return given.watch(heard, options -> options.startRevision(Revision.of(revision)).noPuts());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, true", "1100, false"})
+  void otherWatchesGoOnUnlessTooMuchIsHeldBack(int puts, boolean goOn) {
+    var other = new WatchFixture.RecordingWatchListener();
+    given.watch(other, options -> {});
+    server.readsAnswered = new CompletableFuture<>();
+    watchFrom(40);
+
+    for (int i = 0; i < puts; i++) {
+      given.store.put("a");
+      server.pump();
+      given.advance(Duration.ZERO);
+    }
+
+    assertThat(heard.events).isEmpty();
+    assertThat(other.events.size() == puts).isEqualTo(goOn);
+
+    server.readsAnswered.complete(null);
+    given.advance(Duration.ZERO);
+
+    assertThat(heard.events).isEqualTo(given.changesFrom(40));
+    assertThat(other.events).isEqualTo(given.changesFrom(41));
   }
 
   @Test
