@@ -2,13 +2,18 @@ package dev.rondo.etcd.balancing;
 
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +33,29 @@ class StuckReadTest {
       cluster.advance(ofMillis(1_150));
 
       assertThat(reads).allSatisfy(read -> assertThat(read).isCompleted());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void staysIfTheOnlySignOfAQuorumCameJustBeforeTheProbes(long seed) {
+    try (SimulatedCluster cluster = new SimulatedCluster(seed)) {
+      List<ConnectionEvent> events = new ArrayList<>();
+      var quickest = Connection.builder().policy(PickPolicy.QUICKEST).listener(events::add);
+      KvClient kv = KvClient.over(cluster.connect(cluster.newProcess(), quickest));
+      cluster.followers().forEach(member -> member.fixElectionTimeout(20));
+      for (int i = 0; i < 100; i++) {
+        kv.get("key");
+      }
+      cluster.advance(ofSeconds(5));
+      kv.put("key", "value");
+
+      cluster.leader().isolate();
+      var reads = Stream.generate(() -> kv.async().get("key")).limit(3).toList();
+      cluster.advance(ofMillis(1_500));
+
+      assertThat(reads).noneMatch(CompletableFuture::isDone);
+      assertThat(events).noneMatch(ConnectionEvent.Rotated.class::isInstance);
     }
   }
 }

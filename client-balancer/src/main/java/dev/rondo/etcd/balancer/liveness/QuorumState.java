@@ -86,6 +86,14 @@ public final class QuorumState {
     return confirmedAt;
   }
 
+  /**
+   * Returns whether a quorum was confirmed after the probes of this tick began. A call that has
+   * ended in the same tick may have ended before.
+   */
+  public boolean isConfirmedSince(int tick) {
+    return confirmedAt > tick || successfulProbeStart >= tick;
+  }
+
   /** Returns the tick in which the latest successful probe began; -1 for none. */
   public int successfulProbeStart() {
     return successfulProbeStart;

@@ -128,6 +128,6 @@ final class IsolationDetector {
         && connections.stream()
             .anyMatch(
                 each ->
-                    each != connection && each.isReady() && each.quorum().confirmedAt() >= since);
+                    each != connection && each.isReady() && each.quorum().isConfirmedSince(since));
   }
 }
