@@ -8,13 +8,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.wire.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -56,6 +60,27 @@ class StuckReadTest {
 
       assertThat(reads).noneMatch(CompletableFuture::isDone);
       assertThat(events).noneMatch(ConnectionEvent.Rotated.class::isInstance);
+    }
+  }
+
+  @Test
+  void leavesAHungMemberThatHasAnsweredAnEmptyTransaction() {
+    try (SimulatedCluster cluster = new SimulatedCluster(1)) {
+      var inTurn = Connection.builder().policy(PickPolicy.ROUND_ROBIN);
+      Connection connection = cluster.connect(cluster.newProcess(), inTurn);
+      AsyncKvClient kv = KvClient.over(connection).async();
+      cluster.followers().get(0).lag(ofHours(1));
+      KvClient.over(cluster.connect()).put("key", "value");
+      var reads = Stream.generate(() -> kv.get("key")).limit(3).toList();
+      cluster.advance(ofMillis(800));
+
+      Calls calls = Calls.over(connection);
+      for (int i = 0; i < 3; i++) { // one for each member
+        cluster.await(calls.call(Rpcs.Kv.SPACE_CHECK, TxnRequest.getDefaultInstance(), ok -> true));
+      }
+      cluster.advance(ofMillis(350));
+
+      assertThat(reads).allSatisfy(read -> assertThat(read).isCompleted());
     }
   }
 }

@@ -98,6 +98,9 @@ final class AttemptSender<Q, R> {
             pendingWrite(),
             patience());
     attempt.setEarlierEvictions(evictions);
+    if (rpc.has(Rpc.Trait.WITHOUT_QUORUM)) {
+      attempt.setWithoutQuorum();
+    }
     attempts = earlier + 1;
     currentAttempt = attempt;
     if (isGivenUp()) { // the caller may have been told that nothing was sent

@@ -60,6 +60,8 @@ public record Rpc<Q, R>(
      * this trait, a member serves it alone.
      */
     LEADER,
+    /** Despite {@link #LEADER}, the member answers it alone, so it is no sign of a quorum. */
+    WITHOUT_QUORUM,
     /** Learners serve it as well. */
     LEARNERS,
     /**

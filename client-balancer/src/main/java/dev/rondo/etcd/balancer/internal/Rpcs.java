@@ -8,6 +8,7 @@ import static dev.rondo.etcd.balancer.internal.Rpc.Trait.CONFIRMED_REVISION;
 import static dev.rondo.etcd.balancer.internal.Rpc.Trait.LEADER;
 import static dev.rondo.etcd.balancer.internal.Rpc.Trait.LEARNERS;
 import static dev.rondo.etcd.balancer.internal.Rpc.Trait.OVERLAPPING_ATTEMPTS;
+import static dev.rondo.etcd.balancer.internal.Rpc.Trait.WITHOUT_QUORUM;
 import static dev.rondo.etcd.balancer.internal.Rpc.Trait.WRITES_KEYS;
 
 import com.google.protobuf.ByteString;
@@ -205,7 +206,13 @@ public final class Rpcs {
 
     /** An empty transaction, which goes where writes go. Only a full store refuses it. */
     public static final Rpc<TxnRequest, TxnResponse> SPACE_CHECK =
-        rpc("delete", KVGrpc.getTxnMethod(), TxnResponse::getHeader, REPEATABLE, LEADER);
+        rpc(
+            "delete",
+            KVGrpc.getTxnMethod(),
+            TxnResponse::getHeader,
+            REPEATABLE,
+            LEADER,
+            WITHOUT_QUORUM);
 
     public static final Rpc<CompactionRequest, CompactionResponse> COMPACT =
         rpc(

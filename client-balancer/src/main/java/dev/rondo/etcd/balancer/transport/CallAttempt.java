@@ -51,6 +51,7 @@ public final class CallAttempt {
   private @Nullable GuardedCall<?, ?> call; // set before the attempt starts
   private Runnable onEventLoopEnded = () -> {}; // set with the call
   private int earlierEvictions; // set before the attempt starts
+  private boolean needsQuorum = true; // set before the attempt starts
   private @Nullable Hedge hedge; // set before the attempt starts
   private volatile @Nullable EndpointConnection streamSource;
   private volatile @Nullable AttemptStream stream; // the last one; null until a transport has it
@@ -96,6 +97,22 @@ public final class CallAttempt {
   /** Each eviction earns the next attempt more time, because all members may be slow. */
   public int earlierEvictions() {
     return earlierEvictions;
+  }
+
+  /** Says that the member answers this attempt alone, whichever member it requires. */
+  public void setWithoutQuorum() {
+    needsQuorum = false;
+  }
+
+  /** Returns whether a success shows that the member has a quorum. */
+  boolean confirmsQuorum() {
+    RequiredMember member = request.requiredMember();
+    return needsQuorum
+        && switch (kind) {
+          case READ -> member == RequiredMember.QUORUM || member == RequiredMember.LEADER;
+          case WRITE -> member == RequiredMember.LEADER;
+          default -> false;
+        };
   }
 
   /** Makes this a read whose time is measured, and that may be copied. */

@@ -281,8 +281,7 @@ public final class EndpointConnection {
     if (stream.isWrite()) {
       context.slowWrites().completed(stream.age(now()));
     }
-    if (stream.isWrite()
-        || (attempt.kind() == CallAttempt.Kind.READ && member == RequiredMember.QUORUM)) {
+    if (attempt.confirmsQuorum()) {
       quorum.confirm();
     }
     ReadObserver observer = readObserver;
