@@ -62,7 +62,7 @@ public final class LivenessMonitor {
             new SlowCallThreshold(),
             new RequestThroughput());
     this.isolation = new IsolationDetector(context, connections, actions);
-    this.lostWrites = new LostWriteDetector(context, actions::probeQuorum);
+    this.lostWrites = new LostWriteDetector(context, connections, actions::probeQuorum);
   }
 
   /**

@@ -5,6 +5,7 @@ import dev.rondo.etcd.balancer.liveness.PendingWrite;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import io.grpc.Status;
+import java.util.Collection;
 import java.util.function.Consumer;
 
 /**
@@ -20,9 +21,14 @@ final class LostWriteDetector {
           "the member serves later requests, so this one was probably lost on its way to the leader");
 
   private final LivenessContext context;
+  private final Collection<EndpointConnection> connections; // a live view
   private final Consumer<EndpointConnection> probeQuorum;
 
-  LostWriteDetector(LivenessContext context, Consumer<EndpointConnection> probeQuorum) {
+  LostWriteDetector(
+      LivenessContext context,
+      Collection<EndpointConnection> connections,
+      Consumer<EndpointConnection> probeQuorum) {
+    this.connections = connections;
     this.context = context;
     this.probeQuorum = probeQuorum;
   }
@@ -40,7 +46,8 @@ final class LostWriteDetector {
   }
 
   void check(EndpointConnection connection, int tick) {
-    if (!connection.isFree() || connection.isSaturated(tick)) {
+    EndpointConnection witness = witness(connection);
+    if (!witness.isFree() || connection.isSaturated(tick)) {
       return;
     }
     boolean isProbeDue = false;
@@ -49,15 +56,22 @@ final class LostWriteDetector {
       if (write == null || !write.isOverdue(waited(stream, tick), context.slowReads().ticks())) {
         continue;
       }
-      write.tick(tick, connection.quorum().successfulProbeStart());
+      write.tick(tick, witness.quorum().successfulProbeStart());
       isProbeDue |= write.isProbeDue(tick);
       if (write.isLost()) {
         stream.evict(LOST);
       }
     }
     if (isProbeDue) {
-      probeQuorum.accept(connection);
+      probeQuorum.accept(witness);
     }
+  }
+
+  /** A member that is stopping accepts no more probes, so another one stands in for it. */
+  private EndpointConnection witness(EndpointConnection connection) {
+    return connection.isEnded() && !connection.isUnresponsive() && !connection.isBlocked()
+        ? connections.stream().filter(EndpointConnection::isFree).findFirst().orElse(connection)
+        : connection;
   }
 
   /**

@@ -19,8 +19,10 @@ import dev.rondo.etcd.balancer.transport.NettyView;
 import dev.rondo.etcd.balancer.transport.PickRequest;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
 import dev.rondo.etcd.testing.FakeTime;
+import io.grpc.Status;
 import io.grpc.SynchronizationContext;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,29 +51,36 @@ class LostWriteDetectorTest {
           new SlowCallThreshold(),
           new SlowCallThreshold(),
           new RequestThroughput());
-  private final EndpointConnection connection =
-      new EndpointConnection(
-          Endpoint.parse("http://member:2379"),
-          new UnconnectedSubchannel(),
-          context,
-          new NettyView(),
-          unresponsive -> {},
-          () -> {});
-  private final LostWriteDetector detector = new LostWriteDetector(context, this::probe);
+  private final EndpointConnection connection = newConnection();
+  private final EndpointConnection other = newConnection();
+  private final LostWriteDetector detector =
+      new LostWriteDetector(context, List.of(connection, other), this::probe);
   private final PendingWrite write = PendingWrite.lostAtAnyTime(0);
   private boolean hasQuorum = true;
   private int probeTicks = 1;
   private int probeEnd = -1;
   private int probes;
+  private EndpointConnection lastProbed = connection;
+
+  private EndpointConnection newConnection() {
+    return new EndpointConnection(
+        Endpoint.parse("http://member:2379"),
+        new UnconnectedSubchannel(),
+        context,
+        new NettyView(),
+        unresponsive -> {},
+        () -> {});
+  }
 
   @BeforeEach
   void connect() {
     connection.becomeReady(Duration.ZERO);
+    other.becomeReady(Duration.ZERO);
   }
 
   private void check(int tick) {
     if (tick == probeEnd) {
-      connection.quorum().probeCompleted(hasQuorum ? ProbeResult.ANSWERED : ProbeResult.REFUSED);
+      lastProbed.quorum().probeCompleted(hasQuorum ? ProbeResult.ANSWERED : ProbeResult.REFUSED);
     }
     detector.check(connection, tick);
   }
@@ -79,6 +88,7 @@ class LostWriteDetectorTest {
   private void probe(EndpointConnection probed) {
     if (probed.quorum().tryStartProbe()) {
       probes++;
+      lastProbed = probed;
       probeEnd = probed.now() + probeTicks;
     }
   }
@@ -108,6 +118,16 @@ class LostWriteDetectorTest {
     send(retry);
 
     assertThat(millisUntilLost(retry)).isEqualTo(millis);
+  }
+
+  @Test
+  void anotherMemberIsProbedIfThatOfTheWriteIsStopping() {
+    send(write);
+
+    connection.drain(Status.UNAVAILABLE);
+
+    assertThat(millisUntilLost(write)).isEqualTo(500);
+    assertThat(lastProbed).isSameAs(other);
   }
 
   @Test
