@@ -125,13 +125,13 @@ final class RenewalStreams {
   void flush() {
     while (stream != null && stream.isReady() && !due.isEmpty()) {
       RenewedLease next = due.iterator().next();
-      if (!stream.isUnanswered(next.id())) {
-        if (stream.inFlight() >= window) {
-          return;
-        }
+      boolean isInFlight = stream.isUnanswered(next.id());
+      if (!isInFlight && stream.inFlight() >= window) {
+        return;
+      }
+      // a repetition that just missed a proxy's answer is too old
+      if (!isInFlight || next.isRepeated()) {
         stream.send(next.id());
-      } else if (next.isRepeated()) {
-        stream.send(next.id()); // a repetition that just missed a proxy's answer is too old
       }
       due.remove(next);
       next.sent();

@@ -96,8 +96,7 @@ public final class AttemptStream extends ClientStreamTracer {
 
   /** Returns whether this is a call that the leader has to commit. */
   public boolean isWrite() {
-    return attempt.request().requiredMember() == RequiredMember.LEADER
-        && (kind() == CallAttempt.Kind.WRITE || kind() == CallAttempt.Kind.READ);
+    return attempt.isWrite();
   }
 
   /** Returns whether this read may be copied, and has had no response since before this time. */

@@ -104,15 +104,17 @@ public final class CallAttempt {
     needsQuorum = false;
   }
 
+  /** Returns whether this is a call that the leader has to commit. */
+  boolean isWrite() {
+    return needsQuorum
+        && request.requiredMember() == RequiredMember.LEADER
+        && (kind == Kind.WRITE || kind == Kind.READ);
+  }
+
   /** Returns whether a success shows that the member has a quorum. */
   boolean confirmsQuorum() {
-    RequiredMember member = request.requiredMember();
-    return needsQuorum
-        && switch (kind) {
-          case READ -> member == RequiredMember.QUORUM || member == RequiredMember.LEADER;
-          case WRITE -> member == RequiredMember.LEADER;
-          default -> false;
-        };
+    return isWrite()
+        || (needsQuorum && kind == Kind.READ && request.requiredMember() == RequiredMember.QUORUM);
   }
 
   /** Makes this a read whose time is measured, and that may be copied. */

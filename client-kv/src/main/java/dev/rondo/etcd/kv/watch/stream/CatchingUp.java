@@ -147,11 +147,7 @@ final class CatchingUp {
   private void release(List<WatchPlacement> placements) {
     placements.forEach(unchecked::remove);
     isChecking = false;
-    List<WatchResponse> again = List.copyOf(held);
-    held.clear();
-    heldBytes = 0;
-    excessMessages = 0;
-    again.forEach(stream::receive);
+    takeHeld().forEach(stream::receive);
     stream.requestMessages();
     if (heldEnd != null) {
       stream.onEnd(heldEnd);
@@ -159,10 +155,18 @@ final class CatchingUp {
     checkSoon();
   }
 
+  private List<WatchResponse> takeHeld() {
+    List<WatchResponse> taken = List.copyOf(held);
+    held.clear();
+    heldBytes = 0;
+    excessMessages = 0;
+    return taken;
+  }
+
   /** Called when the stream is over. */
   void stop() {
     unchecked.clear();
-    held.clear();
+    takeHeld();
     Timer.stop(pause);
     if (reads != null) {
       reads.cancel(true);
