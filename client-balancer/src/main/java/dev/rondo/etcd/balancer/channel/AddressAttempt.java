@@ -1,9 +1,12 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.ConnectTimeout;
+import dev.rondo.etcd.balancer.probe.MemberProber;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import dev.rondo.etcd.balancer.transport.EventLoopPulse;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.NettyView;
 import dev.rondo.etcd.balancer.transport.ProxyHandshake;
@@ -45,6 +48,7 @@ final class AddressAttempt {
   private final BalancerContext context;
   private final ConnectAttempt owner;
   private final EndpointConnection connection;
+  private final MonitoredConnection monitored;
   private final Duration limit;
   private final ConnectTimeout timeout;
   private Phase phase = Phase.CONNECTING;
@@ -61,10 +65,15 @@ final class AddressAttempt {
     NettyView netty = new NettyView();
     Subchannel subchannel = subchannel(endpoint, address, netty);
     this.connection =
-        context
-            .livenessMonitor()
-            .newConnection(
-                endpoint, subchannel, netty, connector::unresponsive, connector::streamFreed);
+        new EndpointConnection(
+            endpoint, subchannel, netty, context.monitor().newHealth(), connector::streamFreed);
+    this.monitored =
+        new MonitoredConnection(
+            connection,
+            new MemberProber(connection, context.probes(), context.timers()),
+            new EventLoopPulse(netty),
+            () -> connector.unresponsive(connection));
+    context.monitor().add(monitored);
     this.limit = connector.connectTimeout().current();
     this.timeout = new ConnectTimeout(context.timers(), netty, limit, this::timedOut);
     subchannel.start(this::onStateChange);
@@ -88,8 +97,8 @@ final class AddressAttempt {
                 .build());
   }
 
-  EndpointConnection connection() {
-    return connection;
+  MonitoredConnection connection() {
+    return monitored;
   }
 
   void start() {
@@ -132,13 +141,7 @@ final class AddressAttempt {
     if (phase == Phase.CONNECTING) {
       phase = Phase.IDENTIFYING;
       long start = context.scheduler().nanoTime();
-      context
-          .probes()
-          .status(
-              connection,
-              limit,
-              (said, status) ->
-                  context.synchronization().execute(() -> memberIdentified(said, status, start)));
+      monitored.prober().identify(limit, (said, status) -> memberIdentified(said, status, start));
     }
   }
 

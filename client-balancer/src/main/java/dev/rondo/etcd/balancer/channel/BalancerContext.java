@@ -1,9 +1,9 @@
 package dev.rondo.etcd.balancer.channel;
 
+import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import dev.rondo.etcd.balancer.liveness.ContextTimers;
-import dev.rondo.etcd.balancer.probe.LivenessMonitor;
-import dev.rondo.etcd.balancer.probe.MemberProbes;
+import dev.rondo.etcd.balancer.monitor.HealthMonitor;
+import dev.rondo.etcd.balancer.probe.ProbeSender;
 import io.grpc.LoadBalancer.Helper;
 
 /**
@@ -11,7 +11,8 @@ import io.grpc.LoadBalancer.Helper;
  *
  * @param synchronization the context in which all changes to endpoints run
  * @param probes sends probes to members
- * @param livenessMonitor monitors every connection
+ * @param monitor judges the member of every connection
+ * @param leaders finds the leader
  * @param cluster outlives the balancer
  * @param admission decides which members may be used
  */
@@ -21,8 +22,9 @@ record BalancerContext(
     Transport transport,
     MonitoredContext synchronization,
     ContextTimers timers,
-    MemberProbes probes,
-    LivenessMonitor livenessMonitor,
+    ProbeSender probes,
+    HealthMonitor monitor,
+    LeaderMonitor leaders,
     KnownCluster cluster,
     ClusterAdmission admission) {
   Scheduler scheduler() {

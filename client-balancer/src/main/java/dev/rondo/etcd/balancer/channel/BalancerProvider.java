@@ -2,7 +2,7 @@ package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
-import dev.rondo.etcd.balancer.probe.MemberProbes;
+import dev.rondo.etcd.balancer.probe.ProbeSender;
 import io.grpc.LoadBalancer;
 import io.grpc.LoadBalancerProvider;
 import io.grpc.LoadBalancerRegistry;
@@ -41,7 +41,7 @@ final class BalancerProvider extends LoadBalancerProvider {
   private final String name;
   private final Transport transport;
   private final ChannelContext context;
-  private final MemberProbes probes;
+  private final ProbeSender probes;
   private final KnownCluster cluster;
   private final Consumer<BalancerProvider> onOver;
   private volatile @Nullable EndpointBalancer balancer;
@@ -55,7 +55,7 @@ final class BalancerProvider extends LoadBalancerProvider {
   BalancerProvider(
       ChannelContext context,
       Transport transport,
-      MemberProbes probes,
+      ProbeSender probes,
       KnownCluster cluster,
       Consumer<BalancerProvider> onOver) {
     this.name =

@@ -7,7 +7,8 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import dev.rondo.etcd.balancer.probe.MemberProbes;
+import dev.rondo.etcd.balancer.probe.ProbeSender;
+import dev.rondo.etcd.balancer.transport.InterceptedChannel;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
@@ -117,7 +118,7 @@ final class ChannelKeeper {
   }
 
   private Generation open(boolean needsOwnLoops, Duration replaceableAfter) {
-    MemberProbes probes = new MemberProbes(scheduler, context.probeCredentials());
+    ProbeSender probes = new ProbeSender(scheduler, context.probeCredentials());
     BalancerProvider balancer =
         new BalancerProvider(context, transport, probes, cluster, this::over);
     Transport.ChannelSetup setup = transport.setUp("rondo:///etcd", this::configure, needsOwnLoops);

@@ -2,9 +2,9 @@ package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.ClusterChanged;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.time.Timer;
-import dev.rondo.etcd.balancer.liveness.ContextTimers;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -154,7 +154,7 @@ public final class EndpointChannel extends Channel {
   /** Handles the Raft term of a response. */
   public void observeTerm(long seen) {
     if (cluster.leader().isNewTerm(seen)) {
-      keeper.current().balancer().run(EndpointBalancer::probeAll);
+      keeper.current().balancer().run(balancer -> balancer.leaders().probeAll());
     }
   }
 

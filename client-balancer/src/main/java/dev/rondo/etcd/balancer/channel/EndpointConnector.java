@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.channel.ConnectorPhase.BackingOff;
 import dev.rondo.etcd.balancer.channel.ConnectorPhase.Connected;
 import dev.rondo.etcd.balancer.channel.ConnectorPhase.Connecting;
@@ -11,6 +12,7 @@ import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
+import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
@@ -18,6 +20,7 @@ import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.GrowingTimeout;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.balancer.probe.SchemeProbe;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
@@ -34,8 +37,8 @@ import org.slf4j.Logger;
  * replaces another. The next attempt starts immediately after the endpoint was disconnected or
  * became unresponsive, and after a {@linkplain #MAX_BACKOFF backoff} if it could not be reached.
  *
- * <p>Runs in gRPC's synchronization context, except for {@link #connectorStatus} and {@link
- * #member}.
+ * <p>Runs in gRPC's synchronization context, except for {@link #status}, {@link #connectorStatus}
+ * and {@link #member}.
  */
 final class EndpointConnector {
   private static final Logger log = ConnectionLog.get();
@@ -113,6 +116,23 @@ final class EndpointConnector {
 
   ConnectorStatus connectorStatus() {
     return connectorStatus;
+  }
+
+  /** Returns what users see of the endpoint, while the member with this ID leads. */
+  EndpointStatus status(long leader) {
+    ConnectorStatus now = connectorStatus;
+    EndpointConnection connection = now.connection();
+    Optional<MemberReport> said = Optional.ofNullable(now.report());
+    return new EndpointStatus(
+        endpoint,
+        now.state(),
+        now.since(),
+        now.description(),
+        connection == null ? 0 : connection.inFlight(),
+        said.filter(report -> report.memberId() != 0).map(report -> MemberId.of(report.memberId())),
+        said.map(MemberReport::isLearner).orElse(false),
+        said.map(report -> leader != 0 && report.memberId() == leader).orElse(false),
+        connection == null ? Optional.empty() : connection.health().slowBy());
   }
 
   /** Returns the member that serves; empty while the endpoint is not connected. */
@@ -206,7 +226,7 @@ final class EndpointConnector {
   }
 
   /** Uses the connection that the attempt has made. */
-  void connected(EndpointConnection made, @Nullable MemberReport said) {
+  void connected(MonitoredConnection made, @Nullable MemberReport said) {
     ConnectedMember before = phase.member();
     ConnectedMember member = new ConnectedMember(made, context, this::reportReceived);
     context.admission().attemptEnded(endpoint);
@@ -218,7 +238,7 @@ final class EndpointConnector {
     }
     enter(new Connected(member));
     if (said != null) {
-      balancer.reportReceived(said);
+      context.leaders().reportReceived(said);
     }
     if (before == null) {
       context.channel().listener().onEvent(new ConnectionEvent.Connected(endpoint));
@@ -228,7 +248,9 @@ final class EndpointConnector {
       before.connection().drain(REPLACED);
     }
     member.probeWithToken();
-    member.probe(); // the first probe of a JVM loads classes, and does not show the distance
+    member
+        .prober()
+        .status(); // the first probe of a JVM loads classes, and does not show the distance
   }
 
   /** Handles a failed attempt. */
@@ -321,7 +343,7 @@ final class EndpointConnector {
     connectedUntil = context.scheduler().nanoTime();
     disconnected(why, true);
     enter(new Connecting(attempt));
-    balancer.memberDisconnected(said);
+    context.leaders().memberDisconnected(said);
     balancer.changed(); // before attempts are evicted: their retries must find the other endpoints
     if (started == null) {
       attempt.start();
@@ -343,20 +365,6 @@ final class EndpointConnector {
         log.warn("{} is not used: {}", endpoint, now.reason());
       }
       context.channel().listener().onEvent(new ConnectionEvent.Disconnected(endpoint, now));
-    }
-  }
-
-  /** Requests the status of the member, if the endpoint is connected. */
-  void probe() {
-    member().ifPresent(ConnectedMember::probe);
-  }
-
-  /** Probes over the current connection or an earlier one. */
-  void probe(EndpointConnection asked) {
-    if (isCurrent(asked)) {
-      probe();
-    } else {
-      ConnectedMember.probe(asked, context, said -> {});
     }
   }
 
@@ -382,8 +390,8 @@ final class EndpointConnector {
     }
     member.accept(said);
     publishStatus();
-    balancer.reportReceived(said);
-    balancer.forgetLeaderUnlessReported();
+    context.leaders().reportReceived(said);
+    context.leaders().forgetUnlessReported();
     if (isNews) {
       balancer.changed();
     }

@@ -1,8 +1,8 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
+import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.internal.time.Timer;
-import dev.rondo.etcd.balancer.liveness.ContextTimers;
 import java.time.Duration;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,8 @@
 package dev.rondo.etcd.balancer.transport;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.health.HealthContext;
+import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.latency.ReadPath;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
@@ -8,7 +10,8 @@ import io.grpc.Status;
 
 /**
  * An attempt in flight on one connection. As the tracer of its stream, it learns from gRPC whether
- * the request has left this process, and when data arrives.
+ * the request has left this process, and when data arrives. It reports that to the {@link
+ * MemberHealth}.
  *
  * <p>gRPC calls the tracer methods on the transport's event loop. Other threads may read the
  * recorded values at any time.
@@ -36,6 +39,7 @@ public final class AttemptStream extends ClientStreamTracer {
 
   private final CallAttempt attempt;
   private final EndpointConnection connection;
+  private final MemberHealth health;
   private final int number;
   private final int start; // in ticks
   private final long startNanos; // 0 without a hedge
@@ -48,9 +52,10 @@ public final class AttemptStream extends ClientStreamTracer {
   AttemptStream(CallAttempt attempt, EndpointConnection connection, int number) {
     this.attempt = attempt;
     this.connection = connection;
+    this.health = connection.health();
     this.number = number;
     this.start = connection.now();
-    this.startNanos = attempt.hedge() == null ? 0 : connection.nanoTime();
+    this.startNanos = attempt.hedge() == null ? 0 : health.context().clock().nanoTime();
   }
 
   public CallAttempt attempt() {
@@ -107,10 +112,6 @@ public final class AttemptStream extends ClientStreamTracer {
         && attempt.request().requiredMember().path() == path;
   }
 
-  long startNanos() {
-    return startNanos;
-  }
-
   /** Returns whether a copy was sent to another member. */
   public boolean isHedged() {
     return isHedged;
@@ -150,7 +151,7 @@ public final class AttemptStream extends ClientStreamTracer {
    * gRPC creates its stream and never closes it.
    */
   void remove() {
-    connection.remove(this, Status.CANCELLED);
+    connection.remove(this);
   }
 
   @Override
@@ -163,7 +164,7 @@ public final class AttemptStream extends ClientStreamTracer {
   @Override
   public void outboundMessage(int sequence) {
     if (kind() == CallAttempt.Kind.STREAM) {
-      connection.expectResponse();
+      health.expectResponse();
     }
   }
 
@@ -175,9 +176,9 @@ public final class AttemptStream extends ClientStreamTracer {
   @Override
   public void inboundHeaders() {
     progress = Progress.ANSWERED;
-    connection.received(this);
+    health.context().throughput().requestArrived(requestBytes, age(connection.now()));
     requestBytes = 0;
-    connection.dataReceived();
+    health.dataReceived();
   }
 
   @Override
@@ -187,19 +188,19 @@ public final class AttemptStream extends ClientStreamTracer {
 
   @Override
   public void inboundWireSize(long bytes) { // called for each part of a message
-    connection.dataReceived();
+    health.dataReceived();
   }
 
   @Override
   public void inboundMessageRead(int sequence, long wireSize, long size) {
     receivingSince = -1;
-    connection.dataReceived(); // an empty message has no parts
+    health.dataReceived(); // an empty message has no parts
   }
 
   @Override
   public void inboundTrailers(Metadata trailers) {
     progress = Progress.ANSWERED;
-    connection.dataReceived();
+    health.dataReceived();
   }
 
   @Override
@@ -207,6 +208,26 @@ public final class AttemptStream extends ClientStreamTracer {
     if (progress != Progress.ANSWERED && FailureReason.isRefusedStream(status)) {
       progress = Progress.REFUSED;
     }
-    connection.remove(this, status);
+    connection.remove(this);
+    if (status.isOk()) {
+      reportSuccess();
+    }
+  }
+
+  private void reportSuccess() {
+    HealthContext context = health.context();
+    if (kind() == CallAttempt.Kind.READ) {
+      context.slowReads().completed(age(connection.now()));
+    }
+    if (isWrite()) {
+      context.slowWrites().completed(age(connection.now()));
+    }
+    if (attempt.confirmsQuorum()) {
+      health.quorum().confirm();
+    }
+    if (attempt.hedge() != null) {
+      ReadPath path = attempt.request().requiredMember().path();
+      health.readCompleted(path, context.clock().nanoTime() - startNanos);
+    }
   }
 }

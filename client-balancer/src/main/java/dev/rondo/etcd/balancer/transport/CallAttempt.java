@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.transport;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.liveness.PendingWrite;
+import dev.rondo.etcd.balancer.health.PendingWrite;
 import io.grpc.CallOptions;
 import io.grpc.Status;
 import java.time.Duration;

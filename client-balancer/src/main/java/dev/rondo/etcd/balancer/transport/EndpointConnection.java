@@ -1,13 +1,9 @@
 package dev.rondo.etcd.balancer.transport;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.latency.MemberLatency;
-import dev.rondo.etcd.balancer.latency.ReadPath;
-import dev.rondo.etcd.balancer.liveness.LivenessContext;
-import dev.rondo.etcd.balancer.liveness.LivenessSettings;
-import dev.rondo.etcd.balancer.liveness.LivenessState;
-import dev.rondo.etcd.balancer.liveness.QuorumState;
-import dev.rondo.etcd.balancer.liveness.RequestThroughput;
+import dev.rondo.etcd.balancer.health.LivenessSettings;
+import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.health.RequestThroughput;
 import io.grpc.ClientStreamTracer;
 import io.grpc.LoadBalancer.PickResult;
 import io.grpc.LoadBalancer.Subchannel;
@@ -15,13 +11,9 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,50 +31,36 @@ public final class EndpointConnection {
 
   private final Endpoint endpoint;
   private final Subchannel subchannel;
-  private final LivenessContext context;
+  private final MemberHealth health;
   private final PickResult pick;
   private final AtomicInteger numbers = new AtomicInteger();
   // By number, so that their order does not depend on identity hash codes.
   private final Map<Integer, AttemptStream> numbered = new ConcurrentHashMap<>();
   private final Collection<AttemptStream> attempts = numbered.values();
-  private final AtomicInteger blocking =
-      new AtomicInteger(); // the number of attempts that block the member
-  private final LivenessState liveness;
-  private final QuorumState quorum;
-  private final MemberLatency localLatency = new MemberLatency();
-  private final MemberLatency quorumLatency = new MemberLatency();
-  private final Consumer<EndpointConnection> onUnresponsive;
   private final NettyView netty;
-  private final EventLoopPulse pulse;
   private final Runnable onStreamFree;
   private volatile StreamPermits permits = new StreamPermits(Integer.MAX_VALUE);
-  private volatile @Nullable ReadObserver readObserver; // null unless reads are measured
-  private volatile boolean hasReceivedData;
-  private volatile boolean isResponseDue; // although no call waits for it
-
   private volatile @Nullable Status end; // why the connection has ended; null before
   private volatile boolean isOpen = true; // until the subchannel is shut down
   private boolean isUnresponsive; // whether the end evicts all attempts, not only streams
   private boolean isReady;
-  private boolean isSuspect;
-  private boolean isQuorumSuspect;
-  private boolean isProbeInFlight;
 
+  /**
+   * Creates a connection that is not ready.
+   *
+   * @param netty filled once the subchannel is connected
+   * @param onStreamFree runs on any thread when attempts that have waited for a stream may start
+   */
   public EndpointConnection(
       Endpoint endpoint,
       Subchannel subchannel,
-      LivenessContext context,
       NettyView netty,
-      Consumer<EndpointConnection> onUnresponsive,
+      MemberHealth health,
       Runnable onStreamFree) {
     this.endpoint = endpoint;
     this.subchannel = subchannel;
-    this.context = context;
-    this.liveness = new LivenessState(context.limits());
-    this.quorum = new QuorumState(context.clock());
     this.netty = netty;
-    this.pulse = new EventLoopPulse(netty);
-    this.onUnresponsive = onUnresponsive;
+    this.health = health;
     this.onStreamFree = onStreamFree;
     this.pick = PickResult.withSubchannel(subchannel, new AttemptTracerFactory());
   }
@@ -134,27 +112,8 @@ public final class EndpointConnection {
     return why == null || isOpen ? pick : PickResult.withDrop(why);
   }
 
-  public LivenessState liveness() {
-    return liveness;
-  }
-
-  public MemberLatency latency(ReadPath path) {
-    return path == ReadPath.LOCAL ? localLatency : quorumLatency;
-  }
-
-  /** Returns by how much the member is slow, on the path where that is most. */
-  public Optional<Duration> slowBy() {
-    return Stream.of(localLatency, quorumLatency)
-        .flatMap(latency -> latency.slowBy().stream())
-        .max(Comparator.naturalOrder());
-  }
-
-  public void setReadObserver(ReadObserver observer) {
-    readObserver = observer;
-  }
-
-  public EventLoopPulse pulse() {
-    return pulse;
+  public MemberHealth health() {
+    return health;
   }
 
   public void connect() {
@@ -204,40 +163,9 @@ public final class EndpointConnection {
     return false;
   }
 
-  /** Returns whether there is nothing to monitor. */
-  public boolean isIdle() {
-    boolean isAwaited =
-        liveness.isProbing() || isResponseDue || quorum.isInDoubt() || isQuorumSuspect;
-    return attempts.isEmpty() && !(isReady && isAwaited) && !(isEnded() && isOpen);
-  }
-
-  /** Returns whether a blocking request may keep the member from responding to others. */
-  public boolean isBlocked() {
-    return blocking.get() > 0;
-  }
-
-  /** Returns whether the member lets a probe wait for too long, so it gets no new attempts. */
-  public boolean isSuspect() {
-    return isSuspect;
-  }
-
-  /** Returns whether the member lets a write and a quorum probe wait, so it may be isolated. */
-  public boolean isQuorumSuspect() {
-    return isQuorumSuspect;
-  }
-
-  /** Returns whether one of the two suspicions has changed since the last call. */
-  public boolean updateSuspicion() {
-    boolean wasSuspect = isSuspect;
-    boolean wasQuorumSuspect = isQuorumSuspect;
-    isSuspect = isReady && liveness.isSuspect();
-    isQuorumSuspect = isReady && quorum.isUnconfirmed();
-    return isSuspect != wasSuspect || isQuorumSuspect != wasQuorumSuspect;
-  }
-
   /** Returns whether the member would respond to a probe if it were alive. */
   public boolean isFree() {
-    return isReady && !isBlocked();
+    return isReady && !health.isDefragmenting();
   }
 
   /** Adds an attempt for which gRPC creates a stream. */
@@ -246,98 +174,31 @@ public final class EndpointConnection {
     attempt.started(stream);
     numbered.put(stream.number(), stream);
     if (attempt.kind() == CallAttempt.Kind.BLOCKING) {
-      blocking.incrementAndGet();
+      health.defragmentationStarted();
     }
     if (attempt.isOver()) {
       stream.remove();
     }
-    context.clock().start();
-    ReadObserver observer = readObserver;
-    if (observer != null && attempt.hedge() != null) {
-      observer.readStarted();
+    health.context().clock().start();
+    if (attempt.hedge() != null) {
+      health.readStarted();
     }
     return stream;
   }
 
-  void remove(AttemptStream stream, Status status) {
+  void remove(AttemptStream stream) {
     CallAttempt attempt = stream.attempt();
     if (numbered.remove(stream.number()) != null && attempt.kind() == CallAttempt.Kind.BLOCKING) {
-      blocking.decrementAndGet();
+      health.defragmentationEnded();
     }
     if (permits.areLimited()) {
       releaseStream(attempt);
     }
-    if (status.isOk()) {
-      succeeded(stream);
-    }
-  }
-
-  private void succeeded(AttemptStream stream) {
-    CallAttempt attempt = stream.attempt();
-    RequiredMember member = attempt.request().requiredMember();
-    if (attempt.kind() == CallAttempt.Kind.READ) {
-      context.slowReads().completed(stream.age(now()));
-    }
-    if (stream.isWrite()) {
-      context.slowWrites().completed(stream.age(now()));
-    }
-    if (attempt.confirmsQuorum()) {
-      quorum.confirm();
-    }
-    ReadObserver observer = readObserver;
-    if (observer != null && attempt.hedge() != null) {
-      long nanos = nanoTime() - stream.startNanos();
-      latency(member.path()).readCompleted(nanos);
-      observer.readCompleted(member.path(), nanos);
-    }
-  }
-
-  long nanoTime() {
-    return context.clock().nanoTime();
   }
 
   /** Returns the current tick. */
   public int now() {
-    return context.clock().now();
-  }
-
-  /** Records that the response to an attempt begins, so its whole request has arrived. */
-  void received(AttemptStream attempt) {
-    context.throughput().requestArrived(attempt.requestBytes(), attempt.age(now()));
-  }
-
-  /** Records that data has arrived. Called for every response, so it avoids volatile writes. */
-  public void dataReceived() {
-    if (!hasReceivedData) {
-      hasReceivedData = true;
-    }
-    if (isResponseDue) {
-      isResponseDue = false;
-    }
-  }
-
-  /** Records that a stream has sent a message. A response is due until data arrives. */
-  public void expectResponse() {
-    isResponseDue = true;
-  }
-
-  /** As {@link #expectResponse}, for a request that may not be among the attempts in flight. */
-  public void monitorResponse() {
-    expectResponse();
-    context.clock().start();
-  }
-
-  public boolean isResponseDue() {
-    return isResponseDue;
-  }
-
-  /** Returns whether data has arrived since the last call of this method. */
-  public boolean takeDataReceived() {
-    boolean was = hasReceivedData;
-    if (was) { // an unconditional write could lose data that arrives just now
-      hasReceivedData = false;
-    }
-    return was;
+    return health.context().clock().now();
   }
 
   /** Returns whether attempts may use this connection. */
@@ -353,30 +214,7 @@ public final class EndpointConnection {
   public void becomeReady(Duration roundTrip) {
     isReady = true;
     permits = new StreamPermits(netty.maxStreams());
-    liveness.observeRoundTrip(roundTrip);
-  }
-
-  /** Returns whether the caller may send a status probe. Only one is in flight at a time. */
-  public boolean tryStartProbe() {
-    boolean may = isOpen && !isProbeInFlight;
-    isProbeInFlight |= may;
-    return may;
-  }
-
-  /**
-   * Records the end of a status probe.
-   *
-   * @param roundTrip how long the member took to respond; null if it did not
-   */
-  public void probeCompleted(@Nullable Duration roundTrip) {
-    isProbeInFlight = false;
-    if (roundTrip != null) {
-      liveness.observeRoundTrip(roundTrip);
-    }
-  }
-
-  public QuorumState quorum() {
-    return quorum;
+    health.liveness().observeRoundTrip(roundTrip);
   }
 
   /** Accepts no more attempts, and evicts streams. Other attempts may complete. */
@@ -390,7 +228,7 @@ public final class EndpointConnection {
    * responding, it evicts streams only: calls complete after that request.
    */
   public void evictAll(Status why) {
-    end(why, !isBlocked());
+    end(why, !health.isDefragmenting());
   }
 
   private void end(Status why, boolean isUnresponsive) {
@@ -457,20 +295,15 @@ public final class EndpointConnection {
     }
     Duration patience = attempt.patience();
     if (patience == null) {
-      return !liveness.isOvertaken();
+      return !health.liveness().isOvertaken();
     }
-    return !liveness.isSilentFor(patience)
-        || (attempt.kind() == CallAttempt.Kind.LOGIN && !liveness.isOvertaken());
+    return !health.liveness().isSilentFor(patience)
+        || (attempt.kind() == CallAttempt.Kind.LOGIN && !health.liveness().isOvertaken());
   }
 
   /** Ends all attempts without gRPC. */
   public void endCalls() {
     attempts.forEach(attempt -> attempt.end(CHANNEL_ENDED));
-  }
-
-  /** Reports that the endpoint did not respond to a probe. */
-  public void unresponsive() {
-    onUnresponsive.accept(this);
   }
 
   @Override

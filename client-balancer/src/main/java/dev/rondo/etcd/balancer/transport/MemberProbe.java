@@ -83,12 +83,12 @@ public final class MemberProbe<R> extends ClientCall.Listener<R> {
     return new ClientStreamTracer() {
       @Override
       public void inboundHeaders() {
-        connection.dataReceived();
+        connection.health().dataReceived();
       }
 
       @Override
       public void inboundTrailers(Metadata trailers) {
-        connection.dataReceived();
+        connection.health().dataReceived();
       }
     };
   }

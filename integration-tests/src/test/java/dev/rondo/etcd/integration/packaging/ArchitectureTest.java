@@ -82,10 +82,11 @@ class ArchitectureTest {
   /** The packages that may use unstable API of gRPC and Netty. */
   private static final String[] MAY_USE_UNSTABLE_API = {
     ROOT + ".balancer.channel",
-    ROOT + ".balancer.pick",
+    ROOT + ".balancer.routing",
     ROOT + ".balancer.probe",
+    ROOT + ".balancer.monitor",
     ROOT + ".balancer.transport",
-    ROOT + ".balancer.liveness",
+    ROOT + ".balancer.health",
     ROOT + ".balancer.credentials",
     ROOT + ".balancer.dns",
     ROOT + ".balancer.libraries",

@@ -1,0 +1,203 @@
+package dev.rondo.etcd.balancer.channel;
+
+import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.balancer.health.ContextTimers;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.monitor.HealthMonitor;
+import dev.rondo.etcd.balancer.probe.MemberProber;
+import dev.rondo.etcd.balancer.probe.MemberReport;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out which member leads. It passes the reports of members to the {@link LeaderTracker}, and
+ * probes them while none reports a leader: every second, or every 50 to 500 ms while calls wait for
+ * one. While calls wait because the leader was disconnected, it also checks whether a quorum
+ * responds through another member. Runs in gRPC's synchronization context, except for {@link
+ * #leaderId}.
+ */
+final class LeaderMonitor {
+  private static final Duration RELAXED_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration URGENT_INTERVAL = Duration.ofMillis(50);
+  private static final Duration MAX_URGENT_INTERVAL = Duration.ofMillis(500);
+
+  /** Once the wait outlasts an election, the interval is this fraction of it. */
+  private static final int WAIT_DIVISOR = 50;
+
+  private final ContextTimers timers;
+  private final LeaderTracker tracker;
+  private final Supplier<Collection<EndpointConnector>> connectors;
+  private final HealthMonitor health;
+  private final ChannelListener listener;
+  private final Runnable onChange;
+  private long lostAt; // when the leader was last disconnected
+  private boolean isUrgent; // calls wait for a leader
+  private long urgentSince;
+  private boolean isStopped;
+  private @Nullable Timer next;
+
+  /**
+   * Creates a monitor that does not probe yet.
+   *
+   * @param connectors the endpoints to probe
+   * @param onChange runs when writes may have to go elsewhere
+   */
+  LeaderMonitor(
+      ContextTimers timers,
+      LeaderTracker tracker,
+      Supplier<Collection<EndpointConnector>> connectors,
+      HealthMonitor health,
+      ChannelListener listener,
+      Runnable onChange) {
+    this.timers = timers;
+    this.tracker = tracker;
+    this.connectors = connectors;
+    this.health = health;
+    this.listener = listener;
+    this.onChange = onChange;
+  }
+
+  /** See {@link LeaderTracker#leaderId}. */
+  long leaderId() {
+    return tracker.leaderId();
+  }
+
+  /** See {@link LeaderTracker#leaderTargets}. */
+  List<EndpointConnector> targets(List<EndpointConnector> connectedVoters) {
+    return tracker.leaderTargets(connectedVoters);
+  }
+
+  /** Handles a report of a member. */
+  void reportReceived(MemberReport report) {
+    boolean wasTermKnown = tracker.term() != 0;
+    if (!tracker.reportReceived(report)) {
+      return;
+    }
+    if (wasTermKnown) {
+      health.leaderChanged(report.leaderId() != 0); // before waiting writes start
+    }
+    if (report.leaderId() != 0) {
+      listener.onEvent(
+          new ConnectionEvent.LeaderSeen(MemberId.of(report.leaderId()), report.term()));
+    }
+    probeAll(); // each member reports itself whether it leads
+    onChange.run();
+  }
+
+  /**
+   * Forgets the leader once no member says anything about it, as after the token has expired.
+   * Writes would otherwise wait for news that needs a login, which only their refusal brings about.
+   */
+  void forgetUnlessReported() {
+    if (tracker.term() != 0 && reports().noneMatch(MemberReport::hasLeaderInfo)) {
+      tracker.reset();
+      onChange.run();
+    }
+  }
+
+  /** Handles the disconnect of a member, with its last report; null if it had not reported. */
+  void memberDisconnected(@Nullable MemberReport member) {
+    if (member != null && tracker.isLeader(member)) {
+      lostAt = timers.scheduler().nanoTime();
+    }
+    tracker.memberDisconnected(member);
+    if (reports().noneMatch(said -> said.term() >= tracker.term())) {
+      tracker.termUnconfirmed();
+    }
+    probeAll(); // the other members notice first if this one is down
+  }
+
+  /** Handles a probe that began at this time, and has confirmed a quorum. */
+  void quorumConfirmed(long startNanos) {
+    if (tracker.isMissing() && startNanos - lostAt >= 0) {
+      tracker.quorumConfirmed();
+      onChange.run();
+    }
+  }
+
+  void clusterChanged(ConnectionEvent.ClusterChanged change) {
+    tracker.reset();
+    listener.onEvent(change);
+  }
+
+  private Stream<MemberReport> reports() {
+    return connectors.get().stream().map(EndpointConnector::report).filter(Objects::nonNull);
+  }
+
+  /** Requests the status of all connected members. */
+  void probeAll() {
+    probers().forEach(MemberProber::status);
+  }
+
+  private Stream<MemberProber> probers() {
+    return connectors.get().stream()
+        .flatMap(each -> each.member().stream())
+        .map(ConnectedMember::prober);
+  }
+
+  /**
+   * Starts, continues or stops the probes.
+   *
+   * @param isUrgent whether calls wait for a leader
+   */
+  void update(boolean isUrgent) {
+    if (isStopped || (next != null && isUrgent == this.isUrgent)) {
+      return;
+    }
+    cancelNext();
+    if (isUrgent && !this.isUrgent) {
+      urgentSince = timers.scheduler().nanoTime();
+    }
+    this.isUrgent = isUrgent;
+    if (isUrgent || tracker.isUnknown()) {
+      next = timers.schedule(this::search, isUrgent ? urgentInterval() : RELAXED_INTERVAL);
+    }
+  }
+
+  private Duration urgentInterval() {
+    Scheduler scheduler = timers.scheduler();
+    long nanos =
+        Math.min(
+            scheduler.since(urgentSince).toNanos() / WAIT_DIVISOR, MAX_URGENT_INTERVAL.toNanos());
+    long jittered = nanos - scheduler.random().nextLong(nanos / 4 + 1);
+    return Duration.ofNanos(Math.max(URGENT_INTERVAL.toNanos(), jittered));
+  }
+
+  /** Stops permanently, because the channel is closed. */
+  void stop() {
+    isStopped = true;
+    cancelNext();
+  }
+
+  private void cancelNext() {
+    Timer.stop(next);
+    next = null;
+  }
+
+  private void search() {
+    next = null;
+    if (isUrgent) {
+      connectors.get().forEach(this::monitorIfLeader);
+    }
+    probeAll();
+    if (isUrgent && tracker.isMissing()) {
+      probers().forEach(MemberProber::quorum);
+    }
+    update(isUrgent);
+  }
+
+  /** Calls wait until the leader names itself, so none of them would notice that it is silent. */
+  private void monitorIfLeader(EndpointConnector connector) {
+    MemberReport said = connector.report();
+    if (connector.isConnected() && said != null && tracker.isLeader(said)) {
+      connector.connection().health().expectResponse();
+    }
+  }
+}

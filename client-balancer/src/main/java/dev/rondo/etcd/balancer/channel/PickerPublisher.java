@@ -1,0 +1,125 @@
+package dev.rondo.etcd.balancer.channel;
+
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.endpoint.PickPolicy;
+import dev.rondo.etcd.balancer.health.ContextTimers;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.routing.EndpointPicker;
+import dev.rondo.etcd.balancer.routing.PickStrategy;
+import dev.rondo.etcd.balancer.routing.PickTargets;
+import dev.rondo.etcd.balancer.transport.FailureReason;
+import dev.rondo.etcd.balancer.transport.RequiredMember;
+import io.grpc.ConnectivityState;
+import io.grpc.LoadBalancer.FixedResultPicker;
+import io.grpc.LoadBalancer.Helper;
+import io.grpc.LoadBalancer.PickResult;
+import io.grpc.LoadBalancer.SubchannelPicker;
+import io.grpc.Status;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives gRPC a new picker whenever attempts have to go elsewhere, or fail for another reason. Runs
+ * in gRPC's synchronization context, except for {@link #leader}.
+ */
+final class PickerPublisher {
+  private final Helper helper;
+  private final Executor synchronization;
+  private final Scheduler scheduler;
+  // separate cursors, so that calls of each kind are spread evenly
+  private final Map<RequiredMember, PickStrategy> strategies = new EnumMap<>(RequiredMember.class);
+  private volatile @Nullable PickTargets inEffect; // those of the picker that new calls get
+  private @Nullable PickTargets published;
+  private Map<Endpoint, Status> publishedFailures = Map.of();
+
+  PickerPublisher(Helper helper, ContextTimers timers, PickPolicy policy) {
+    this.helper = helper;
+    this.synchronization = timers.context();
+    this.scheduler = timers.scheduler();
+    for (RequiredMember requiredMember : RequiredMember.values()) {
+      strategies.put(requiredMember, PickStrategy.of(policy, scheduler));
+    }
+  }
+
+  /**
+   * Publishes a picker, unless it would do the same as the last one.
+   *
+   * @param misconfiguration why waiting for an endpoint is in vain; null if it is not
+   */
+  void publish(
+      PickTargets targets,
+      Collection<EndpointConnector> connectors,
+      @Nullable Status misconfiguration) {
+    Map<Endpoint, Status> failures = failures(connectors);
+    boolean isSame =
+        targets.equals(published) && failures.keySet().equals(publishedFailures.keySet());
+    published = targets;
+    publishedFailures = failures;
+    if (isSame && misconfiguration == null) {
+      return; // with each new picker, gRPC picks again for all waiting calls
+    }
+    boolean isOutage = failures.size() == connectors.size();
+    SubchannelPicker picker =
+        failures.values().stream()
+            .filter(
+                failure -> targets.all().isEmpty() && FailureReason.isIncompatibleLibrary(failure))
+            .findFirst()
+            .map(PickerPublisher::dropping)
+            .orElseGet(
+                () ->
+                    new EndpointPicker(
+                        targets, failures, isOutage, misconfiguration, strategies, scheduler));
+    // TRANSIENT_FAILURE would have no effect: the picker decides which calls wait and which fail
+    boolean isConnected = connectors.stream().anyMatch(EndpointConnector::isConnected);
+    helper.updateBalancingState(
+        isConnected ? ConnectivityState.READY : ConnectivityState.CONNECTING, picker);
+    synchronization.execute(() -> inEffect = targets); // gRPC may swap pickers in a task of its own
+  }
+
+  private static Map<Endpoint, Status> failures(Collection<EndpointConnector> connectors) {
+    Map<Endpoint, Status> failures = new LinkedHashMap<>();
+    for (EndpointConnector connector : connectors) {
+      Status failure = connector.failure();
+      if (failure != null) {
+        failures.put(connector.endpoint(), failure);
+      }
+    }
+    return failures;
+  }
+
+  /** Fails all calls, because none of them can succeed. */
+  void failAll(Status why) {
+    published = null;
+    helper.updateBalancingState(ConnectivityState.TRANSIENT_FAILURE, dropping(why));
+    synchronization.execute(() -> inEffect = null);
+  }
+
+  private static SubchannelPicker dropping(Status why) {
+    return new FixedResultPicker(PickResult.withDrop(why));
+  }
+
+  /** Has the next {@link #publish} take effect. Returns false if all calls fail anyway. */
+  boolean invalidate() {
+    boolean wasPublished = published != null;
+    published = null;
+    return wasPublished;
+  }
+
+  /** Returns the connections that new attempts get. */
+  PickTargets targets() {
+    return published == null ? PickTargets.NONE : published;
+  }
+
+  /** Returns the endpoint that gets all writes, although there are others. */
+  Optional<Endpoint> leader() {
+    PickTargets targets = inEffect;
+    return targets != null && targets.leader().size() == 1 && targets.voters().size() > 1
+        ? Optional.of(targets.leader().get(0).endpoint())
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,9 @@
+package dev.rondo.etcd.balancer.health;
+
+/** The limits and measurements that all connections of one channel share. */
+public record HealthContext(
+    LivenessSettings limits,
+    TickClock clock,
+    SlowCallThreshold slowReads,
+    SlowCallThreshold slowWrites,
+    RequestThroughput throughput) {}

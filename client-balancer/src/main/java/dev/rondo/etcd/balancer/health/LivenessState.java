@@ -1,0 +1,176 @@
+package dev.rondo.etcd.balancer.health;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The liveness of one connection: decides when to probe the endpoint, and when it is unresponsive.
+ *
+ * <p>Time is counted in ticks in which this process was running, so an overloaded client machine
+ * does not make endpoints look unresponsive.
+ *
+ * <p>etcd's response to a probe waits for its disk. So a member is <em>silent</em> only while it
+ * does not respond to health checks either.
+ */
+public final class LivenessState {
+  /** The action that a tick requires. */
+  public enum LivenessAction {
+    /** Do nothing. */
+    NONE,
+    /** Probe the endpoint, which was quiet for too long. */
+    PROBE,
+    /** Probe the other endpoints for comparison, because this one did not respond immediately. */
+    PROBE_OTHERS,
+    /** Disconnect the endpoint, which did not respond to the probe. */
+    DISCONNECT
+  }
+
+  /** How long a healthy member takes at most to respond to a probe, unless it is distant. */
+  private static final Duration SUSPICION = Duration.ofMillis(100);
+
+  private final LivenessSettings limits;
+  private @Nullable Duration roundTrip; // the shortest so far; null before the first one
+  private int quietTicks; // ticks with calls in flight and no data
+  private int quietStreamTicks; // ticks with calls or streams in flight and no data
+  private int ticksSinceProbe = -1; // -1 while no probe is in flight
+  private int silentFrom; // in ticks since the probe; each health check that succeeds puts it off
+  private boolean areOthersResponsive; // since the probe, and under the same conditions
+  private int othersRespondedAt = -1; // in ticks since the probe; -1 until one has
+  private int stalledTicks; // since the probe; the event loop did not keep up in them
+  private int stalledTicksInARow;
+  private int maxSendTicks; // how long requests may take to arrive; the maximum since the probe
+
+  public LivenessState(LivenessSettings limits) {
+    this.limits = limits;
+  }
+
+  /**
+   * Records how long the member took to respond to a probe. A distant member gets more time. The
+   * shortest round trip counts, because others include delays that have nothing to do with the
+   * distance.
+   */
+  public void observeRoundTrip(Duration observed) {
+    if (roundTrip == null || observed.compareTo(roundTrip) < 0) {
+      roundTrip = observed;
+    }
+  }
+
+  /** Returns a limit in ticks, which is extended to a number of round trips. */
+  private int within(Duration limit, int roundTrips) {
+    Duration trips = roundTrip == null ? Duration.ZERO : roundTrip.multipliedBy(roundTrips);
+    return LivenessSettings.ticks(trips.compareTo(limit) > 0 ? trips : limit);
+  }
+
+  /**
+   * Counts a tick.
+   *
+   * @param isDataReceived whether data has arrived since the last tick
+   * @param hasCalls whether a response is due
+   * @param hasStreams whether a stream is in flight
+   * @param isDataReceivedElsewhere whether data has arrived from another endpoint since the last
+   *     tick, which proves that this machine and its network work
+   * @param isComparable whether this endpoint could have responded as fast as others
+   * @param sendTicks how long the requests in flight may take to arrive
+   */
+  public LivenessAction tick(
+      boolean isDataReceived,
+      boolean hasCalls,
+      boolean hasStreams,
+      boolean isDataReceivedElsewhere,
+      boolean isComparable,
+      int sendTicks) {
+    if (isDataReceived) {
+      quietTicks = 0;
+      quietStreamTicks = 0;
+      ticksSinceProbe = -1;
+      return LivenessAction.NONE;
+    }
+    if (isProbing()) { // continues even if the waiting calls were moved to another endpoint
+      ticksSinceProbe++;
+      areOthersResponsive |= isDataReceivedElsewhere && isComparable;
+      if (isDataReceivedElsewhere && othersRespondedAt < 0) {
+        othersRespondedAt = ticksSinceProbe;
+      }
+      maxSendTicks = Math.max(maxSendTicks, sendTicks);
+      int limit = limits.loneProbeTimeoutTicks();
+      if (areOthersResponsive) {
+        limit = Math.min(limit, silentFrom + within(limits.probeTimeout(), 2) + stalledTicks);
+      }
+      if (ticksSinceProbe >= limit + maxSendTicks) {
+        return LivenessAction.DISCONNECT;
+      }
+      return ticksSinceProbe == 1 ? LivenessAction.PROBE_OTHERS : LivenessAction.NONE;
+    }
+    quietTicks = hasCalls ? quietTicks + 1 : 0;
+    quietStreamTicks = hasCalls || hasStreams ? quietStreamTicks + 1 : 0;
+    if (quietTicks < within(limits.quietThreshold(), 2)
+        && quietStreamTicks < limits.streamProbeTicks()) {
+      return LivenessAction.NONE;
+    }
+    return LivenessAction.PROBE;
+  }
+
+  /**
+   * Returns whether the member has not responded to a probe in the usual time, while another one
+   * has.
+   */
+  public boolean isSuspect() {
+    return areOthersResponsive && ticksSinceProbe >= within(SUSPICION, 3) + maxSendTicks;
+  }
+
+  /**
+   * Returns whether there is somewhere else to go: another connection has responded, and this one
+   * has not done so in its time after that. If a stall of all members ends, one of them is first.
+   *
+   * <p>Another event loop is somewhere else too, if that of this connection no longer runs.
+   */
+  public boolean isOvertaken() {
+    int late = Math.max(silentFrom, othersRespondedAt - within(SUSPICION, 3));
+    return isProbing()
+        && (stalledTicksInARow >= limits.loneProbeTimeoutTicks()
+            || (othersRespondedAt >= 0 && ticksSinceProbe >= late + limits.probeTimeoutTicks()));
+  }
+
+  /** Returns whether the member has been silent for this long. */
+  public boolean isSilentFor(Duration time) {
+    return ticksSinceProbe - silentFrom >= LivenessSettings.ticks(time);
+  }
+
+  /** Returns whether a quarter of the time that the member may be silent ends with this tick. */
+  public boolean isHealthCheckDue() {
+    return ticksSinceProbe - silentFrom == Math.max(1, limits.probeTimeoutTicks() / 4);
+  }
+
+  /** Records a health check that has succeeded. It counts for the timeout of a probe. */
+  public void healthConfirmed() {
+    silentFrom = ticksSinceProbe + limits.probeTimeoutTicks();
+  }
+
+  /** Records that a probe was sent. */
+  public void probeStarted() {
+    if (!isProbing()) {
+      ticksSinceProbe = 0;
+      silentFrom = 0;
+      areOthersResponsive = false;
+      othersRespondedAt = -1;
+      stalledTicks = 0;
+      stalledTicksInARow = 0;
+      maxSendTicks = 0;
+    }
+  }
+
+  /**
+   * Records whether the event loop of the connection has kept up in a tick. If not, that puts off
+   * the disconnect, up to the limit for a lone endpoint. The suspicion comes as usual, because
+   * another event loop may serve the reads.
+   */
+  public void observeEventLoop(boolean isStalled) {
+    stalledTicks += isStalled ? 1 : 0;
+    stalledTicksInARow = isStalled ? stalledTicksInARow + 1 : 0;
+  }
+
+  /** Returns whether a probe is in flight. */
+  public boolean isProbing() {
+    return ticksSinceProbe >= 0;
+  }
+}

@@ -1,0 +1,9 @@
+package dev.rondo.etcd.balancer.latency;
+
+/** Is notified of the reads that may be copied to a second member. Called on any thread. */
+public interface ReadObserver {
+  void readStarted();
+
+  /** Called for reads that have succeeded. */
+  void readCompleted(ReadPath path, long nanos);
+}

@@ -1,0 +1,202 @@
+package dev.rondo.etcd.balancer.monitor;
+
+import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
+import dev.rondo.etcd.balancer.health.ContextTimers;
+import dev.rondo.etcd.balancer.health.HealthContext;
+import dev.rondo.etcd.balancer.health.LivenessSettings;
+import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.health.RequestThroughput;
+import dev.rondo.etcd.balancer.health.SlowCallThreshold;
+import dev.rondo.etcd.balancer.health.TickClock;
+import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.latency.ReadPath;
+import dev.rondo.etcd.balancer.probe.MemberProber;
+import dev.rondo.etcd.balancer.routing.RoutingRules;
+import dev.rondo.etcd.balancer.transport.AttemptStream;
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Judges all members at each tick, while attempts are in flight. The detectors compare the members
+ * and ask for probes, each {@link MemberHealth} gives its verdict, and attempts leave their members
+ * as the {@link RoutingRules} say.
+ *
+ * <p>Runs in gRPC's synchronization context.
+ */
+public final class HealthMonitor {
+  /** NATs and firewalls drop connections that are idle for more than a few minutes. */
+  public static final Duration KEEP_WARM_INTERVAL = Duration.ofMinutes(1);
+
+  private static final Status SILENT =
+      Status.UNAVAILABLE.withDescription(
+          "the member has not responded to a probe yet, but another endpoint has");
+
+  private final ContextTimers timers;
+  private final Duration keepWarmInterval;
+  private final MonitorListener listener;
+  private final Map<EndpointConnection, MonitoredConnection> members = new LinkedHashMap<>();
+  private final Set<EndpointConnection> connections = members.keySet();
+  private final HealthContext context;
+  private final SilenceDetector silence;
+  private final IsolationDetector isolation;
+  private final LostWriteDetector lostWrites;
+  private final LatencyMonitor latency;
+  private @Nullable Timer warmTimer;
+
+  /** Creates a monitor without connections. */
+  public HealthMonitor(
+      ContextTimers timers,
+      LivenessSettings limits,
+      Duration keepWarmInterval,
+      MonitorListener listener) {
+    this.keepWarmInterval = keepWarmInterval;
+    this.timers = timers;
+    this.listener = listener;
+    TickClock clock = new TickClock(timers, this::tick, this::isIdle);
+    this.context =
+        new HealthContext(
+            limits,
+            clock,
+            new SlowCallThreshold(),
+            new SlowCallThreshold(),
+            new RequestThroughput());
+    this.silence = new SilenceDetector(context, members.values());
+    this.isolation =
+        new IsolationDetector(context, connections, this::probeQuorum, listener::targets);
+    this.lostWrites = new LostWriteDetector(context, connections, this::probeQuorum);
+    this.latency = new LatencyMonitor(timers, this::measure, listener::onEvent);
+  }
+
+  /** Returns the health for a new connection. */
+  public MemberHealth newHealth() {
+    return new MemberHealth(context);
+  }
+
+  /** Monitors a connection until it has ended. */
+  public void add(MonitoredConnection member) {
+    removeEnded(); // there may be no ticks that would
+    members.put(member.connection(), member);
+    if (warmTimer == null) {
+      keepWarm();
+    }
+  }
+
+  private void removeEnded() {
+    connections.removeIf(connection -> connection.isEnded() && isIdle(connection));
+  }
+
+  /** Compares the latency of these connections from now on, and copies their late reads. */
+  public void compareLatency(List<EndpointConnection> all, List<EndpointConnection> voters) {
+    latency.update(all, voters);
+  }
+
+  /**
+   * Records that the writes in flight may have been lost with the previous leader.
+   *
+   * @param hasLeader whether the next one is elected
+   */
+  public void leaderChanged(boolean hasLeader) {
+    connections.forEach(connection -> lostWrites.leaderChanged(connection, hasLeader));
+  }
+
+  private void tick(int tick) {
+    connections.forEach(EndpointConnection::evictAttempts);
+    context
+        .throughput()
+        .setBytesInFlight(
+            connections.stream()
+                .filter(connection -> !connection.isUnresponsive())
+                .mapToLong(EndpointConnection::requestBytes)
+                .sum());
+    silence.check(tick);
+    for (EndpointConnection connection : connections) {
+      isolation.check(connection, tick);
+      lostWrites.check(connection, tick);
+    }
+    judge(); // before attempts leave, so that they find the other members
+    connections.forEach(connection -> moveReads(connection, tick));
+    silence.disconnect();
+    removeEnded();
+  }
+
+  private void judge() {
+    boolean isChanged = false;
+    for (EndpointConnection connection : connections) {
+      isChanged |= connection.health().judge(connection.isReady());
+    }
+    if (isChanged) {
+      listener.onVerdictChanged();
+    }
+  }
+
+  private void moveReads(EndpointConnection connection, int tick) {
+    if (connection.health().verdict(ReadPath.LOCAL) != MemberVerdict.SILENT) {
+      return;
+    }
+    for (AttemptStream stream : connection.attempts()) {
+      if (stream.mayMove(tick)
+          && stream.attempt().earlierEvictions() == 0
+          && !listener.targets().of(stream.attempt().request().requiredMember()).isEmpty()) {
+        stream.evict(SILENT);
+      }
+    }
+  }
+
+  private void probeQuorum(EndpointConnection connection) {
+    measure(connection, ReadPath.QUORUM);
+  }
+
+  private void measure(EndpointConnection connection, ReadPath path) {
+    MemberProber prober = Objects.requireNonNull(members.get(connection)).prober();
+    switch (path) {
+      case LOCAL -> prober.roundTrip();
+      case QUORUM -> prober.quorum();
+    }
+  }
+
+  private boolean isIdle() {
+    return connections.stream().allMatch(HealthMonitor::isIdle);
+  }
+
+  private static boolean isIdle(EndpointConnection connection) {
+    return connection.inFlight() == 0
+        && !(connection.isReady() && connection.health().isUndecided())
+        && !(connection.isEnded() && connection.isOpen());
+  }
+
+  /**
+   * Probes idle connections from time to time. This keeps NATs and firewalls from dropping them,
+   * and detects dropped connections before a call uses them.
+   */
+  private void keepWarm() {
+    for (MonitoredConnection member : members.values()) {
+      if (member.connection().isReady() && isIdle(member.connection())) {
+        SilenceDetector.probe(member);
+      }
+    }
+    if (!isIdle()) {
+      context.clock().start();
+    }
+    warmTimer = timers.schedule(this::keepWarm, keepWarmInterval);
+  }
+
+  /** Stops permanently, because the channel is closed. */
+  public void stop() {
+    context.clock().stop();
+    Timer.stop(warmTimer);
+    connections.forEach(EndpointConnection::close);
+    latency.stop();
+  }
+
+  /** Ends all remaining attempts without gRPC. */
+  public void endCalls() {
+    connections.forEach(EndpointConnection::endCalls);
+  }
+}

@@ -1,0 +1,180 @@
+package dev.rondo.etcd.balancer.monitor;
+
+import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.balancer.health.ContextTimers;
+import dev.rondo.etcd.balancer.health.LivenessSettings;
+import dev.rondo.etcd.balancer.health.TickClock;
+import dev.rondo.etcd.balancer.latency.ReadObserver;
+import dev.rondo.etcd.balancer.latency.ReadPath;
+import dev.rondo.etcd.balancer.routing.RoutingRules;
+import dev.rondo.etcd.balancer.transport.AttemptStream;
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import dev.rondo.etcd.balancer.transport.Hedge;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * Sends a copy of each late read to a second member, and has a {@link SlowMemberDetector} for each
+ * {@link ReadPath} find the members that reads should avoid. One timer looks at all reads in
+ * flight, because a timer for each would cost more than the rest of the balancer.
+ *
+ * <p>Runs in gRPC's synchronization context, except for the methods of {@link ReadObserver}.
+ */
+final class LatencyMonitor implements ReadObserver {
+  private static final Duration STALL = Duration.ofMillis(100);
+
+  private final ContextTimers timers;
+  private final BiConsumer<EndpointConnection, ReadPath> probe;
+  private final Consumer<ConnectionEvent> events;
+  private final SlowMemberDetector local;
+  private final SlowMemberDetector quorum;
+  private final TickClock clock;
+  private final Set<EndpointConnection> announced = new HashSet<>(); // as slow
+
+  /** Creates a monitor without connections. */
+  LatencyMonitor(
+      ContextTimers timers,
+      BiConsumer<EndpointConnection, ReadPath> probe,
+      Consumer<ConnectionEvent> events) {
+    this.timers = timers;
+    this.probe = probe;
+    this.events = events;
+    this.local = newDetector(ReadPath.LOCAL);
+    this.quorum = newDetector(ReadPath.QUORUM);
+    this.clock = new TickClock(timers, this::interval, tick -> checkReads(), this::isIdle);
+  }
+
+  private SlowMemberDetector newDetector(ReadPath path) {
+    return new SlowMemberDetector(
+        path, timers, connection -> probe.accept(connection, path), this::announceChanges);
+  }
+
+  private SlowMemberDetector detector(ReadPath path) {
+    return path == ReadPath.LOCAL ? local : quorum;
+  }
+
+  /** Sets the connections that are ready, and those of them that lead to voters. */
+  void update(List<EndpointConnection> all, List<EndpointConnection> voters) {
+    all.forEach(connection -> connection.health().setReadObserver(this));
+    local.update(all);
+    quorum.update(voters);
+    announced.retainAll(all);
+    announceChanges();
+  }
+
+  /** Stops permanently, because the channel is closed. */
+  void stop() {
+    clock.stop();
+    update(List.of(), List.of());
+  }
+
+  @Override
+  public void readStarted() {
+    clock.start();
+  }
+
+  @Override
+  public void readCompleted(ReadPath path, long nanos) {
+    detector(path).reads().add(nanos);
+  }
+
+  private Duration interval() {
+    long lateAfter = Math.min(local.reads().lateAfter(), quorum.reads().lateAfter());
+    return Duration.ofNanos(Math.min(lateAfter / 2, LivenessSettings.TICK.toNanos()));
+  }
+
+  private boolean isIdle() {
+    for (EndpointConnection connection : local.connections()) {
+      for (AttemptStream stream : connection.attempts()) {
+        if (stream.attempt().hedge() != null) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  private void checkReads() {
+    for (ReadPath path : ReadPath.values()) {
+      SlowMemberDetector detector = detector(path);
+      boolean isAnyLate = false;
+      for (EndpointConnection connection : detector.connections()) {
+        isAnyLate |= hedgeLateReads(connection, path);
+        isAnyLate |= stallsAgain(connection, path);
+        limitRoundTrip(connection, path);
+      }
+      detector.check(isAnyLate, local.hasSlowMember());
+    }
+  }
+
+  /** Frequent stalls are a part of the 99th percentile, so none of them counts as late. */
+  private boolean stallsAgain(EndpointConnection connection, ReadPath path) {
+    long limit = timers.scheduler().nanoTime() - STALL.toNanos();
+    boolean isWaiting = false;
+    for (AttemptStream stream : connection.attempts()) {
+      isWaiting |= stream.isReadWaitingSince(path, limit);
+    }
+    return connection.health().latency(path).observeStall(isWaiting);
+  }
+
+  /** The probes of a JVM that is starting overstate the distance, which delays a failover. */
+  private static void limitRoundTrip(EndpointConnection connection, ReadPath path) {
+    long nanos = connection.health().latency(path).quickestOfFewReads();
+    if (nanos != 0) {
+      connection.health().liveness().observeRoundTrip(Duration.ofNanos(nanos));
+    }
+  }
+
+  /** Sends the copies that the budget allows, and returns whether a read is late. */
+  private boolean hedgeLateReads(EndpointConnection connection, ReadPath path) {
+    SlowMemberDetector detector = detector(path);
+    long limit = timers.scheduler().nanoTime() - detector.reads().lateAfter();
+    boolean isAnyLate = false;
+    for (AttemptStream stream : connection.attempts()) {
+      if (stream.isReadWaitingSince(path, limit)) {
+        isAnyLate = true;
+        if (!detector.budget().allowsRequest() || !hasAlternative(connection, detector)) {
+          break;
+        }
+        hedge(stream, connection, detector);
+      }
+    }
+    return isAnyLate;
+  }
+
+  private static boolean hasAlternative(EndpointConnection late, SlowMemberDetector detector) {
+    return detector.connections().stream()
+        .anyMatch(
+            other ->
+                other != late
+                    && other.isFree()
+                    && RoutingRules.mayStart(other.health().verdict(ReadPath.LOCAL)));
+  }
+
+  /** A read that may be large is copied only if a probe shows that it is not late for its size. */
+  private void hedge(AttemptStream stream, EndpointConnection late, SlowMemberDetector detector) {
+    Hedge hedge = stream.attempt().hedge();
+    if (hedge == null || stream.isHedged() || !(hedge.isSmall() || detector.hasStalled(late))) {
+      return;
+    }
+    stream.markHedged();
+    detector.budget().spend(1);
+
+    timers.scheduler().execute(() -> hedge.send(late.endpoint()));
+  }
+
+  private void announceChanges() {
+    for (EndpointConnection connection : local.connections()) {
+      Duration slowBy = connection.health().slowBy().orElse(null);
+      if (slowBy != null && announced.add(connection)) {
+        events.accept(new ConnectionEvent.Slow(connection.endpoint(), slowBy));
+      } else if (slowBy == null && announced.remove(connection)) {
+        events.accept(new ConnectionEvent.NoLongerSlow(connection.endpoint()));
+      }
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package dev.rondo.etcd.balancer.monitor;
+
+import dev.rondo.etcd.balancer.health.HealthContext;
+import dev.rondo.etcd.balancer.health.LivenessState;
+import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.transport.AttemptStream;
+import dev.rondo.etcd.balancer.transport.CallAttempt;
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Finds members that do not respond. It probes those that are quiet while a response is due, and
+ * has those disconnected that do not respond to the probe. {@link LivenessState} has the times.
+ *
+ * <p>Runs in gRPC's synchronization context.
+ */
+final class SilenceDetector {
+  private final HealthContext context;
+  private final Collection<MonitoredConnection> members; // a live view
+  private final Set<EndpointConnection> responsive = new HashSet<>(); // since the last tick
+  private final List<MonitoredConnection> unresponsive = new ArrayList<>();
+
+  SilenceDetector(HealthContext context, Collection<MonitoredConnection> members) {
+    this.context = context;
+    this.members = members;
+  }
+
+  /** Probes a member, which counts as silent until any data arrives. */
+  static void probe(MonitoredConnection member) {
+    member.connection().health().liveness().probeStarted();
+    member.prober().status();
+  }
+
+  /** Counts a tick for all members. */
+  void check(int tick) {
+    responsive.clear();
+    boolean isSaturated = false;
+    for (MonitoredConnection member : members) {
+      isSaturated |= member.connection().isSaturated(tick);
+      if (member.connection().health().takeDataReceived()) {
+        responsive.add(member.connection());
+      }
+    }
+    for (MonitoredConnection member : members) {
+      check(member, isSaturated);
+    }
+  }
+
+  /**
+   * Checks one member.
+   *
+   * @param isSaturated whether a large response saturates the network to any member. If all members
+   *     share that network, quiet ones may only be waiting for capacity
+   */
+  private void check(MonitoredConnection member, boolean isSaturated) {
+    LivenessState liveness = member.connection().health().liveness();
+    if (liveness.isProbing()) {
+      liveness.observeEventLoop(member.pulse().pollStalled());
+    }
+    switch (tick(member.connection(), isSaturated)) {
+      case NONE -> {}
+      case PROBE -> probe(member);
+      case PROBE_OTHERS ->
+          members.stream()
+              .filter(each -> each.connection().isFree())
+              .forEach(SilenceDetector::probe);
+      case DISCONNECT -> unresponsive.add(member);
+    }
+    if (member.connection().isOpen() && liveness.isHealthCheckDue()) {
+      member.prober().healthCheck();
+    }
+  }
+
+  private LivenessState.LivenessAction tick(EndpointConnection connection, boolean isSaturated) {
+    MemberHealth health = connection.health();
+    boolean hasCalls = health.isResponseDue();
+    boolean hasStreams = false;
+    for (AttemptStream stream : connection.attempts()) {
+      hasCalls |= stream.kind() != CallAttempt.Kind.STREAM;
+      hasStreams |= stream.kind() == CallAttempt.Kind.STREAM;
+    }
+    boolean isDataReceived = responsive.contains(connection);
+    boolean isDataReceivedElsewhere = responsive.size() > (isDataReceived ? 1 : 0);
+    boolean isComparable = !isSaturated && connection.isOpen(); // or else it cannot be probed
+    return health
+        .liveness()
+        .tick(
+            isDataReceived,
+            hasCalls && !health.isDefragmenting(),
+            hasStreams,
+            isDataReceivedElsewhere,
+            isComparable,
+            context.throughput().ticksInFlight());
+  }
+
+  /** Disconnects the members that the last check has found. */
+  void disconnect() {
+    for (MonitoredConnection member : unresponsive) {
+      EndpointConnection connection = member.connection();
+      if (connection.isUnresponsive()) {
+        member.prober().status(); // probes time out, and one must be there when it continues
+      } else {
+        connection
+            .attempts()
+            .forEach(stream -> context.throughput().requestLost(stream.requestBytes()));
+        member.onUnresponsive().run();
+      }
+    }
+    unresponsive.clear();
+  }
+}

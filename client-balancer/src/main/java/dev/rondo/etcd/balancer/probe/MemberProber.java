@@ -1,0 +1,303 @@
+package dev.rondo.etcd.balancer.probe;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.balancer.health.ContextTimers;
+import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.balancer.internal.time.GrowingTimeout;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.latency.ReadPath;
+import dev.rondo.etcd.balancer.latency.TimedProbe;
+import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
+import dev.rondo.etcd.balancer.login.Token;
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import dev.rondo.etcd.wire.KVGrpc;
+import dev.rondo.etcd.wire.MaintenanceGrpc;
+import dev.rondo.etcd.wire.RangeRequest;
+import dev.rondo.etcd.wire.RangeResponse;
+import dev.rondo.etcd.wire.StatusRequest;
+import dev.rondo.etcd.wire.StatusResponse;
+import dev.rondo.etcd.wire.TxnRequest;
+import dev.rondo.etcd.wire.TxnResponse;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends all probes to the member of one connection, and records their results in its {@link
+ * MemberHealth}. At most one probe of each kind is in flight, so callers may ask as often as they
+ * like. Runs in gRPC's synchronization context.
+ */
+public final class MemberProber {
+  /** Is notified of what probes reveal about the cluster. */
+  public interface Listener {
+    /** Called with each status, or with as much of it as the member reveals. */
+    default void onReport(MemberReport report) {}
+
+    /** Called when a probe that began at this time has confirmed a quorum. */
+    default void onQuorum(long startNanos) {}
+  }
+
+  private static final Rpc<RangeRequest, RangeResponse> QUORUM_READ =
+      Rpcs.Kv.GET.named("quorum probe");
+
+  /** A request that etcd serves alone and for anybody, because it names no key. */
+  private static final TxnRequest EMPTY_TXN = TxnRequest.getDefaultInstance();
+
+  private static final Duration ROUND_TRIP_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration WITH_TOKEN_TIMEOUT = Duration.ofSeconds(3);
+
+  private final EndpointConnection connection;
+  private final MemberHealth health;
+  private final ProbeSender sender;
+  private final ProbeCredentials credentials;
+  private final ContextTimers timers;
+  private final Scheduler scheduler;
+  private final GrowingTimeout quorumTimeout =
+      new GrowingTimeout(Duration.ofSeconds(1), Duration.ofSeconds(8));
+  private Listener listener = new Listener() {};
+  private boolean isLearner;
+  private boolean isStatusInFlight;
+  private boolean isStatusWithTokenInFlight;
+
+  /** Creates a prober without a listener. */
+  public MemberProber(EndpointConnection connection, ProbeSender sender, ContextTimers timers) {
+    this.connection = connection;
+    this.health = connection.health();
+    this.sender = sender;
+    this.credentials = sender.credentials();
+    this.timers = timers;
+    this.scheduler = timers.scheduler();
+  }
+
+  public void setListener(Listener given) {
+    listener = given;
+  }
+
+  /** Sets whether the member is a learner, which cannot confirm a quorum. */
+  public void setLearner(boolean given) {
+    isLearner = given;
+  }
+
+  /**
+   * Asks the member who it is. Every etcd responds, with or without a leader or a vote. But with
+   * authentication enabled, newer versions reveal only their identity without a token.
+   *
+   * @param then receives the report, or null, and the status of the call
+   */
+  public void identify(Duration limit, BiConsumer<@Nullable MemberReport, Status> then) {
+    BiConsumer<@Nullable MemberReport, Status> inContext =
+        (said, status) -> inContext(() -> then.accept(said, status));
+    if (credentials.mayNameUnknownUser()) {
+      requestIdentity(limit, inContext);
+      return;
+    }
+    requestStatus(
+        null,
+        limit,
+        response -> {
+          if (response.message() == null && response.isAuthRefusal()) {
+            requestIdentity(limit, inContext);
+          } else {
+            inContext.accept(report(response), response.status());
+          }
+        });
+  }
+
+  /** Requests the status of the member. Any response shows that it is alive. */
+  public void status() {
+    if (isStatusInFlight || !connection.isOpen()) {
+      return;
+    }
+    isStatusInFlight = true;
+    long start = scheduler.nanoTime();
+    Duration limit = health.context().limits().maxProbeTimeout();
+    identify(
+        limit,
+        (said, status) -> {
+          isStatusInFlight = false;
+          if (said != null) {
+            health.liveness().observeRoundTrip(scheduler.since(start));
+            complete(said);
+          } else if (scheduler.since(start).compareTo(limit) >= 0
+              && !connection.isEnded()
+              && health.liveness().isProbing()) {
+            status();
+          }
+        });
+  }
+
+  /**
+   * Reports the whole status if the user's token gets it, and otherwise only {@code said}. A member
+   * that lags behind responds only once it has received the token, so a timeout proves nothing.
+   */
+  public void complete(MemberReport said) {
+    if (said.hasLeaderInfo()) {
+      listener.onReport(said);
+    } else if (!isStatusWithTokenInFlight && !connection.isEnded()) {
+      isStatusWithTokenInFlight = true;
+      requestStatusWithToken(
+          whole ->
+              inContext(
+                  () -> {
+                    isStatusWithTokenInFlight = false;
+                    listener.onReport(whole == null ? said : whole);
+                  }));
+    }
+  }
+
+  /** Lets a probe with the new token start, although one with the old token is in flight. */
+  public void tokenChanged() {
+    isStatusWithTokenInFlight = false;
+  }
+
+  private void requestStatusWithToken(Consumer<@Nullable MemberReport> then) {
+    Token token = credentials.tokenFor(connection.endpoint());
+    if (token == null) {
+      then.accept(null);
+      return;
+    }
+    Duration wait = token.timeToReach(connection.endpoint());
+    if (wait.isZero()) {
+      requestStatus(token, WITH_TOKEN_TIMEOUT, response -> then.accept(report(response)));
+    } else {
+      scheduler.after(wait, () -> requestStatusWithToken(then));
+    }
+  }
+
+  private void requestStatus(
+      @Nullable Token token, Duration limit, Consumer<ProbeResponse<StatusResponse>> then) {
+    send(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), token, limit, then);
+  }
+
+  private static @Nullable MemberReport report(ProbeResponse<StatusResponse> response) {
+    StatusResponse status = response.message();
+    return status == null ? null : MemberReport.of(status);
+  }
+
+  /** Requests the IDs of the cluster and of the member, which the header of any response has. */
+  private void requestIdentity(Duration limit, BiConsumer<@Nullable MemberReport, Status> then) {
+    send(
+        KVGrpc.getTxnMethod(),
+        EMPTY_TXN,
+        null,
+        limit,
+        response -> then.accept(identity(response), response.status()));
+  }
+
+  private static @Nullable MemberReport identity(ProbeResponse<TxnResponse> response) {
+    TxnResponse txn = response.message();
+    if (txn != null) {
+      return MemberReport.of(txn.getHeader());
+    }
+    return response.code() == Code.NOT_SUPPORTED_FOR_LEARNER ? MemberReport.OF_LEARNER : null;
+  }
+
+  /** Checks whether the process of the member responds, although its status is late. */
+  public void healthCheck() {
+    send(
+        HealthCheck.METHOD,
+        HealthCheck.WHOLE_SERVER,
+        null,
+        health.context().limits().maxProbeTimeout(),
+        response -> {
+          if (HealthCheck.SERVING.equals(response.message())) {
+            inContext(health.liveness()::healthConfirmed);
+          }
+        });
+  }
+
+  /**
+   * Checks whether the member has a leader with a quorum, with a linearizable read. etcd refuses a
+   * user without permission only after it has contacted the leader, so that refusal confirms the
+   * quorum as well. Others do not: a learner, or a member that is starting, sends them by itself.
+   */
+  public void quorum() {
+    if (!connection.isReady() || isLearner || !health.quorum().tryStartProbe()) {
+      return;
+    }
+    long start = scheduler.nanoTime();
+    boolean needsToken = credentials.mayNameUnknownUser();
+    Token token = needsToken ? credentials.tokenFor(connection.endpoint()) : null;
+    if (needsToken && token == null) {
+      health.latency(ReadPath.QUORUM).newProbe(start).ended(start, ProbeResult.REFUSED);
+      inContext(() -> quorumEnded(start, ProbeResult.REFUSED));
+      return;
+    }
+    timed(
+        ReadPath.QUORUM,
+        QUORUM_READ,
+        Rpcs.Kv.EMPTY_READ,
+        token,
+        response -> {
+          inContext(() -> quorumEnded(start, response.result()));
+        });
+  }
+
+  private void quorumEnded(long start, ProbeResult result) {
+    quorumTimeout.requestEnded(result == ProbeResult.TIMED_OUT);
+    health.quorum().probeCompleted(result);
+    if (result == ProbeResult.ANSWERED) {
+      listener.onQuorum(start);
+    }
+  }
+
+  /** Measures the round trip with a status request, or with its refusal without a login. */
+  public void roundTrip() {
+    if (credentials.mayNameUnknownUser()) {
+      timed(ReadPath.LOCAL, Rpcs.Kv.TXN, EMPTY_TXN, null, response -> {});
+    } else {
+      timed(
+          ReadPath.LOCAL,
+          Rpcs.Maintenance.STATUS,
+          StatusRequest.getDefaultInstance(),
+          null,
+          response -> {});
+    }
+  }
+
+  /** Sends a probe, and records its time. */
+  private <Q, R> void timed(
+      ReadPath path,
+      Rpc<Q, R> rpc,
+      Q request,
+      @Nullable Token token,
+      Consumer<ProbeResponse<R>> then) {
+    Duration limit = path == ReadPath.QUORUM ? quorumTimeout.current() : ROUND_TRIP_TIMEOUT;
+    TimedProbe probe = health.latency(path).newProbe(scheduler.nanoTime());
+    scheduler.execute(
+        () -> {
+          probe.sent(scheduler.nanoTime());
+          sender.send(
+              connection,
+              rpc.method(),
+              request,
+              rpc.headers(),
+              token,
+              limit,
+              response -> {
+                probe.ended(scheduler.nanoTime(), response.result());
+                then.accept(response);
+              });
+        });
+  }
+
+  private <Q, R> void send(
+      MethodDescriptor<Q, R> method,
+      Q request,
+      @Nullable Token token,
+      Duration limit,
+      Consumer<ProbeResponse<R>> then) {
+    scheduler.execute(
+        () -> sender.send(connection, method, request, new Metadata(), token, limit, then));
+  }
+
+  private void inContext(Runnable task) {
+    timers.context().execute(task);
+  }
+}

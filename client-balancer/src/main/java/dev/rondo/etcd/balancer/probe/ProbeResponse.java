@@ -1,0 +1,57 @@
+package dev.rondo.etcd.balancer.probe;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
+import dev.rondo.etcd.wire.StatusResponse;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a probe has ended.
+ *
+ * @param message null if the probe has failed
+ */
+record ProbeResponse<R>(@Nullable R message, Status status, Duration took) {
+  /** A probe that fails later than this has waited in vain. */
+  private static final Duration LONG_WAIT = Duration.ofMillis(500);
+
+  /** The codes with which etcd refuses requests without a login. */
+  private static final Set<Status.Code> AUTH_REFUSALS =
+      Set.of(
+          Status.Code.INVALID_ARGUMENT, Status.Code.UNAUTHENTICATED, Status.Code.PERMISSION_DENIED);
+
+  /** Returns the code of the failure. */
+  Code code() {
+    return status.isOk()
+        ? Code.UNKNOWN
+        : Code.of(status.getCode().value(), status.getDescription());
+  }
+
+  boolean isAuthRefusal() {
+    return AUTH_REFUSALS.contains(status.getCode()) || code() == Code.USER_NOT_FOUND;
+  }
+
+  /**
+   * Returns what this says about the member. The timer of a server or a proxy may end a probe
+   * before ours does, with a reset of the stream or an error of its own. So a failure after a long
+   * wait is a timeout, unless it has news of the leader.
+   */
+  ProbeResult result() {
+    if (message instanceof StatusResponse said
+        && said.getRaftTerm() != 0
+        && said.getLeader() == 0) {
+      return ProbeResult.REFUSED; // its data gets older and older
+    }
+    if (message != null || isAuthRefusal()) {
+      return ProbeResult.ANSWERED;
+    }
+    boolean hasWaited = took.compareTo(LONG_WAIT) >= 0;
+    return switch (code()) {
+      case DEADLINE_EXCEEDED, SERVER_DEADLINE_EXCEEDED -> ProbeResult.TIMED_OUT;
+      case NO_LEADER, LEADER_CHANGED -> ProbeResult.REFUSED;
+      default -> hasWaited && !status.isOk() ? ProbeResult.TIMED_OUT : ProbeResult.REFUSED;
+    };
+  }
+}

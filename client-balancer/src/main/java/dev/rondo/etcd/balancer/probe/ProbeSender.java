@@ -1,0 +1,74 @@
+package dev.rondo.etcd.balancer.probe;
+
+import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.login.Token;
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import dev.rondo.etcd.balancer.transport.MemberProbe;
+import io.grpc.Channel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the gRPC calls for all probes of one channel. Thread-safe. It runs the application's
+ * interceptors, so it must not be called in gRPC's synchronization context.
+ */
+public final class ProbeSender {
+  private final Scheduler scheduler;
+  private final ProbeCredentials credentials;
+  private volatile @Nullable Channel channel;
+
+  public ProbeSender(Scheduler scheduler, ProbeCredentials credentials) {
+    this.scheduler = scheduler;
+    this.credentials = credentials;
+  }
+
+  /** Sets the channel for the probes. Must be called before the first probe. */
+  public void setChannel(Channel channel) {
+    this.channel = channel;
+  }
+
+  ProbeCredentials credentials() {
+    return credentials;
+  }
+
+  /** Sends a probe. {@code then} is called on a thread of gRPC. */
+  <Q, R> void send(
+      EndpointConnection connection,
+      MethodDescriptor<Q, R> method,
+      Q request,
+      Metadata headers,
+      @Nullable Token token,
+      Duration limit,
+      Consumer<ProbeResponse<R>> then) {
+    if (scheduler.isClosed()) {
+      then.accept(
+          new ProbeResponse<>(
+              null, Status.CANCELLED.withDescription("the client was closed"), Duration.ZERO));
+      return;
+    }
+    if (token != null) {
+      token.addTo(headers);
+    }
+    long start = scheduler.nanoTime();
+    MemberProbe.send(
+        Objects.requireNonNull(channel),
+        connection,
+        method,
+        request,
+        headers,
+        scheduler.deadline(limit.toNanos()),
+        (message, status) -> {
+          var response = new ProbeResponse<R>(message, status, scheduler.since(start));
+          if (token != null && TokenRefusal.isTokenRefused(response.code())) {
+            credentials.refused(token, connection.endpoint());
+          }
+          then.accept(response);
+        });
+  }
+}

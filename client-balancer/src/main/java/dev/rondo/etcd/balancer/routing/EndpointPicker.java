@@ -1,0 +1,217 @@
+package dev.rondo.etcd.balancer.routing;
+
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.latency.ReadPath;
+import dev.rondo.etcd.balancer.transport.CallAttempt;
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import dev.rondo.etcd.balancer.transport.MemberProbe;
+import dev.rondo.etcd.balancer.transport.PickRequest;
+import dev.rondo.etcd.balancer.transport.RequiredMember;
+import dev.rondo.etcd.balancer.transport.UnreachableEndpointException;
+import io.grpc.LoadBalancer.PickResult;
+import io.grpc.LoadBalancer.PickSubchannelArgs;
+import io.grpc.LoadBalancer.SubchannelPicker;
+import io.grpc.Status;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Picks a connected endpoint for each attempt. A change of the connected endpoints requires a new
+ * picker. Thread-safe.
+ *
+ * <p>Retries do not advance the round-robin cursor. Otherwise, calls that are all retried alike
+ * would keep in step with the cursor and all start at the same endpoint. A retry uses one of the
+ * other endpoints at random, so that the load of a failing endpoint is spread over all of them.
+ */
+public final class EndpointPicker extends SubchannelPicker {
+  private final PickTargets targets;
+  private final Map<Endpoint, Status> failures;
+  private final @Nullable Status outageStatus;
+  private final @Nullable Status misconfiguration;
+  private final Map<RequiredMember, PickStrategy> strategies;
+  private final Scheduler scheduler;
+
+  /**
+   * Creates a picker.
+   *
+   * @param targets the connections that attempts may use
+   * @param failures why the other endpoints cannot be reached, for those where an attempt has
+   *     failed
+   * @param isOutage whether no endpoint can be reached
+   * @param misconfiguration why waiting for an endpoint is in vain; null if it is not
+   * @param strategies how to choose among the connections; shared by all pickers of one channel
+   */
+  public EndpointPicker(
+      PickTargets targets,
+      Map<Endpoint, Status> failures,
+      boolean isOutage,
+      @Nullable Status misconfiguration,
+      Map<RequiredMember, PickStrategy> strategies,
+      Scheduler scheduler) {
+    this.targets = targets;
+    this.failures = Map.copyOf(failures);
+    this.outageStatus = isOutage ? failures.values().stream().findAny().orElse(null) : null;
+    this.misconfiguration = misconfiguration;
+    this.strategies = strategies;
+    this.scheduler = scheduler;
+  }
+
+  @Override
+  public PickResult pickSubchannel(PickSubchannelArgs args) {
+    CallAttempt attempt = CallAttempt.of(args.getCallOptions());
+    if (attempt == null) {
+      MemberProbe<?> probe = MemberProbe.of(args.getCallOptions());
+      return probe == null ? pickForUnknown() : probe.connection().pickForProbe();
+    }
+    PickRequest request = attempt.request();
+    if (request.pinned() != null) {
+      return pick(attempt, only(request.pinned()));
+    }
+    if (outageStatus != null && !request.waitsForReady()) {
+      return PickResult.withDrop(outageStatus);
+    }
+    List<EndpointConnection> suitable = unblocked(request.requiredMember());
+    for (EndpointConnection connection : suitable) {
+      if (!request.knowsToken().test(connection.endpoint())) {
+        return pick(attempt, knowingToken(suitable, request));
+      }
+    }
+    return pick(attempt, suitable);
+  }
+
+  /** Prefers members that know the token, even if they have to forward a write to the leader. */
+  private List<EndpointConnection> knowingToken(
+      List<EndpointConnection> suitable, PickRequest request) {
+    Predicate<EndpointConnection> isPreferred =
+        connection ->
+            request.knowsToken().test(connection.endpoint())
+                && !request.avoided().contains(connection.endpoint());
+    return Stream.of(suitable, unblocked(RequiredMember.VOTERS))
+        .map(connections -> connections.stream().filter(isPreferred).toList())
+        .filter(preferred -> !preferred.isEmpty())
+        .findFirst()
+        .orElse(suitable);
+  }
+
+  /** Picks for a call that an interceptor has made, or a probe whose options it has dropped. */
+  private PickResult pickForUnknown() {
+    List<EndpointConnection> connections = unblocked(RequiredMember.VOTERS);
+    return connections.isEmpty()
+        ? PickResult.withNoResult()
+        : strategy(RequiredMember.VOTERS).choose(connections).pick();
+  }
+
+  private PickResult pick(CallAttempt attempt, List<EndpointConnection> connections) {
+    EndpointConnection source = attempt.streamSource();
+    if (source != null) {
+      if (connections.contains(source)) {
+        return source.pick(attempt); // it keeps its place in the queue for a stream
+      }
+      attempt.leaveStreamSource();
+    }
+    return connections.isEmpty() ? none(attempt) : choose(attempt, connections).pick(attempt);
+  }
+
+  private EndpointConnection choose(CallAttempt attempt, List<EndpointConnection> connections) {
+    PickRequest request = attempt.request();
+    if (request.previousAttempts() == 0 && request.avoided().isEmpty()) {
+      List<EndpointConnection> suitable = inTurn(withFreeStream(connections, attempt), request);
+      return suitable.size() == 1
+          ? suitable.get(0)
+          : strategy(request.requiredMember()).choose(suitable);
+    }
+    List<EndpointConnection> others =
+        prefer(connections, connection -> !request.avoided().contains(connection.endpoint()));
+    if (attempt.earlierEvictions() > 0) { // so that it does not get stuck again
+      others = prefer(others, connection -> !connection.health().quorum().isMissing());
+    }
+    List<EndpointConnection> suitable = inTurn(withFreeStream(others, attempt), request);
+    return suitable.get(scheduler.random().nextInt(suitable.size()));
+  }
+
+  /** Returns the connections without slow members, unless all are slow. */
+  private static List<EndpointConnection> inTurn(
+      List<EndpointConnection> connections, PickRequest request) {
+    if (connections.size() == 1) {
+      return connections; // as for most writes
+    }
+    ReadPath path = request.requiredMember().path();
+    return prefer(connections, connection -> !connection.health().latency(path).isSlow());
+  }
+
+  /** Returns the connections where the attempt need not wait for a stream, or all if it has to. */
+  private static List<EndpointConnection> withFreeStream(
+      List<EndpointConnection> connections, CallAttempt attempt) {
+    for (EndpointConnection connection : connections) {
+      if (connection.isFullFor(attempt)) {
+        return prefer(connections, other -> !other.isFullFor(attempt));
+      }
+    }
+    return connections;
+  }
+
+  private PickStrategy strategy(RequiredMember requiredMember) {
+    return Objects.requireNonNull(strategies.get(requiredMember));
+  }
+
+  /** Returns the connections without members that are blocked by a request, unless all are. */
+  private List<EndpointConnection> unblocked(RequiredMember requiredMember) {
+    return prefer(
+        targets.of(requiredMember),
+        connection ->
+            !RoutingRules.isLastResort(connection.health().verdict(requiredMember.path())));
+  }
+
+  /** Returns the connections that match, or all if none does. */
+  private static List<EndpointConnection> prefer(
+      List<EndpointConnection> connections, Predicate<EndpointConnection> condition) {
+    for (EndpointConnection connection : connections) {
+      if (!condition.test(connection)) {
+        List<EndpointConnection> matching = connections.stream().filter(condition).toList();
+        return matching.isEmpty() ? connections : matching;
+      }
+    }
+    return connections; // the usual case, without a copy
+  }
+
+  /** Returns the connection to this endpoint, if there is one. */
+  private List<EndpointConnection> only(Endpoint pinned) {
+    for (EndpointConnection connection : targets.all()) {
+      if (connection.endpoint().equals(pinned)) {
+        return List.of(connection);
+      }
+    }
+    return List.of();
+  }
+
+  /**
+   * Returns the pick result for a call that no connection can take. It waits for the next picker,
+   * or for its deadline. But a call that may only use one endpoint fails immediately if an attempt
+   * to connect there has failed.
+   *
+   * <p>While the endpoints are misconfigured, each failure to connect brings a new picker. A call
+   * waits for one of them, so that it does not fail for an outdated reason, and a caller that
+   * retries does not spin.
+   */
+  private PickResult none(CallAttempt attempt) {
+    Endpoint pinned = attempt.request().pinned();
+    Status failure = pinned == null ? null : failures.get(pinned);
+    if (pinned != null && failure != null) {
+      return PickResult.withDrop(UnreachableEndpointException.status(pinned, failure));
+    }
+    boolean hasWaited = attempt.markWaiting();
+    return hasWaited && misconfiguration != null
+        ? PickResult.withDrop(misconfiguration)
+        : PickResult.withNoResult();
+  }
+
+  @Override
+  public String toString() {
+    return "EndpointPicker" + targets.all();
+  }
+}

@@ -1,0 +1,135 @@
+package dev.rondo.etcd.balancer.transport;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A gRPC channel with the application's interceptors. If the channel or an interceptor throws, only
+ * the current call ends.
+ */
+public final class InterceptedChannel extends Channel {
+  private final Channel channel;
+  private final List<ClientInterceptor> interceptors;
+  private final Runnable onEventLoopEnded;
+
+  /**
+   * Adds {@code interceptors} to {@code channel}; the last one is called first.
+   *
+   * @param onEventLoopEnded runs when the event loop of a call has ended or is blocked
+   */
+  public InterceptedChannel(
+      Channel channel, List<ClientInterceptor> interceptors, Runnable onEventLoopEnded) {
+    this.channel = channel;
+    this.interceptors = interceptors;
+    this.onEventLoopEnded = onEventLoopEnded;
+  }
+
+  @Override
+  public String authority() {
+    return channel.authority();
+  }
+
+  @Override
+  public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+    CallAttempt attempt = CallAttempt.of(options);
+    GuardedCall<Q, R> call;
+    if (interceptors.isEmpty()) {
+      call = uninterceptedCall(method, options);
+    } else {
+      call = new GuardedCall<>(options, InterceptedChannel::interceptorFailed);
+      Channel intercepted =
+          ClientInterceptors.intercept(new Below(call, method, attempt), interceptors);
+      call.over(() -> confined(intercepted.newCall(method, options), options, call));
+    }
+    if (attempt != null) {
+      attempt.setCall(call, onEventLoopEnded);
+    }
+    return call;
+  }
+
+  private static <Q, R> ClientCall<Q, R> confined(
+      ClientCall<Q, R> call, CallOptions options, GuardedCall<Q, R> above) {
+    Executor executor = options.getExecutor();
+    return executor == null ? call : new ConfinedCall<>(call, executor, above::listenerFailed);
+  }
+
+  private <Q, R> GuardedCall<Q, R> uninterceptedCall(
+      MethodDescriptor<Q, R> method, CallOptions options) {
+    return new GuardedCall<Q, R>(options, this::grpcFailed)
+        .over(() -> channel.newCall(method, options));
+  }
+
+  private static Status interceptorFailed(Throwable thrown) {
+    return Status.CANCELLED.withDescription("an interceptor failed").withCause(thrown);
+  }
+
+  private Status grpcFailed(Throwable thrown) {
+    if (thrown instanceof RejectedExecutionException) {
+      onEventLoopEnded.run();
+      return Status.UNAVAILABLE.withDescription("gRPC's event loop has ended").withCause(thrown);
+    }
+    return Status.CANCELLED.withDescription("the call could not be made").withCause(thrown);
+  }
+
+  /**
+   * The channel below the interceptors. It also ends the call if a listener of an interceptor
+   * throws in {@code onClose}.
+   */
+  private final class Below extends Channel {
+    private final GuardedCall<?, ?> above;
+    private final String methodName;
+    private final @Nullable CallAttempt attempt;
+
+    Below(GuardedCall<?, ?> above, MethodDescriptor<?, ?> method, @Nullable CallAttempt attempt) {
+      this.above = above;
+      this.methodName = method.getFullMethodName();
+      this.attempt = attempt;
+    }
+
+    /** An interceptor may drop the options. The write would then count as never sent. */
+    private CallOptions withAttempt(MethodDescriptor<?, ?> method, CallOptions options) {
+      return attempt != null && method.getFullMethodName().equals(methodName)
+          ? attempt.addTo(options)
+          : options;
+    }
+
+    @Override
+    public String authority() {
+      return channel.authority();
+    }
+
+    @Override
+    public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+      return new SimpleForwardingClientCall<>(
+          uninterceptedCall(method, withAttempt(method, options))) {
+        @Override
+        public void start(Listener<R> listener, Metadata headers) {
+          super.start(
+              new SimpleForwardingClientCallListener<>(listener) {
+                @Override
+                public void onClose(Status status, Metadata trailers) {
+                  try {
+                    super.onClose(status, trailers);
+                  } catch (Throwable e) {
+                    above.fail(e);
+                  }
+                }
+              },
+              headers);
+        }
+      };
+    }
+  }
+}

@@ -1,0 +1,148 @@
+package dev.rondo.etcd.balancer.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.health.ContextTimers;
+import dev.rondo.etcd.balancer.health.LivenessSettings;
+import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
+import dev.rondo.etcd.balancer.probe.MemberProber;
+import dev.rondo.etcd.balancer.probe.ProbeCredentials;
+import dev.rondo.etcd.balancer.probe.ProbeSender;
+import dev.rondo.etcd.balancer.routing.PickTargets;
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import dev.rondo.etcd.balancer.transport.EventLoopPulse;
+import dev.rondo.etcd.balancer.transport.MemberProbe;
+import dev.rondo.etcd.balancer.transport.NettyView;
+import dev.rondo.etcd.testing.FakeTime;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.SynchronizationContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Tests which connections are probed, and which are considered unresponsive. */
+class HealthMonitorTest {
+  private final FakeTime time = new FakeTime();
+  private final SynchronizationContext context =
+      new SynchronizationContext(
+          (thread, failure) -> {
+            throw new AssertionError(failure);
+          });
+  private final List<EndpointConnection> asked = new ArrayList<>();
+  private final List<EndpointConnection> unresponsive = new ArrayList<>();
+  private final ContextTimers timers =
+      new ContextTimers(context, new ExecutorScheduler(time, time::nanoTime, () -> 0));
+  private final HealthMonitor monitor =
+      new HealthMonitor(
+          timers, LivenessSettings.DEFAULT, HealthMonitor.KEEP_WARM_INTERVAL, new NoTargets());
+
+  private static final class NoTargets implements MonitorListener {
+    @Override
+    public void onVerdictChanged() {}
+
+    @Override
+    public void onEvent(ConnectionEvent event) {}
+
+    @Override
+    public PickTargets targets() {
+      return PickTargets.NONE;
+    }
+  }
+
+  /** Records whom the probes are for, and answers none. */
+  private final class SilentChannel extends Channel {
+    @Override
+    public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+      asked.add(Objects.requireNonNull(MemberProbe.of(options)).connection());
+      return new ClientCall<>() {
+        @Override
+        public void start(Listener<R> listener, Metadata headers) {}
+
+        @Override
+        public void request(int count) {}
+
+        @Override
+        public void cancel(@Nullable String message, @Nullable Throwable cause) {}
+
+        @Override
+        public void halfClose() {}
+
+        @Override
+        public void sendMessage(Q message) {}
+      };
+    }
+
+    @Override
+    public String authority() {
+      return "member";
+    }
+  }
+
+  private EndpointConnection connected() {
+    NettyView netty = new NettyView();
+    var connection =
+        new EndpointConnection(
+            Endpoint.parse("http://member:2379"),
+            new UnconnectedSubchannel(),
+            netty,
+            monitor.newHealth(),
+            () -> {});
+    var sender = new ProbeSender(timers.scheduler(), new ProbeCredentials(() -> null, () -> false));
+    sender.setChannel(new SilentChannel());
+    monitor.add(
+        new MonitoredConnection(
+            connection,
+            new MemberProber(connection, sender, timers),
+            new EventLoopPulse(netty),
+            () -> unresponsive.add(connection)));
+    connection.becomeReady(Duration.ZERO);
+    return connection;
+  }
+
+  @Test
+  void idleConnectionsAreUsedOnceAMinute() {
+    EndpointConnection connection = connected();
+    time.advance(Duration.ofSeconds(59));
+    assertThat(asked).isEmpty();
+
+    time.advance(Duration.ofSeconds(1));
+    connection.health().dataReceived();
+    time.advance(Duration.ofSeconds(59));
+
+    assertThat(asked).containsExactly(connection);
+    assertThat(unresponsive).isEmpty();
+  }
+
+  @Test
+  void oneThatWasForgottenOnTheWayIsFoundBeforeACallNeedsIt() {
+    EndpointConnection connection = connected();
+
+    time.advance(Duration.ofSeconds(64));
+
+    assertThat(unresponsive).contains(connection);
+  }
+
+  @Test
+  void answersCountWhereAStreamAsksAllTheTime() {
+    EndpointConnection connection = connected();
+    time.advance(Duration.ofMinutes(1));
+    assertThat(asked).containsExactly(connection);
+
+    for (int i = 0; i < 40; i++) {
+      connection.health().dataReceived();
+      connection.health().expectResponse();
+      time.advance(LivenessSettings.TICK);
+    }
+
+    assertThat(unresponsive).isEmpty();
+  }
+}

@@ -1,0 +1,208 @@
+package dev.rondo.etcd.balancer.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.health.ContextTimers;
+import dev.rondo.etcd.balancer.health.HealthContext;
+import dev.rondo.etcd.balancer.health.LivenessSettings;
+import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.health.PendingWrite;
+import dev.rondo.etcd.balancer.health.RequestThroughput;
+import dev.rondo.etcd.balancer.health.SlowCallThreshold;
+import dev.rondo.etcd.balancer.health.TickClock;
+import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
+import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
+import dev.rondo.etcd.balancer.transport.AttemptStream;
+import dev.rondo.etcd.balancer.transport.CallAttempt;
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import dev.rondo.etcd.balancer.transport.NettyView;
+import dev.rondo.etcd.balancer.transport.PickRequest;
+import dev.rondo.etcd.balancer.transport.RequiredMember;
+import dev.rondo.etcd.testing.FakeTime;
+import io.grpc.Status;
+import io.grpc.SynchronizationContext;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests when a write without a response counts as lost. Times are those of the tick clock. */
+class LostWriteDetectorTest {
+  private static final long TICK_MILLIS = LivenessSettings.TICK.toMillis();
+  private static final long NEVER = 10_000;
+
+  private final FakeTime time = new FakeTime();
+  private final SynchronizationContext synchronization =
+      new SynchronizationContext(
+          (thread, failure) -> {
+            throw new AssertionError(failure);
+          });
+  private final HealthContext context =
+      new HealthContext(
+          LivenessSettings.DEFAULT,
+          new TickClock(
+              new ContextTimers(
+                  synchronization, new ExecutorScheduler(time, time::nanoTime, () -> 0)),
+              this::check,
+              () -> false),
+          new SlowCallThreshold(),
+          new SlowCallThreshold(),
+          new RequestThroughput());
+  private final EndpointConnection connection = newConnection();
+  private final EndpointConnection other = newConnection();
+  private final LostWriteDetector detector =
+      new LostWriteDetector(context, List.of(connection, other), this::probe);
+  private final PendingWrite write = PendingWrite.lostAtAnyTime(0);
+  private boolean hasQuorum = true;
+  private int probeTicks = 1;
+  private int probeEnd = -1;
+  private int probes;
+  private EndpointConnection lastProbed = connection;
+
+  private EndpointConnection newConnection() {
+    return new EndpointConnection(
+        Endpoint.parse("http://member:2379"),
+        new UnconnectedSubchannel(),
+        new NettyView(),
+        new MemberHealth(context),
+        () -> {});
+  }
+
+  @BeforeEach
+  void connect() {
+    connection.becomeReady(Duration.ZERO);
+    other.becomeReady(Duration.ZERO);
+  }
+
+  private void check(int tick) {
+    if (tick == probeEnd) {
+      lastProbed
+          .health()
+          .quorum()
+          .probeCompleted(hasQuorum ? ProbeResult.ANSWERED : ProbeResult.REFUSED);
+    }
+    detector.check(connection, tick);
+  }
+
+  private void probe(EndpointConnection probed) {
+    if (probed.health().quorum().tryStartProbe()) {
+      probes++;
+      lastProbed = probed;
+      probeEnd = probed.now() + probeTicks;
+    }
+  }
+
+  private CallAttempt send(PendingWrite pending) {
+    var request = new PickRequest(RequiredMember.LEADER, 0, Set.of(), null, true, endpoint -> true);
+    var attempt = new CallAttempt(request, CallAttempt.Kind.READ, pending, null);
+    connection.start(attempt).outboundWireSize(100);
+    return attempt;
+  }
+
+  private long millisUntilLost(PendingWrite pending) {
+    int start = connection.now();
+    long millis = 0;
+    while (!pending.isLost() && millis < NEVER) {
+      time.advance(LivenessSettings.TICK);
+      millis = (connection.now() - start) * TICK_MILLIS;
+    }
+    return millis;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 500", "1, 1700", "2, 6500", "1000, " + NEVER})
+  void eachAttemptGetsMoreTime(int losses, long millis) {
+    PendingWrite retry = PendingWrite.lostAtAnyTime(losses);
+
+    send(retry);
+
+    assertThat(millisUntilLost(retry)).isEqualTo(millis);
+  }
+
+  @Test
+  void anotherMemberIsProbedIfThatOfTheWriteIsStopping() {
+    send(write);
+
+    connection.drain(Status.UNAVAILABLE);
+
+    assertThat(millisUntilLost(write)).isEqualTo(500);
+    assertThat(lastProbed).isSameAs(other);
+  }
+
+  @Test
+  void writesShareTheirTwoProbes() {
+    for (int i = 0; i < 100; i++) {
+      send(PendingWrite.lostAtAnyTime(0));
+    }
+
+    time.advance(Duration.ofSeconds(5));
+
+    assertThat(probes).isEqualTo(2);
+  }
+
+  @Test
+  void aWriteWaitsForTheElectionAndLittleLonger() {
+    hasQuorum = false;
+    send(write);
+    assertThat(millisUntilLost(write)).isEqualTo(NEVER);
+
+    hasQuorum = true;
+
+    assertThat(millisUntilLost(write)).isEqualTo(250);
+  }
+
+  @Test
+  void aProbeThatBeganEarlierDoesNotCount() {
+    probeTicks = 10;
+    probe(connection);
+
+    send(write);
+
+    assertThat(millisUntilLost(write)).isEqualTo(3 * 500 + 150);
+  }
+
+  @Test
+  void writesGetMoreTimeWhereCallsAreSlow() {
+    for (int i = 0; i < 200; i++) {
+      context.slowReads().completed(LivenessSettings.ticks(Duration.ofSeconds(1)));
+    }
+
+    send(write);
+
+    assertThat(millisUntilLost(write)).isBetween(2_500L, 3_000L);
+  }
+
+  @Test
+  void largeRequestsGetTimeToArrive() {
+    context.throughput().setBytesInFlight(125_000);
+
+    send(write);
+
+    assertThat(millisUntilLost(write)).isEqualTo(3_500);
+  }
+
+  @Test
+  void aWriteWhoseResponseHasBegunIsNotLost() {
+    send(write);
+    connection.attempts().forEach(AttemptStream::inboundHeaders);
+
+    assertThat(millisUntilLost(write)).isEqualTo(NEVER);
+  }
+
+  @Test
+  void aPlainWriteIsLostOnlyIfTheLeaderChangesWhileItIsInFlight() {
+    PendingWrite plain = PendingWrite.lostWithLeaderOnly(0);
+    detector.leaderChanged(connection, true);
+    send(plain);
+    assertThat(millisUntilLost(plain)).isEqualTo(NEVER);
+    assertThat(probes).isZero();
+
+    detector.leaderChanged(connection, true);
+
+    assertThat(millisUntilLost(plain)).isEqualTo(750);
+  }
+}
