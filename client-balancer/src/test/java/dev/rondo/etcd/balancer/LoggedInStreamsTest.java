@@ -10,6 +10,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Rpcs;
@@ -100,7 +101,7 @@ class LoggedInStreamsTest {
     LongStream.range(0, 500).forEach(id -> stream.send(renewal(id)));
     stream.request(500);
     assertThat(stream.isReady()).isFalse();
-    assertThat(stream.endpoint()).isEmpty();
+    assertThat(stream.member()).isEmpty();
 
     releaseLogin();
     LongStream.range(500, 1000).forEach(id -> stream.send(renewal(id)));
@@ -108,7 +109,8 @@ class LoggedInStreamsTest {
 
     await().until(() -> heard.ids.size() == 1000);
     assertThat(heard.ids).containsExactlyElementsOf(LongStream.range(0, 1000).boxed().toList());
-    assertThat(stream.endpoint()).contains(Endpoint.parse(servers.urls().get(0)));
+    assertThat(stream.member().map(MemberKey::endpoint))
+        .contains(Endpoint.parse(servers.urls().get(0)));
     assertThat(stream.isReady()).isTrue();
     assertThat(heard.ready.join()).isTrue();
     assertThat(GuardedServers.token(streams().get(0))).isEqualTo("token-1");

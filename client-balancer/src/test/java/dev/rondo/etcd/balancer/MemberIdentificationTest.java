@@ -21,6 +21,7 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Slow;
@@ -401,7 +402,8 @@ class MemberIdentificationTest {
 
     await().until(() -> connection.endpoints().get(1).isLeader());
     var next = Optional.of(connection.endpoints().get(1).endpoint());
-    await("writes go there, a moment later").until(() -> calls.leader().equals(next));
+    await("writes go there, a moment later")
+        .until(() -> calls.leader().map(MemberKey::endpoint).equals(next));
     Blocking.await(put(calls));
     assertThat(puts()).containsExactly(1, 1, 0);
     await()

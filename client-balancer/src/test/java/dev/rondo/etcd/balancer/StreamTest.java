@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Rpcs;
@@ -69,7 +69,7 @@ class StreamTest {
   }
 
   private ScriptedServer serverOf(RpcStream<?> stream) {
-    String endpoint = stream.endpoint().orElseThrow().toString();
+    String endpoint = stream.member().orElseThrow().toString();
     return servers.stream()
         .filter(server -> server.endpoint().equals(endpoint))
         .findAny()
@@ -165,14 +165,16 @@ class StreamTest {
 
   @Test
   void aStreamPassesOverTheEndpointsThatItShallAvoid() {
-    Endpoint avoided = Endpoint.parse(servers.get(0).endpoint());
+    RpcStream<LeaseKeepAliveRequest> first = open(Calls.over(connection));
+    await().until(() -> first.member().isPresent());
+    MemberKey avoided = first.member().orElseThrow();
     for (int i = 0; i < 5; i++) {
       RpcStream<LeaseKeepAliveRequest> stream =
           open(Calls.over(connection).avoiding(Set.of(avoided)));
       stream.send(renewal(1));
-      await().until(() -> stream.endpoint().isPresent());
+      await().until(() -> stream.member().isPresent());
 
-      assertThat(stream.endpoint()).isNotEqualTo(Optional.of(avoided));
+      assertThat(stream.member()).isNotEqualTo(Optional.of(avoided));
     }
   }
 

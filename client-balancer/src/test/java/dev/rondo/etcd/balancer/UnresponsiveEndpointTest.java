@@ -371,9 +371,9 @@ class UnresponsiveEndpointTest {
               }
             });
     stream.send(LeaseKeepAliveRequest.newBuilder().setID(1).build());
-    await().until(() -> stream.endpoint().isPresent());
+    await().until(() -> stream.member().isPresent());
     ScriptedServer its =
-        stream.endpoint().orElseThrow().toString().equals(first.endpoint()) ? first : second;
+        stream.member().orElseThrow().toString().equals(first.endpoint()) ? first : second;
     its.awaitReceived(LeaseGrpc.getLeaseKeepAliveMethod(), 1);
     return its;
   }

@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.StreamListener;
@@ -115,7 +116,7 @@ public final class FakeStream<Q, R> implements RpcStream<Q> {
   }
 
   @Override
-  public Optional<Endpoint> endpoint() {
-    return endpoint;
+  public Optional<MemberKey> member() {
+    return endpoint.map(MemberKey::unidentified);
   }
 }

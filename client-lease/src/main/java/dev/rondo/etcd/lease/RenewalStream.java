@@ -2,8 +2,8 @@ package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
@@ -42,12 +42,12 @@ final class RenewalStream implements StreamListener<LeaseKeepAliveResponse> {
     rpc.request(MAX_PENDING_RESPONSES);
   }
 
-  Optional<Endpoint> endpoint() {
-    return rpc.endpoint();
+  Optional<MemberKey> member() {
+    return rpc.member();
   }
 
   String where() {
-    return rpc.endpoint().map(Endpoint::toString).orElse("no endpoint");
+    return rpc.member().map(MemberKey::toString).orElse("no endpoint");
   }
 
   boolean isReady() {

@@ -4,8 +4,8 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamReopener;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
@@ -50,7 +50,7 @@ final class RenewalStreams {
   private int window = Integer.MAX_VALUE;
 
   private @Nullable RenewalStream stream;
-  private @Nullable Endpoint triedLeader; // the latest leader at which a stream was, or was opened
+  private @Nullable MemberKey triedLeader; // the latest leader at which a stream was, or was opened
 
   /** Creates an owner of streams that opens none before {@link #start}. */
   RenewalStreams(LeaseRenewer renewer, Calls calls, StreamReopener reopener) {
@@ -90,8 +90,8 @@ final class RenewalStreams {
    * leader is tried once, so that a stream does not return to one where it has failed.
    */
   private void followLeader() {
-    Endpoint current = stream == null ? null : stream.endpoint().orElse(null);
-    Endpoint leader = calls.leader().orElse(null);
+    MemberKey current = stream == null ? null : stream.member().orElse(null);
+    MemberKey leader = calls.leader().orElse(null);
     if (stream == null || current == null || leader == null || leader.equals(triedLeader)) {
       return;
     }
@@ -141,7 +141,7 @@ final class RenewalStreams {
   /** Handles a renewal that was not confirmed in time. */
   void timedOut(RenewedLease lease) {
     RenewalStream silent = stream;
-    if (silent == null || silent.endpoint().isEmpty()) {
+    if (silent == null || silent.member().isEmpty()) {
       // No endpoint is connected, so another stream would not help.
       if (lease.isConfirmed()) { // else nobody can read the reason, which is costly to describe
         lease.unconfirmed(
@@ -288,7 +288,7 @@ final class RenewalStreams {
   /** Makes the renewals in flight due again, after unsent ones, and restarts their timeouts. */
   private void leave(RenewalStream old, @Nullable EtcdException failure) {
     stream = null;
-    old.endpoint().ifPresent(reopener::avoid);
+    old.member().ifPresent(reopener::avoid);
     for (LeaseId id : old.unanswered()) {
       if (renewer.streams(id) == this) {
         due.addAll(renewer.handles(id));

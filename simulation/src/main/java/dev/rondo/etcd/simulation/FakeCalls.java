@@ -3,6 +3,7 @@ package dev.rondo.etcd.simulation;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
@@ -34,7 +35,7 @@ public abstract class FakeCalls implements Calls {
   private final Deque<Runnable> forUsers = new ArrayDeque<>();
   private CallSettings settings = CallSettings.DEFAULT;
   private List<Endpoint> endpoints;
-  private Set<Endpoint> avoided = Set.of();
+  private Set<MemberKey> avoided = Set.of();
 
   /** Creates calls to these endpoints. */
   protected FakeCalls(Scheduler scheduler, List<Endpoint> endpoints) {
@@ -60,7 +61,7 @@ public abstract class FakeCalls implements Calls {
   /** Returns where the next stream goes: to the first endpoint that is not avoided, if any. */
   protected final Endpoint nextEndpoint() {
     return endpoints.stream()
-        .filter(each -> !avoided.contains(each))
+        .filter(each -> !avoided.contains(MemberKey.unidentified(each)))
         .findFirst()
         .orElse(endpoints.get(0));
   }
@@ -121,13 +122,13 @@ public abstract class FakeCalls implements Calls {
   }
 
   @Override
-  public final Calls avoiding(Set<Endpoint> failed) {
+  public final Calls avoiding(Set<MemberKey> failed) {
     avoided = Set.copyOf(failed);
     return this;
   }
 
   @Override
-  public final Optional<Endpoint> leader() {
+  public final Optional<MemberKey> leader() {
     return Optional.empty();
   }
 

@@ -4,8 +4,8 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.login.Login;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
@@ -38,19 +38,19 @@ final class AttemptFailure extends RuntimeException {
   }
 
   private final Code code;
-  private final transient @Nullable Endpoint endpoint;
+  private final transient @Nullable MemberKey member;
   private final Stage stage;
   private final String detail;
 
   private AttemptFailure(
       Code code,
-      @Nullable Endpoint endpoint,
+      @Nullable MemberKey member,
       Stage stage,
       String detail,
       @Nullable Throwable cause) {
-    super(endpoint == null ? detail : endpoint + ": " + detail, cause, false, false);
+    super(member == null ? detail : member + ": " + detail, cause, false, false);
     this.code = code;
-    this.endpoint = endpoint;
+    this.member = member;
     this.stage = stage;
     this.detail = detail;
   }
@@ -69,8 +69,7 @@ final class AttemptFailure extends RuntimeException {
           "the server allows "
               + source.maxStreams()
               + " streams on a connection, and none was free";
-      return new AttemptFailure(
-          Code.DEADLINE_EXCEEDED, source.endpoint(), Stage.QUEUE, detail, null);
+      return new AttemptFailure(Code.DEADLINE_EXCEEDED, source.member(), Stage.QUEUE, detail, null);
     }
     // an evicted attempt ends as cancelled, but the reason for the eviction says more
     Status leaving = attempt.evictionReason();
@@ -80,7 +79,7 @@ final class AttemptFailure extends RuntimeException {
             : FailureReason.withoutPanic(ended);
     return new AttemptFailure(
         codeOf(status),
-        attempt.endpoint(),
+        attempt.member(),
         stage(ended, attempt),
         FailureReason.of(status),
         status.getCause());
@@ -92,7 +91,7 @@ final class AttemptFailure extends RuntimeException {
     return failure.code == Code.REQUEST_TOO_LARGE
             && AmbiguousErrors.isAboutResponse(failure.detail, request)
         ? new AttemptFailure(
-            Code.RESPONSE_TOO_LARGE, failure.endpoint, Stage.SERVER, failure.detail, null)
+            Code.RESPONSE_TOO_LARGE, failure.member, Stage.SERVER, failure.detail, null)
         : failure;
   }
 
@@ -182,7 +181,7 @@ final class AttemptFailure extends RuntimeException {
 
   /** Returns this refusal as that of a token which is still worth trying. */
   AttemptFailure asUnknownToken() {
-    return new AttemptFailure(code, endpoint, Stage.UNKNOWN_TOKEN, detail, getCause());
+    return new AttemptFailure(code, member, Stage.UNKNOWN_TOKEN, detail, getCause());
   }
 
   boolean isUnknownToken() {
@@ -193,8 +192,8 @@ final class AttemptFailure extends RuntimeException {
     return code;
   }
 
-  @Nullable Endpoint endpoint() {
-    return endpoint;
+  @Nullable MemberKey member() {
+    return member;
   }
 
   /** Whether it is certain that no server has processed the request. */

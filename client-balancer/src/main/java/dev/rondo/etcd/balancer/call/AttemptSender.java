@@ -3,11 +3,11 @@ package dev.rondo.etcd.balancer.call;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.health.PendingWrite;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.login.Token;
@@ -67,7 +67,7 @@ final class AttemptSender<Q, R> {
   }
 
   /** Makes one attempt, at another endpoint than the avoided ones if there is one. */
-  void send(Set<Endpoint> avoided, @Nullable Token token, AttemptCallback<R> callback) {
+  void send(Set<MemberKey> avoided, @Nullable Token token, AttemptCallback<R> callback) {
     ObservedCall parent = calls.parent();
     if (parent.isOpen()) {
       observed = new ObservedAttempt(parent, calls.scheduler(), /* isRetry= */ observed != null);
@@ -78,7 +78,7 @@ final class AttemptSender<Q, R> {
   }
 
   private void sendRequest(
-      Set<Endpoint> avoided, @Nullable Token token, AttemptCallback<R> callback) {
+      Set<MemberKey> avoided, @Nullable Token token, AttemptCallback<R> callback) {
     int earlier = attempts;
     CallAttempt attempt =
         new CallAttempt(
@@ -147,7 +147,7 @@ final class AttemptSender<Q, R> {
   }
 
   /** Sends a copy of the read in flight to another endpoint. It does not count as an attempt. */
-  void sendCopy(Endpoint late, @Nullable Token token, AttemptCallback<R> callback) {
+  void sendCopy(MemberKey late, @Nullable Token token, AttemptCallback<R> callback) {
     var anywhereElse =
         new PickRequest(
             requiredMember(), attempts, Set.of(late), null, true, GrpcCalls.knowing(token));
@@ -215,8 +215,8 @@ final class AttemptSender<Q, R> {
 
   /** Records the failure of the attempt in flight. Recording it again changes nothing. */
   void failed(AttemptFailure failure) {
-    if (failure != failures.last() && failure.endpoint() != null) {
-      refused(failure.endpoint(), failure.code());
+    if (failure != failures.last() && failure.member() != null) {
+      refused(failure.member(), failure.code());
     }
     boolean isRead = rpc.kind() == Rpc.Idempotency.READ;
     ended(failure, isRead ? WriteOutcome.NOT_APPLIED : failure.outcome(examined()));
@@ -230,7 +230,7 @@ final class AttemptSender<Q, R> {
   /** Counts a failure towards the call's limit, unless this client has brought it about itself. */
   private AttemptFailure counted(AttemptFailure failure, CallAttempt attempt) {
     DropInSettings dropIn = calls.dropIn();
-    boolean isUnsent = failure.isUnprocessed() && failure.endpoint() != null;
+    boolean isUnsent = failure.isUnprocessed() && failure.member() != null;
     boolean isCopy = attempt != currentAttempt;
     if (dropIn != null && attempt.evictionReason() == null && !isUnsent && !isCopy) {
       Predicate<Code> limit =
@@ -272,12 +272,12 @@ final class AttemptSender<Q, R> {
   }
 
   /** Reports refusals that show a change of the member: it is a learner, or has no leader. */
-  private void refused(Endpoint endpoint, Code code) {
+  private void refused(MemberKey member, Code code) {
     if (code == Code.NOT_SUPPORTED_FOR_LEARNER || code == Code.NO_LEADER) {
-      calls.context().channel().refused(endpoint, code);
+      calls.context().channel().refused(member, code);
     }
     if (code == Code.NOT_SUPPORTED_FOR_LEARNER
-        && calls.context().reachability().isConnectedBeyond(Set.of(endpoint))) {
+        && calls.context().reachability().isConnectedBeyond(Set.of(member))) {
       int counted = attempts;
       attempts = counted - 1; // attempts at learners do not count
     }
@@ -390,9 +390,9 @@ final class AttemptSender<Q, R> {
             Status.INTERNAL.withDescription("the server ended the call without an answer");
         callback.ended(null, AttemptFailure.of(empty, attempt));
       } else {
-        Endpoint endpoint = attempt.endpoint();
-        if (token != null && endpoint != null) {
-          token.acceptedBy(endpoint);
+        MemberKey member = attempt.member();
+        if (token != null && member != null) {
+          token.acceptedBy(member);
         }
         callback.ended(response, null);
       }

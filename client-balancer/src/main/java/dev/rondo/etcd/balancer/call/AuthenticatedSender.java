@@ -3,7 +3,7 @@ package dev.rondo.etcd.balancer.call;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.internal.TokenRenewals;
 import dev.rondo.etcd.balancer.login.Token;
@@ -32,7 +32,7 @@ final class AuthenticatedSender<R> {
     this.sender = sender;
   }
 
-  void send(Set<Endpoint> avoided, AttemptCallback<R> callback) {
+  void send(Set<MemberKey> avoided, AttemptCallback<R> callback) {
     Token token = tokens.current();
     if (token != null) {
       sendWith(token, avoided, callback);
@@ -65,7 +65,7 @@ final class AuthenticatedSender<R> {
     }
   }
 
-  private void sendWith(Token token, Set<Endpoint> avoided, AttemptCallback<R> callback) {
+  private void sendWith(Token token, Set<MemberKey> avoided, AttemptCallback<R> callback) {
     if (renewals.wasNewTokenRefused()) {
       sender.recordTimeLeft();
     }
@@ -76,7 +76,7 @@ final class AuthenticatedSender<R> {
         (response, failure) -> {
           if (failure == null || !TokenRefusal.isTokenRefused(failure.code())) {
             callback.ended(response, failure);
-          } else if (sent.refused(failure.endpoint(), failure.code(), /* backsOff= */ true)) {
+          } else if (sent.refused(failure.member(), failure.code(), /* backsOff= */ true)) {
             callback.ended(null, failure.asUnknownToken());
           } else {
             repeatWithNewToken(failure, avoided, callback);
@@ -85,7 +85,7 @@ final class AuthenticatedSender<R> {
   }
 
   private void repeatWithNewToken(
-      AttemptFailure refusal, Set<Endpoint> avoided, AttemptCallback<R> callback) {
+      AttemptFailure refusal, Set<MemberKey> avoided, AttemptCallback<R> callback) {
     if (!sender.mayContinue() || !renewals.tryAnother(refusal.code(), tokens.maxRenewals())) {
       callback.ended(null, refusal);
       return;

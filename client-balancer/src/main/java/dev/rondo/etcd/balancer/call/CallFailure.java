@@ -7,6 +7,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Advice;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +72,7 @@ record CallFailure(
       return timedOut(ended);
     }
     // An endpoint may be connecting again by now, which ends the outage but changes no reason.
-    return ended.endpoint() == null
+    return ended.member() == null
             && !calls.settings().isWaitForReady()
             && !reachability.isConnected()
         ? unreachable("")
@@ -84,7 +85,7 @@ record CallFailure(
     if (ended.isQueued()) {
       return exception(ended, ended.code(), ended.detail() + timeout);
     }
-    if (ended.endpoint() == null) {
+    if (ended.member() == null) {
       if (!calls.context().reachability().isConnected()) {
         return hasLostChannel() ? timedOutAfterFailure() : unreachable(timeout);
       }
@@ -99,7 +100,7 @@ record CallFailure(
   private EtcdException clientClosed() {
     AttemptFailure named = failures.last();
     for (AttemptFailure earlier : failures.retried()) {
-      if (named == null || named.endpoint() == null) {
+      if (named == null || named.member() == null) {
         named = earlier;
       }
     }
@@ -109,7 +110,7 @@ record CallFailure(
   /** Returns whether an earlier attempt failed before gRPC could look for an endpoint. */
   private boolean hasLostChannel() {
     return !failures.retried().isEmpty()
-        && lastRetried().endpoint() == null
+        && lastRetried().member() == null
         && !lastRetried().isLoginFailure();
   }
 
@@ -151,16 +152,13 @@ record CallFailure(
   /** Returns the exception for the failure of an attempt, with advice if it is a server's. */
   EtcdException exception(AttemptFailure ended, Code code, String detail) {
     return exception(
-        ended,
-        code,
-        ended.endpoint() == null ? detail : withAdvice(detail, code),
-        ended.getCause());
+        ended, code, ended.member() == null ? detail : withAdvice(detail, code), ended.getCause());
   }
 
   private EtcdException exception(
       @Nullable AttemptFailure ended, Code code, String detail, @Nullable Throwable cause) {
-    Endpoint reached = ended == null ? null : ended.endpoint();
-    Endpoint endpoint = reached == null ? calls.pinned() : reached;
+    MemberKey reached = ended == null ? null : ended.member();
+    Endpoint endpoint = reached == null ? calls.pinned() : reached.endpoint();
     var call =
         new EtcdException.Call(
             operation, endpoint == null ? loginEndpoint(cause) : endpoint.toString(), attempts);

@@ -5,10 +5,10 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * Makes calls and opens streams over one connection. Immutable.
  *
  * @param pinned the only endpoint that may be used; null for any
- * @param avoided endpoints that streams avoid while another one is connected
+ * @param avoided members that streams avoid while another one is connected
  * @param tokens the source of tokens; null if these calls carry none
  * @param isFollowUp whether earlier calls may wait for these, as for a login
  */
@@ -49,7 +49,7 @@ public record GrpcCalls(
     CallSettings settings,
     CompletionMode completionMode,
     @Nullable Endpoint pinned,
-    Set<Endpoint> avoided,
+    Set<MemberKey> avoided,
     @Nullable TokenSource tokens,
     boolean isFollowUp)
     implements Calls {
@@ -150,21 +150,20 @@ public record GrpcCalls(
   }
 
   @Override
-  public Calls avoiding(Set<Endpoint> endpoints) {
+  public Calls avoiding(Set<MemberKey> members) {
     return new GrpcCalls(
-        context, settings, completionMode, pinned, Set.copyOf(endpoints), tokens, isFollowUp);
+        context, settings, completionMode, pinned, Set.copyOf(members), tokens, isFollowUp);
   }
 
   @Override
-  public Optional<Endpoint> leader() {
+  public Optional<MemberKey> leader() {
     return context.channel().leader().filter(knowing(currentToken()));
   }
 
   @Override
-  public Optional<Endpoint> endpointOf(long memberId) {
-    return context.channel().statuses().stream()
-        .filter(status -> status.member().filter(id -> id.value() == memberId).isPresent())
-        .map(EndpointStatus::endpoint)
+  public Optional<MemberKey> memberWithId(long memberId) {
+    return context.channel().members().stream()
+        .filter(member -> member.memberId() == memberId)
         .findFirst();
   }
 
@@ -172,9 +171,9 @@ public record GrpcCalls(
     return tokens == null ? null : tokens.current();
   }
 
-  /** Selects the endpoints that are expected to accept a token: all, if there is none. */
-  static Predicate<Endpoint> knowing(@Nullable Token token) {
-    return token == null ? endpoint -> true : token::isKnownAt;
+  /** Selects the members that are expected to accept a token: all, if there is none. */
+  static Predicate<MemberKey> knowing(@Nullable Token token) {
+    return token == null ? member -> true : token::isKnownAt;
   }
 
   @Override

@@ -2,7 +2,7 @@ package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
@@ -69,9 +69,9 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R> implements RpcStream
     return rpc.method().getType() == MethodType.SERVER_STREAMING;
   }
 
-  private boolean knowsToken(Endpoint endpoint) {
+  private boolean knowsToken(MemberKey member) {
     SentToken sent = token;
-    return sent == null || sent.isKnownAt(endpoint);
+    return sent == null || sent.isKnownAt(member);
   }
 
   /**
@@ -184,15 +184,15 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R> implements RpcStream
   }
 
   @Override
-  public Optional<Endpoint> endpoint() {
-    return Optional.ofNullable(attempt.endpoint());
+  public Optional<MemberKey> member() {
+    return Optional.ofNullable(attempt.member());
   }
 
   @Override
   public void tokenRefused(Code code) {
     SentToken sent = token;
     if (sent != null) {
-      sent.refused(attempt.endpoint(), code, /* backsOff= */ !isDownload());
+      sent.refused(attempt.member(), code, /* backsOff= */ !isDownload());
     }
   }
 
@@ -223,9 +223,9 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R> implements RpcStream
       // Before the listener is notified, because it may open another stream.
       tokenRefused(failure.code());
     }
-    Endpoint endpoint = failure.endpoint();
-    if (endpoint != null && failure.code() == Code.NO_LEADER) {
-      calls.context().channel().refused(endpoint, failure.code());
+    MemberKey member = failure.member();
+    if (member != null && failure.code() == Code.NO_LEADER) {
+      calls.context().channel().refused(member, failure.code());
     }
     var failed = CallFailure.ofStream(calls, rpc.operation(), failure.isLoginFailure() ? 0 : 1);
     if (calls.context().inFlight().isClosed()) {

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer.call;
 
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.transport.Hedge;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -31,7 +31,7 @@ final class HedgedRead<R> implements Hedge, AttemptCallback<R> {
   }
 
   @Override
-  public void send(Endpoint late) {
+  public void send(MemberKey late) {
     if (!isOver()) {
       sender.runInContext(() -> sender.sendCopy(late, token, this::copyEnded));
     }

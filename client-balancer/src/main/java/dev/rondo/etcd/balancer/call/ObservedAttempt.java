@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.call;
 
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.observer.AttemptEnd;
@@ -32,7 +33,7 @@ final class ObservedAttempt {
       if ((failure == null || !isCopy) && isReported.compareAndSet(false, true)) {
         call.attemptEnded(
             new AttemptEnd(
-                Optional.ofNullable(request.endpoint()),
+                Optional.ofNullable(request.member()).map(MemberKey::endpoint),
                 isRetry,
                 scheduler.since(start),
                 Optional.ofNullable(failure).map(AttemptFailure::code)));

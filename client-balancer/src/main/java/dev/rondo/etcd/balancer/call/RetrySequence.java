@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import java.time.Duration;
@@ -21,8 +21,8 @@ final class RetrySequence<R> implements FailsafeRetry.RetryableOperation<R> {
   private final GrpcCalls calls;
   private final Rpc<?, R> rpc;
   private final AttemptSender<?, R> sender;
-  private final BiConsumer<Set<Endpoint>, AttemptCallback<R>> attempt;
-  private Set<Endpoint> visited = Set.of();
+  private final BiConsumer<Set<MemberKey>, AttemptCallback<R>> attempt;
+  private Set<MemberKey> visited = Set.of();
   private final Backoff backoff;
   private boolean isFirstLap = true;
 
@@ -35,7 +35,7 @@ final class RetrySequence<R> implements FailsafeRetry.RetryableOperation<R> {
       GrpcCalls calls,
       Rpc<?, R> rpc,
       AttemptSender<?, R> sender,
-      BiConsumer<Set<Endpoint>, AttemptCallback<R>> attempt) {
+      BiConsumer<Set<MemberKey>, AttemptCallback<R>> attempt) {
     this.calls = calls;
     this.rpc = rpc;
     this.sender = sender;
@@ -54,21 +54,21 @@ final class RetrySequence<R> implements FailsafeRetry.RetryableOperation<R> {
 
   /** Returns whether the server was reached, but has certainly not processed the request. */
   private static boolean wasRefusedThere(AttemptFailure failure) {
-    return failure.isUnprocessed() && failure.endpoint() != null;
+    return failure.isUnprocessed() && failure.member() != null;
   }
 
   @Override
   public Duration backoff(AttemptFailure failure) {
     sender.update(failures -> failures.withRetryAfter(failure));
     CallContext context = calls.context();
-    Endpoint endpoint = failure.endpoint();
-    if (endpoint != null) {
-      Set<Endpoint> lap = new HashSet<>(visited);
-      boolean isNew = lap.add(endpoint); // if not, there was no other endpoint to pick
+    MemberKey member = failure.member();
+    if (member != null) {
+      Set<MemberKey> lap = new HashSet<>(visited);
+      boolean isNew = lap.add(member); // if not, there was no other endpoint to pick
       visited = lap;
       context
           .events()
-          .accept(new ConnectionEvent.Rotated(rpc.operation(), endpoint, failure.code()));
+          .accept(new ConnectionEvent.Rotated(rpc.operation(), member.endpoint(), failure.code()));
       if (isNew && context.reachability().isConnectedBeyond(visited)) {
         return Duration.ZERO;
       }

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.login.Token;
 import java.util.Objects;
 import java.util.Set;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class SentToken {
   private final GrpcCalls calls;
   private final Token token;
-  private final Set<Endpoint> avoided; // used only if no other endpoint can take the attempt
+  private final Set<MemberKey> avoided; // used only if no other endpoint can take the attempt
 
   SentToken(GrpcCalls calls, Token token) {
     this.calls = calls;
@@ -19,8 +19,8 @@ final class SentToken {
     this.avoided = token.avoided();
   }
 
-  boolean isKnownAt(Endpoint endpoint) {
-    return token.isKnownAt(endpoint);
+  boolean isKnownAt(MemberKey member) {
+    return token.isKnownAt(member);
   }
 
   /**
@@ -29,10 +29,10 @@ final class SentToken {
    * @param backsOff whether the caller waits before it tries the same endpoint again
    * @return whether the token is kept
    */
-  boolean refused(@Nullable Endpoint endpoint, Code code, boolean backsOff) {
-    if (endpoint != null && code == Code.INVALID_AUTH_TOKEN) {
-      boolean mayBeValidElsewhere = token.refusedBy(endpoint);
-      if ((mayBeValidElsewhere && hasAlternativeTo(endpoint)) || (backsOff && token.isYoung())) {
+  boolean refused(@Nullable MemberKey member, Code code, boolean backsOff) {
+    if (member != null && code == Code.INVALID_AUTH_TOKEN) {
+      boolean mayBeValidElsewhere = token.refusedBy(member);
+      if ((mayBeValidElsewhere && hasAlternativeTo(member)) || (backsOff && token.isYoung())) {
         return true;
       }
     }
@@ -40,9 +40,9 @@ final class SentToken {
     return false;
   }
 
-  private boolean hasAlternativeTo(Endpoint endpoint) {
+  private boolean hasAlternativeTo(MemberKey member) {
     return calls.pinned() == null
-        && !avoided.contains(endpoint)
+        && !avoided.contains(member)
         && calls.context().reachability().isConnectedBeyond(token.avoided());
   }
 }

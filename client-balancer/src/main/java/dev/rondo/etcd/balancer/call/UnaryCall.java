@@ -3,7 +3,7 @@ package dev.rondo.etcd.balancer.call;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
@@ -63,7 +63,7 @@ final class UnaryCall<Q, R, T> extends OperationFuture<T> implements AttemptCall
     return rpc.kind() != Rpc.Idempotency.LOGIN;
   }
 
-  private void attempt(Set<Endpoint> avoided, AttemptCallback<R> callback) {
+  private void attempt(Set<MemberKey> avoided, AttemptCallback<R> callback) {
     if (authenticated == null) {
       sender.send(avoided, null, callback);
     } else {

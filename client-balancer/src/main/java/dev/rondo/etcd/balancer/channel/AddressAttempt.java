@@ -177,7 +177,7 @@ final class AddressAttempt {
     if (!isOver()) {
       end(Phase.IN_PLACE);
       connector.connectTimeout().requestEnded(/* hasExpired= */ false);
-      connection.becomeReady(probeTime);
+      connection.becomeReady(said == null ? 0 : said.memberId(), probeTime);
       owner.connected(this, said);
     }
   }

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.channel;
 
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.probe.ProbeSender;
 import io.grpc.LoadBalancer;
 import io.grpc.LoadBalancerProvider;
@@ -141,7 +141,12 @@ final class BalancerProvider extends LoadBalancerProvider {
     return made == null ? List.of() : made.failureKinds();
   }
 
-  Optional<Endpoint> leader() {
+  List<MemberKey> members() {
+    EndpointBalancer made = balancer;
+    return made == null ? List.of() : made.memberKeys();
+  }
+
+  Optional<MemberKey> leader() {
     EndpointBalancer made = balancer;
     return made == null ? Optional.empty() : made.leader();
   }

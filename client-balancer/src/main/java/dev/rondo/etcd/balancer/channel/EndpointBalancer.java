@@ -7,6 +7,7 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.monitor.HealthMonitor;
 import dev.rondo.etcd.balancer.monitor.MonitorListener;
 import dev.rondo.etcd.balancer.probe.ProbeSender;
@@ -218,14 +219,14 @@ final class EndpointBalancer extends LoadBalancer {
   }
 
   /** Handles a refusal by a member that is a learner or sees no leader. */
-  void refused(Endpoint endpoint, Code code) {
-    EndpointConnector connector = connectors.get(endpoint);
+  void refused(MemberKey key, Code code) {
+    EndpointConnector connector = connectors.get(key.endpoint());
     ConnectedMember member = connector == null ? null : connector.member().orElse(null);
     if (member == null) {
       return;
     }
     member.refused(code);
-    if (!member.hasLeaderInfo() && leader().equals(Optional.of(endpoint))) {
+    if (!member.hasLeaderInfo() && leader().equals(Optional.of(key))) {
       leaders.probeAll(); // only the others have said that it leads
     }
   }
@@ -247,8 +248,13 @@ final class EndpointBalancer extends LoadBalancer {
         .toList();
   }
 
-  /** Returns the endpoint that gets all writes, although there are others. Called on any thread. */
-  Optional<Endpoint> leader() {
+  /** Returns the members that are connected. Called on any thread. */
+  List<MemberKey> memberKeys() {
+    return members().map(member -> member.connection().member()).toList();
+  }
+
+  /** Returns the member that gets all writes, although there are others. Called on any thread. */
+  Optional<MemberKey> leader() {
     return publisher.leader();
   }
 

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.channel;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -119,8 +120,13 @@ public final class EndpointChannel extends Channel {
     return keeper.current().balancer().statuses();
   }
 
-  /** Returns the endpoint to which all writes go; empty if there is none, or several. */
-  public Optional<Endpoint> leader() {
+  /** Returns the members that are connected. */
+  public List<MemberKey> members() {
+    return keeper.current().balancer().members();
+  }
+
+  /** Returns the member to which all writes go; empty if there is none, or several. */
+  public Optional<MemberKey> leader() {
     return keeper.current().balancer().leader();
   }
 
@@ -164,8 +170,8 @@ public final class EndpointChannel extends Channel {
   }
 
   /** Handles a refusal by a member that is a learner or sees no leader. */
-  public void refused(Endpoint endpoint, Code code) {
-    keeper.current().balancer().run(balancer -> balancer.refused(endpoint, code));
+  public void refused(MemberKey member, Code code) {
+    keeper.current().balancer().run(balancer -> balancer.refused(member, code));
   }
 
   /** Blocks for a moment, and then ends the calls that gRPC has not ended after {@link #close}. */

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.channel;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.health.ContextTimers;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.routing.EndpointPicker;
 import dev.rondo.etcd.balancer.routing.PickStrategy;
@@ -115,11 +116,11 @@ final class PickerPublisher {
     return published == null ? PickTargets.NONE : published;
   }
 
-  /** Returns the endpoint that gets all writes, although there are others. */
-  Optional<Endpoint> leader() {
+  /** Returns the member that gets all writes, although there are others. */
+  Optional<MemberKey> leader() {
     PickTargets targets = inEffect;
     return targets != null && targets.leader().size() == 1 && targets.voters().size() > 1
-        ? Optional.of(targets.leader().get(0).endpoint())
+        ? Optional.of(targets.leader().get(0).member())
         : Optional.empty();
   }
 }

@@ -3,10 +3,10 @@ package dev.rondo.etcd.balancer.channel;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MisconfigurationException;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import io.grpc.Status;
 import java.util.List;
 import java.util.Optional;
@@ -33,14 +33,12 @@ public final class Reachability {
 
   /** Returns whether any endpoint is connected. */
   public boolean isConnected() {
-    return isConnectedBeyond(Set.of());
+    return channel.statuses().stream().anyMatch(status -> status.state() == State.CONNECTED);
   }
 
-  /** Returns whether an endpoint is connected that is not in {@code visited}. */
-  public boolean isConnectedBeyond(Set<Endpoint> visited) {
-    return channel.statuses().stream()
-        .anyMatch(
-            status -> status.state() == State.CONNECTED && !visited.contains(status.endpoint()));
+  /** Returns whether a member is connected that is not in {@code visited}. */
+  public boolean isConnectedBeyond(Set<MemberKey> visited) {
+    return !visited.containsAll(channel.members());
   }
 
   /** Returns whether the last attempt to connect has failed for every endpoint. */

@@ -72,14 +72,14 @@ public interface Calls {
    */
   Calls at(Endpoint endpoint);
 
-  /** Returns calls whose streams avoid {@code endpoints} while another endpoint is connected. */
-  Calls avoiding(Set<Endpoint> endpoints);
+  /** Returns calls whose streams avoid {@code members} while another one is connected. */
+  Calls avoiding(Set<MemberKey> members);
 
-  /** Returns the endpoint of the leader, if that is connected and the policy prefers it. */
-  Optional<Endpoint> leader();
+  /** Returns the leader, if that is connected and the policy prefers it. */
+  Optional<MemberKey> leader();
 
-  /** Returns an endpoint that is connected to this member. */
-  default Optional<Endpoint> endpointOf(long memberId) {
+  /** Returns the connected member with this ID. */
+  default Optional<MemberKey> memberWithId(long memberId) {
     return Optional.empty();
   }
 

@@ -1,7 +1,6 @@
 package dev.rondo.etcd.balancer.internal;
 
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import java.util.Optional;
 
 /**
@@ -33,6 +32,6 @@ public interface RpcStream<Q> {
    */
   default void tokenRefused(Code code) {}
 
-  /** Returns the endpoint; empty while the stream waits for a connected one. */
-  Optional<Endpoint> endpoint();
+  /** Returns the member; empty while the stream waits for a connected one. */
+  Optional<MemberKey> member();
 }

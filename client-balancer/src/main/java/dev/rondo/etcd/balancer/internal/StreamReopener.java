@@ -1,6 +1,5 @@
 package dev.rondo.etcd.balancer.internal;
 
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.internal.time.Timer;
@@ -13,8 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Decides where and when the owner of a stream that has failed opens the next one.
  *
  * <ul>
- *   <li>Where: not at an endpoint that has failed since the last success, until all have been
- *       tried.
+ *   <li>Where: not at a member that has failed since the last success, until all have been tried.
  *   <li>When: after a backoff, which grows while failures follow each other.
  * </ul>
  *
@@ -25,45 +23,45 @@ public final class StreamReopener {
   private static final Duration BACKOFF_RESET_DELAY = Duration.ofSeconds(10);
 
   private final TaskLoop tasks;
-  private final Set<Endpoint> avoided;
+  private final Set<MemberKey> avoided;
   private final Backoff backoff;
   private long lastFailureNanos;
   private @Nullable Timer timer; // null unless the owner waits
 
-  /** Creates a reopener that avoids no endpoint. */
+  /** Creates a reopener that avoids no member. */
   public StreamReopener(TaskLoop tasks) {
     this(tasks, new LinkedHashSet<>());
   }
 
-  private StreamReopener(TaskLoop tasks, Set<Endpoint> avoided) {
+  private StreamReopener(TaskLoop tasks, Set<MemberKey> avoided) {
     this.tasks = tasks;
     this.avoided = avoided;
     this.backoff = new Backoff(tasks.scheduler());
     this.lastFailureNanos = tasks.scheduler().nanoTime();
   }
 
-  /** Returns a reopener that shares the avoided endpoints with this one, but not the backoff. */
+  /** Returns a reopener that shares the avoided members with this one, but not the backoff. */
   public StreamReopener withOwnBackoff() {
     return new StreamReopener(tasks, avoided);
   }
 
-  /** Returns the endpoints that the next stream is to {@linkplain Calls#avoiding avoid}. */
-  public Set<Endpoint> avoided() {
+  /** Returns the members that the next stream is to {@linkplain Calls#avoiding avoid}. */
+  public Set<MemberKey> avoided() {
     return Set.copyOf(avoided);
   }
 
   /**
-   * Avoids this endpoint. If it was already avoided, all endpoints have been tried, and only this
-   * one is avoided from now on.
+   * Avoids this member. If it was already avoided, all members have been tried, and only this one
+   * is avoided from now on.
    */
-  public void avoid(Endpoint endpoint) {
-    if (!avoided.add(endpoint)) {
+  public void avoid(MemberKey member) {
+    if (!avoided.add(member)) {
       avoided.clear();
-      avoided.add(endpoint);
+      avoided.add(member);
     }
   }
 
-  /** Avoids no endpoint any more, after a success. */
+  /** Avoids no member any more, after a success. */
   public void avoidNone() {
     avoided.clear();
   }

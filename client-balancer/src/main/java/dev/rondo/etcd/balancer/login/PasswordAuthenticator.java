@@ -2,8 +2,8 @@ package dev.rondo.etcd.balancer.login;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.wire.AuthenticateResponse;
 import java.time.Duration;
@@ -86,7 +86,7 @@ final class PasswordAuthenticator implements Login.Authenticator {
   }
 
   private Token token(AuthenticateResponse response) {
-    Endpoint issuer = calls.endpointOf(response.getHeader().getMemberId()).orElse(null);
+    MemberKey issuer = calls.memberWithId(response.getHeader().getMemberId()).orElse(null);
     return Token.issued(response.getToken(), issuer, calls.scheduler());
   }
 

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer.login;
 
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import io.grpc.Metadata;
 import java.time.Duration;
@@ -32,14 +32,15 @@ public final class Token {
       Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
   private final String text;
-  private final @Nullable Endpoint firstToKnow; // null unless one member is known to be first
+  private final @Nullable MemberKey firstToKnow; // null unless one member is known to be first
   private final long youngNanos;
   private final Scheduler scheduler;
   private final long createdAt;
-  private final Set<Endpoint> accepting = ConcurrentHashMap.newKeySet();
-  private final Map<Endpoint, Long> avoidedUntilAge = new ConcurrentHashMap<>();
+  private final Set<MemberKey> accepting = ConcurrentHashMap.newKeySet();
+  private final Map<MemberKey, Long> avoidedUntilAge = new ConcurrentHashMap<>();
 
-  private Token(String text, @Nullable Endpoint firstToKnow, long youngNanos, Scheduler scheduler) {
+  private Token(
+      String text, @Nullable MemberKey firstToKnow, long youngNanos, Scheduler scheduler) {
     this.text = text;
     this.firstToKnow = firstToKnow;
     this.youngNanos = youngNanos;
@@ -52,7 +53,7 @@ public final class Token {
    *
    * @param issuer null if that is not known
    */
-  static Token issued(String text, @Nullable Endpoint issuer, Scheduler scheduler) {
+  static Token issued(String text, @Nullable MemberKey issuer, Scheduler scheduler) {
     return new Token(text, SIMPLE.matcher(text).matches() ? issuer : null, YOUNG_NANOS, scheduler);
   }
 
@@ -78,51 +79,51 @@ public final class Token {
     return age() < youngNanos;
   }
 
-  /** Returns whether the member of this endpoint can be expected to know the token. */
-  public boolean isKnownAt(Endpoint endpoint) {
-    return timeToReach(endpoint).isZero() && !isAvoided(endpoint);
+  /** Returns whether this member can be expected to know the token. */
+  public boolean isKnownAt(MemberKey member) {
+    return timeToReach(member).isZero() && !isAvoided(member);
   }
 
-  /** Returns how long the member of this endpoint may still need to apply the login. */
-  public Duration timeToReach(Endpoint endpoint) {
-    return firstToKnow == null || firstToKnow.equals(endpoint)
+  /** Returns how long this member may still need to apply the login. */
+  public Duration timeToReach(MemberKey member) {
+    return firstToKnow == null || firstToKnow.equals(member)
         ? Duration.ZERO
         : Duration.ofNanos(Math.max(0, youngNanos - age()));
   }
 
   /** Records that a call with this token has succeeded. */
-  public void acceptedBy(Endpoint endpoint) {
-    if (!accepting.contains(endpoint)) { // unlike add, this takes no lock
-      accepting.add(endpoint);
+  public void acceptedBy(MemberKey member) {
+    if (!accepting.contains(member)) { // unlike add, this takes no lock
+      accepting.add(member);
     }
-    avoidedUntilAge.remove(endpoint);
+    avoidedUntilAge.remove(member);
   }
 
   /**
-   * Records a refusal. The endpoint is avoided until the token is twice as old.
+   * Records a refusal. The member is avoided until the token is twice as old.
    *
    * @return whether other members may still accept the token
    */
-  public boolean refusedBy(Endpoint endpoint) {
+  public boolean refusedBy(MemberKey member) {
     long age = age();
-    avoidedUntilAge.put(endpoint, age + Math.max(age, YOUNG_NANOS));
-    return age < OLD_NANOS && !accepting.contains(endpoint);
+    avoidedUntilAge.put(member, age + Math.max(age, YOUNG_NANOS));
+    return age < OLD_NANOS && !accepting.contains(member);
   }
 
-  /** Returns whether this endpoint has refused the token, and has not accepted it since. */
-  public boolean wasRefusedBy(Endpoint endpoint) {
-    return avoidedUntilAge.containsKey(endpoint);
+  /** Returns whether this member has refused the token, and has not accepted it since. */
+  public boolean wasRefusedBy(MemberKey member) {
+    return avoidedUntilAge.containsKey(member);
   }
 
-  /** Returns the endpoints that are avoided now, because they have refused the token. */
-  public Set<Endpoint> avoided() {
+  /** Returns the members that are avoided now, because they have refused the token. */
+  public Set<MemberKey> avoided() {
     return avoidedUntilAge.isEmpty()
         ? Set.of()
         : avoidedUntilAge.keySet().stream().filter(this::isAvoided).collect(Collectors.toSet());
   }
 
-  private boolean isAvoided(Endpoint endpoint) {
-    Long until = avoidedUntilAge.get(endpoint);
+  private boolean isAvoided(MemberKey member) {
+    Long until = avoidedUntilAge.get(member);
     return until != null && age() < until;
   }
 

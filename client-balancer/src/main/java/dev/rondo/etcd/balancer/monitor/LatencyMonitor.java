@@ -164,7 +164,7 @@ final class LatencyMonitor implements ReadObserver {
     stream.markHedged();
     detector.budget().spend(1);
 
-    timers.scheduler().execute(() -> hedge.send(late.endpoint()));
+    timers.scheduler().execute(() -> hedge.send(late.member()));
   }
 
   private void announceChanges() {

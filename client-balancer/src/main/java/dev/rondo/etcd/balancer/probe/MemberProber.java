@@ -157,12 +157,12 @@ public final class MemberProber {
   }
 
   private void requestStatusWithToken(Consumer<@Nullable MemberReport> then) {
-    Token token = credentials.tokenFor(connection.endpoint());
+    Token token = credentials.tokenFor(connection.member());
     if (token == null) {
       then.accept(null);
       return;
     }
-    Duration wait = token.timeToReach(connection.endpoint());
+    Duration wait = token.timeToReach(connection.member());
     if (wait.isZero()) {
       requestStatus(token, WITH_TOKEN_TIMEOUT, response -> then.accept(report(response)));
     } else {
@@ -223,7 +223,7 @@ public final class MemberProber {
     }
     long start = scheduler.nanoTime();
     boolean needsToken = credentials.mayNameUnknownUser();
-    Token token = needsToken ? credentials.tokenFor(connection.endpoint()) : null;
+    Token token = needsToken ? credentials.tokenFor(connection.member()) : null;
     if (needsToken && token == null) {
       health.latency(ReadPath.QUORUM).newProbe(start).ended(start, ProbeResult.REFUSED);
       inContext(() -> quorumEnded(start, ProbeResult.REFUSED));

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer.probe;
 
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.login.TokenSource;
 import java.util.function.BooleanSupplier;
@@ -34,17 +34,17 @@ public final class ProbeCredentials {
     return tokens.get() != null && mayShowCertificate.getAsBoolean();
   }
 
-  /** Returns the token for a probe of this endpoint; null if there is none. */
-  @Nullable Token tokenFor(Endpoint endpoint) {
+  /** Returns the token for a probe of this member; null if there is none. */
+  @Nullable Token tokenFor(MemberKey member) {
     TokenSource source = tokens.get();
     Token token = source == null ? null : source.current();
-    return token == null || token.wasRefusedBy(endpoint) ? null : token;
+    return token == null || token.wasRefusedBy(member) ? null : token;
   }
 
   /** Handles a refusal. If the token has ended, the next call logs in without trying it. */
-  void refused(Token token, Endpoint endpoint) {
+  void refused(Token token, MemberKey member) {
     TokenSource source = tokens.get();
-    if (source != null && !token.refusedBy(endpoint) && !token.isYoung()) {
+    if (source != null && !token.refusedBy(member) && !token.isYoung()) {
       source.refused(token);
     }
   }

@@ -66,7 +66,7 @@ public final class ProbeSender {
         (message, status) -> {
           var response = new ProbeResponse<R>(message, status, scheduler.since(start));
           if (token != null && TokenRefusal.isTokenRefused(response.code())) {
-            credentials.refused(token, connection.endpoint());
+            credentials.refused(token, connection.member());
           }
           then.accept(response);
         });

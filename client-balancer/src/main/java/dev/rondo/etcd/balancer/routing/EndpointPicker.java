@@ -77,7 +77,7 @@ public final class EndpointPicker extends SubchannelPicker {
     }
     List<EndpointConnection> suitable = unblocked(request.requiredMember());
     for (EndpointConnection connection : suitable) {
-      if (!request.knowsToken().test(connection.endpoint())) {
+      if (!request.knowsToken().test(connection.member())) {
         return pick(attempt, knowingToken(suitable, request));
       }
     }
@@ -89,8 +89,8 @@ public final class EndpointPicker extends SubchannelPicker {
       List<EndpointConnection> suitable, PickRequest request) {
     Predicate<EndpointConnection> isPreferred =
         connection ->
-            request.knowsToken().test(connection.endpoint())
-                && !request.avoided().contains(connection.endpoint());
+            request.knowsToken().test(connection.member())
+                && !request.avoided().contains(connection.member());
     return Stream.of(suitable, unblocked(RequiredMember.VOTERS))
         .map(connections -> connections.stream().filter(isPreferred).toList())
         .filter(preferred -> !preferred.isEmpty())
@@ -126,7 +126,7 @@ public final class EndpointPicker extends SubchannelPicker {
           : strategy(request.requiredMember()).choose(suitable);
     }
     List<EndpointConnection> others =
-        prefer(connections, connection -> !request.avoided().contains(connection.endpoint()));
+        prefer(connections, connection -> !request.avoided().contains(connection.member()));
     if (attempt.earlierEvictions() > 0) { // so that it does not get stuck again
       others = prefer(others, connection -> !connection.health().quorum().isMissing());
     }

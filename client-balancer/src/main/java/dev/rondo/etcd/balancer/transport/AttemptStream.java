@@ -1,8 +1,8 @@
 package dev.rondo.etcd.balancer.transport;
 
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.health.HealthContext;
 import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.latency.ReadPath;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
@@ -71,8 +71,8 @@ public final class AttemptStream extends ClientStreamTracer {
     return number;
   }
 
-  Endpoint endpoint() {
-    return connection.endpoint();
+  MemberKey member() {
+    return connection.member();
   }
 
   Progress progress() {

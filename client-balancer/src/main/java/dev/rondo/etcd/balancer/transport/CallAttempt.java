@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.transport;
 
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.health.PendingWrite;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import io.grpc.CallOptions;
 import io.grpc.Status;
 import java.time.Duration;
@@ -159,10 +159,10 @@ public final class CallAttempt {
     stream = started;
   }
 
-  /** Returns the endpoint that was used last; null if there was none. */
-  public @Nullable Endpoint endpoint() {
+  /** Returns the member that was used last; null if there was none. */
+  public @Nullable MemberKey member() {
     AttemptStream last = stream;
-    return last == null ? null : last.endpoint();
+    return last == null ? null : last.member();
   }
 
   /** Returns how far the attempt has come. That is final once its call is closed. */

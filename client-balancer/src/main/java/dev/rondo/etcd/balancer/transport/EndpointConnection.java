@@ -4,6 +4,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.RequestThroughput;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import io.grpc.ClientStreamTracer;
 import io.grpc.LoadBalancer.PickResult;
 import io.grpc.LoadBalancer.Subchannel;
@@ -29,7 +30,6 @@ public final class EndpointConnection {
   /** A message that takes longer to arrive is assumed to saturate the network. */
   private static final int LONG_TRANSFER_TICKS = LivenessSettings.ticks(Duration.ofMillis(200));
 
-  private final Endpoint endpoint;
   private final Subchannel subchannel;
   private final MemberHealth health;
   private final PickResult pick;
@@ -39,6 +39,7 @@ public final class EndpointConnection {
   private final Collection<AttemptStream> attempts = numbered.values();
   private final NettyView netty;
   private final Runnable onStreamFree;
+  private volatile MemberKey member;
   private volatile StreamPermits permits = new StreamPermits(Integer.MAX_VALUE);
   private volatile @Nullable Status end; // why the connection has ended; null before
   private volatile boolean isOpen = true; // until the subchannel is shut down
@@ -57,7 +58,7 @@ public final class EndpointConnection {
       NettyView netty,
       MemberHealth health,
       Runnable onStreamFree) {
-    this.endpoint = endpoint;
+    this.member = MemberKey.unidentified(endpoint);
     this.subchannel = subchannel;
     this.netty = netty;
     this.health = health;
@@ -66,7 +67,12 @@ public final class EndpointConnection {
   }
 
   public Endpoint endpoint() {
-    return endpoint;
+    return member.endpoint();
+  }
+
+  /** Returns who is at the other end. That does not change once the connection is ready. */
+  public MemberKey member() {
+    return member;
   }
 
   /**
@@ -211,7 +217,8 @@ public final class EndpointConnection {
    *
    * @param roundTrip how long the member took to respond to the probe
    */
-  public void becomeReady(Duration roundTrip) {
+  public void becomeReady(long memberId, Duration roundTrip) {
+    member = new MemberKey(endpoint(), memberId);
     isReady = true;
     permits = new StreamPermits(netty.maxStreams());
     health.liveness().observeRoundTrip(roundTrip);
@@ -308,7 +315,7 @@ public final class EndpointConnection {
 
   @Override
   public String toString() {
-    return endpoint.toString();
+    return member.toString();
   }
 
   /** Gives each stream its tracer. */

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer.transport;
 
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 
 /** The means to send a copy of a read to a second member. */
 public interface Hedge {
@@ -10,6 +10,6 @@ public interface Hedge {
   /** Returns whether the read has ended, so that nobody waits for its requests. */
   boolean isOver();
 
-  /** Sends the copy to another endpoint than {@code late}. Runs the application's interceptors. */
-  void send(Endpoint late);
+  /** Sends the copy to another member than {@code late}. Runs the application's interceptors. */
+  void send(MemberKey late);
 }

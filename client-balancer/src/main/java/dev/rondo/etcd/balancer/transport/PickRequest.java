@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.transport;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -11,15 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param requiredMember which members can serve the attempt
  * @param previousAttempts the number of previous attempts at the same call; only the first attempt
  *     advances the round-robin cursor
- * @param avoided endpoints to skip as long as another one is connected; must not be modified
+ * @param avoided members to skip as long as another one is connected; must not be modified
  * @param pinned the only endpoint that may be used, or null for any
  * @param waitsForReady whether the attempt waits while no endpoint can be reached
- * @param knowsToken whether an endpoint is expected to accept the token of the attempt
+ * @param knowsToken whether a member is expected to accept the token of the attempt
  */
 public record PickRequest(
     RequiredMember requiredMember,
     int previousAttempts,
-    Set<Endpoint> avoided,
+    Set<MemberKey> avoided,
     @Nullable Endpoint pinned,
     boolean waitsForReady,
-    Predicate<Endpoint> knowsToken) {}
+    Predicate<MemberKey> knowsToken) {}

@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class StreamReopenerTest {
-  private static final Endpoint A = Endpoint.parse("http://a:2379");
-  private static final Endpoint B = Endpoint.parse("http://b:2379");
+  private static final MemberKey A = MemberKey.unidentified(Endpoint.parse("http://a:2379"));
+  private static final MemberKey B = MemberKey.unidentified(Endpoint.parse("http://b:2379"));
 
   private final FakeTime time = new FakeTime();
   private final StreamReopener reopener =

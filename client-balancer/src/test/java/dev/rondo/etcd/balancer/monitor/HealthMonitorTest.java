@@ -104,7 +104,7 @@ class HealthMonitorTest {
             new MemberProber(connection, sender, timers),
             new EventLoopPulse(netty),
             () -> unresponsive.add(connection)));
-    connection.becomeReady(Duration.ZERO);
+    connection.becomeReady(1, Duration.ZERO);
     return connection;
   }
 

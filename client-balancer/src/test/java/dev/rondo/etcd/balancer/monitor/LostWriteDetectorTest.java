@@ -74,8 +74,8 @@ class LostWriteDetectorTest {
 
   @BeforeEach
   void connect() {
-    connection.becomeReady(Duration.ZERO);
-    other.becomeReady(Duration.ZERO);
+    connection.becomeReady(1, Duration.ZERO);
+    other.becomeReady(1, Duration.ZERO);
   }
 
   private void check(int tick) {

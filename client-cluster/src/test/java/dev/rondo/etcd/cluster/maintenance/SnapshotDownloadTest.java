@@ -13,6 +13,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.cluster.FakeClusterCalls;
@@ -88,7 +89,7 @@ class SnapshotDownloadTest {
   void asksTheMemberNamedWithOrWithoutALeader() {
     maintenance.async().snapshot(ENDPOINT, file);
 
-    assertThat(stream().endpoint()).contains(ENDPOINT);
+    assertThat(stream().member().map(MemberKey::endpoint)).contains(ENDPOINT);
     assertThat(stream().rpc().kind()).isEqualTo(Rpc.Idempotency.READ);
     assertThat(stream().rpc().has(Rpc.Trait.LEADER)).isFalse();
     assertThat(stream().sent()).containsExactly(SnapshotRequest.getDefaultInstance());

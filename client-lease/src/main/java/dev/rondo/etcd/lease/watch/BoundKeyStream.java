@@ -3,8 +3,8 @@ package dev.rondo.etcd.lease.watch;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
@@ -49,8 +49,8 @@ final class BoundKeyStream implements StreamListener<WatchResponse> {
     rpc.request(1);
   }
 
-  Optional<Endpoint> endpoint() {
-    return rpc.endpoint();
+  Optional<MemberKey> member() {
+    return rpc.member();
   }
 
   boolean isWatching(Bytes key) {

@@ -172,7 +172,7 @@ public final class BoundKeyWatcher implements AutoCloseable {
 
   private void replace(BoundKeyStream failed, @Nullable EtcdException reason) {
     log.debug("the stream that watches the bound keys has failed", reason);
-    failed.endpoint().ifPresent(reopener::avoid);
+    failed.member().ifPresent(reopener::avoid);
     reopenLater();
   }
 

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.kv.watch.stream;
 
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;
@@ -18,8 +18,8 @@ final class CreationTimers {
 
   /** The stream whose creations are timed. */
   interface Owner {
-    /** Returns the endpoint; empty while none is connected. */
-    Optional<Endpoint> endpoint();
+    /** Returns the member; empty while none is connected. */
+    Optional<MemberKey> member();
 
     /**
      * Called when the server has not responded to a creation in time.
@@ -78,7 +78,7 @@ final class CreationTimers {
 
   private void responseTimedOut() {
     response = null;
-    if (stream.endpoint().isEmpty()) {
+    if (stream.member().isEmpty()) {
       awaitResponse();
     } else {
       stream.responseTimedOut(isReceiving);
@@ -91,7 +91,7 @@ final class CreationTimers {
 
   private void turnTimedOut() {
     turn = null;
-    if (stream.endpoint().isEmpty()) {
+    if (stream.member().isEmpty()) {
       awaitTurn();
     } else {
       stream.turnTimedOut();

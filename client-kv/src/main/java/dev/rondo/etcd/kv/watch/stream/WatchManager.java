@@ -164,7 +164,7 @@ final class WatchManager implements AutoCloseable {
 
   /** Makes the next stream avoid the endpoint of this one, until a watch was created. */
   void avoid(WatchStream stream) {
-    stream.endpoint().ifPresent(reopener::avoid);
+    stream.member().ifPresent(reopener::avoid);
   }
 
   /**

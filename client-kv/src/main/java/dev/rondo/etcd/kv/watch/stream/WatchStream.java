@@ -5,9 +5,9 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
@@ -102,8 +102,8 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   }
 
   @Override
-  public Optional<Endpoint> endpoint() {
-    return rpc.endpoint();
+  public Optional<MemberKey> member() {
+    return rpc.member();
   }
 
   /** Returns whether the watches of this stream ask for fragments. That never changes. */
@@ -112,11 +112,11 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   }
 
   String where() {
-    return rpc.endpoint().map(Endpoint::toString).orElse("no endpoint");
+    return rpc.member().map(MemberKey::toString).orElse("no endpoint");
   }
 
   EtcdException failure(Code code, String detail) {
-    String where = rpc.endpoint().map(Endpoint::toString).orElse(null);
+    String where = rpc.member().map(MemberKey::toString).orElse(null);
     return EtcdException.of(
         code,
         WriteOutcome.NOT_APPLIED,
@@ -440,9 +440,9 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
    * the version of any member. It never responds to a progress request, and before 3.4.19 crashes.
    */
   void withFixes(Consumer<WatchFixes> then) {
-    Optional<Endpoint> endpoint = rpc.endpoint();
-    if (creations.usesRequestedIds() && endpoint.isPresent()) {
-      fixes.request(endpoint.get(), memberId, then);
+    Optional<MemberKey> member = rpc.member();
+    if (creations.usesRequestedIds() && member.isPresent()) {
+      fixes.request(member.get().endpoint(), memberId, then);
     } else {
       then.accept(WatchFixes.NONE);
     }

@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
@@ -361,8 +362,8 @@ public final class FakeWatchServer extends FakeCalls {
     }
 
     @Override
-    public Optional<Endpoint> endpoint() {
-      return isConnected ? Optional.of(endpoint) : Optional.empty();
+    public Optional<MemberKey> member() {
+      return isConnected ? Optional.of(MemberKey.unidentified(endpoint)) : Optional.empty();
     }
   }
 
