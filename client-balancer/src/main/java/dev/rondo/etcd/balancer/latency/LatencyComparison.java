@@ -2,10 +2,8 @@ package dev.rondo.etcd.balancer.latency;
 
 import java.time.Duration;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
-import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /**
@@ -49,13 +47,13 @@ public final class LatencyComparison {
    */
   private record Standard(long typical, long quickLimit, long lateLimit, long stallLimit) {
     /** If no member has answered, all times are {@link Long#MAX_VALUE}. */
-    static Standard of(List<ProbeSeries> group, long tolerance, long now) {
+    static Standard of(List<ProbeSeries> group, long now) {
       List<ProbeSeries> answering = group.stream().filter(ProbeSeries::hasAnswer).toList();
       long steadiest = Long.MAX_VALUE;
       for (ProbeSeries series : answering) {
         steadiest = Math.min(steadiest, series.longest(now));
       }
-      long stallLimit = Math.max(tolerance, STALLED.above(steadiest));
+      long stallLimit = STALLED.above(steadiest);
       long shortest = Long.MAX_VALUE; // of probes, which are all that a slow member gets
       long shortestWithReads = Long.MAX_VALUE;
       long typical = Long.MAX_VALUE;
@@ -67,30 +65,21 @@ public final class LatencyComparison {
         }
       }
       return new Standard(
-          typical,
-          Math.max(tolerance, QUICK.above(shortest)),
-          Math.max(tolerance, LATE.above(shortestWithReads)),
-          stallLimit);
+          typical, QUICK.above(shortest), LATE.above(shortestWithReads), stallLimit);
     }
   }
 
   private final List<ProbeSeries> members;
-  private final long tolerance; // no limit is lower
   private int rounds;
 
   /** Creates a comparison without rounds. */
   public LatencyComparison(Collection<MemberLatency> members) {
     this.members = members.stream().map(ProbeSeries::new).toList();
-    this.tolerance = QueueingDelay.tolerance(members);
     members.forEach(MemberLatency::forgetReads);
   }
 
-  /**
-   * Lets the latest reads count for the {@link QueueingDelay} of their members, and forgets stalls
-   * that several members share.
-   */
-  public static void sampleReads(Collection<MemberLatency> members, long now) {
-    QueueingDelay.sample(members, MemberLatency::quickestOfFewReads, now);
+  /** Forgets stalls that several members share, because they say nothing about one of them. */
+  public static void forgetSharedStalls(Collection<MemberLatency> members) {
     if (members.stream().filter(MemberLatency::hasStalled).count() > 1) {
       members.forEach(MemberLatency::forgetStalls);
     }
@@ -111,9 +100,7 @@ public final class LatencyComparison {
         times.accept(quickest);
       }
     }
-    return times.getCount() > 1
-        && times.getMax() > margin.above(times.getMin())
-        && times.getMax() > QueueingDelay.tolerance(members);
+    return times.getCount() > 1 && times.getMax() > margin.above(times.getMin());
   }
 
   /** Records that each member has a probe in flight, which may be that of the round before. */
@@ -131,8 +118,8 @@ public final class LatencyComparison {
 
   /** Returns whether further rounds may change a verdict. */
   public boolean needsRound(long now) {
-    Standard inTurn = Standard.of(measured(false), tolerance, now);
-    Standard all = Standard.of(measured(), tolerance, now);
+    Standard inTurn = Standard.of(measured(false), now);
+    Standard all = Standard.of(measured(), now);
     if (rounds >= ROUNDS) {
       boolean isDecided =
           measured(false).stream().anyMatch(series -> isSlow(series, inTurn, now))
@@ -148,7 +135,7 @@ public final class LatencyComparison {
 
   /** Returns whether the member has stalled in this comparison, while another one has answered. */
   public boolean hasStalled(MemberLatency member, long now) {
-    long limit = Standard.of(measured(), tolerance, now).stallLimit();
+    long limit = Standard.of(measured(), now).stallLimit();
     return measured().stream()
         .anyMatch(series -> series.member() == member && series.longest(now) > limit);
   }
@@ -157,8 +144,8 @@ public final class LatencyComparison {
   public void conclude(long now) {
     List<ProbeSeries> wereInTurn = measured(false);
     List<ProbeSeries> wereSlow = measured(true);
-    Standard inTurn = Standard.of(wereInTurn, tolerance, now);
-    Standard all = Standard.of(measured(), tolerance, now);
+    Standard inTurn = Standard.of(wereInTurn, now);
+    Standard all = Standard.of(measured(), now);
     for (ProbeSeries series : wereInTurn) {
       if (isSlow(series, inTurn, now)) {
         markSlow(series, inTurn, now);
@@ -171,14 +158,7 @@ public final class LatencyComparison {
         markSlow(series, all, now);
       }
     }
-    Map<MemberLatency, Long> shortest = new LinkedHashMap<>();
-    for (ProbeSeries series : members) {
-      series.member().forgetReads();
-      if (series.hasAnswer()) {
-        shortest.put(series.member(), series.shortest(now));
-      }
-    }
-    QueueingDelay.sample(shortest.keySet(), member -> shortest.getOrDefault(member, 0L), now);
+    members.forEach(series -> series.member().forgetReads());
   }
 
   private static boolean mayBeSlow(ProbeSeries series, Standard standard, long now) {

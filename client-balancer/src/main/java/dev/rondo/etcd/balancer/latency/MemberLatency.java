@@ -13,7 +13,6 @@ public final class MemberLatency {
 
   private final QuickestRead ofFew = new QuickestRead(4);
   private final QuickestRead ofMany = new QuickestRead(64);
-  private final QueueingDelay queueing = new QueueingDelay();
   private volatile @Nullable Duration slowBy; // null while the member is in turn
   private boolean isStalling;
   private int stalls; // since the last comparison, or the last stall of another member
@@ -58,10 +57,6 @@ public final class MemberLatency {
 
   void forgetStalls() {
     stalls = 0;
-  }
-
-  QueueingDelay queueing() {
-    return queueing;
   }
 
   /** Records that a probe begins. */

@@ -127,7 +127,7 @@ final class SlowMemberDetector {
    * @param isAnyDistant whether a member is slow on the local path
    */
   void check(boolean isReadLate, boolean isAnyDistant) {
-    LatencyComparison.sampleReads(members, scheduler.nanoTime());
+    LatencyComparison.forgetSharedStalls(members);
     boolean isInDoubt =
         isReadLate
             || (hasNewMember && isAnyDistant && reads.count() > readsAtComparison)

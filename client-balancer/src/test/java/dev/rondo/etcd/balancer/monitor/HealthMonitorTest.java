@@ -3,10 +3,8 @@ package dev.rondo.etcd.balancer.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.LivenessSettings;
-import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
 import dev.rondo.etcd.balancer.probe.MemberProber;
 import dev.rondo.etcd.balancer.probe.ProbeCredentials;
 import dev.rondo.etcd.balancer.probe.ProbeSender;
@@ -21,7 +19,6 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.SynchronizationContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,16 +28,11 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which connections are probed, and which are considered unresponsive. */
 class HealthMonitorTest {
-  private final FakeTime time = new FakeTime();
-  private final SynchronizationContext context =
-      new SynchronizationContext(
-          (thread, failure) -> {
-            throw new AssertionError(failure);
-          });
+  private final FakeConnections fakes = new FakeConnections();
+  private final FakeTime time = fakes.time;
   private final List<EndpointConnection> asked = new ArrayList<>();
   private final List<EndpointConnection> unresponsive = new ArrayList<>();
-  private final ContextTimers timers =
-      new ContextTimers(context, new ExecutorScheduler(time, time::nanoTime, () -> 0));
+  private final ContextTimers timers = fakes.timers;
   private final HealthMonitor monitor =
       new HealthMonitor(
           timers, LivenessSettings.DEFAULT, HealthMonitor.KEEP_WARM_INTERVAL, new NoTargets());
@@ -88,21 +80,14 @@ class HealthMonitorTest {
   }
 
   private EndpointConnection connected() {
-    NettyView netty = new NettyView();
-    var connection =
-        new EndpointConnection(
-            Endpoint.parse("http://member:2379"),
-            new UnconnectedSubchannel(),
-            netty,
-            monitor.newHealth(),
-            () -> {});
+    EndpointConnection connection = FakeConnections.connecting(monitor.newHealth());
     var sender = new ProbeSender(timers.scheduler(), new ProbeCredentials(() -> null, () -> false));
     sender.setChannel(new SilentChannel());
     monitor.add(
         new MonitoredConnection(
             connection,
             new MemberProber(connection, sender, timers),
-            new EventLoopPulse(netty),
+            new EventLoopPulse(new NettyView()),
             () -> unresponsive.add(connection)));
     connection.becomeReady(1, Duration.ZERO);
     return connection;

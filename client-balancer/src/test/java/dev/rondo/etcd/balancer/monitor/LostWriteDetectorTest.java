@@ -2,30 +2,21 @@ package dev.rondo.etcd.balancer.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.HealthContext;
 import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.PendingWrite;
-import dev.rondo.etcd.balancer.health.RequestThroughput;
-import dev.rondo.etcd.balancer.health.SlowCallThreshold;
-import dev.rondo.etcd.balancer.health.TickClock;
-import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
-import dev.rondo.etcd.balancer.transport.NettyView;
 import dev.rondo.etcd.balancer.transport.PickRequest;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
 import dev.rondo.etcd.testing.FakeTime;
 import io.grpc.Status;
-import io.grpc.SynchronizationContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,25 +26,11 @@ class LostWriteDetectorTest {
   private static final long TICK_MILLIS = LivenessSettings.TICK.toMillis();
   private static final long NEVER = 10_000;
 
-  private final FakeTime time = new FakeTime();
-  private final SynchronizationContext synchronization =
-      new SynchronizationContext(
-          (thread, failure) -> {
-            throw new AssertionError(failure);
-          });
-  private final HealthContext context =
-      new HealthContext(
-          LivenessSettings.DEFAULT,
-          new TickClock(
-              new ContextTimers(
-                  synchronization, new ExecutorScheduler(time, time::nanoTime, () -> 0)),
-              this::check,
-              () -> false),
-          new SlowCallThreshold(),
-          new SlowCallThreshold(),
-          new RequestThroughput());
-  private final EndpointConnection connection = newConnection();
-  private final EndpointConnection other = newConnection();
+  private final FakeConnections fakes = new FakeConnections();
+  private final FakeTime time = fakes.time;
+  private final HealthContext context = fakes.newContext(this::check);
+  private final EndpointConnection connection = FakeConnections.ready(new MemberHealth(context));
+  private final EndpointConnection other = FakeConnections.ready(new MemberHealth(context));
   private final LostWriteDetector detector =
       new LostWriteDetector(context, List.of(connection, other), this::probe);
   private final PendingWrite write = PendingWrite.lostAtAnyTime(0);
@@ -62,21 +39,6 @@ class LostWriteDetectorTest {
   private int probeEnd = -1;
   private int probes;
   private EndpointConnection lastProbed = connection;
-
-  private EndpointConnection newConnection() {
-    return new EndpointConnection(
-        Endpoint.parse("http://member:2379"),
-        new UnconnectedSubchannel(),
-        new NettyView(),
-        new MemberHealth(context),
-        () -> {});
-  }
-
-  @BeforeEach
-  void connect() {
-    connection.becomeReady(1, Duration.ZERO);
-    other.becomeReady(1, Duration.ZERO);
-  }
 
   private void check(int tick) {
     if (tick == probeEnd) {

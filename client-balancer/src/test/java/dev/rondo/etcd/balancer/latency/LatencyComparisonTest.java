@@ -1,0 +1,226 @@
+package dev.rondo.etcd.balancer.latency;
+
+import static java.time.Duration.ofMillis;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests each rule by which probes and reads make a member slow, or quick again. */
+class LatencyComparisonTest {
+  private static final long ROUND = ofMillis(25).toNanos();
+  private static final int REFUSED = -1;
+  private static final int UNANSWERED = -2;
+
+  private final MemberLatency a = new MemberLatency();
+  private final MemberLatency b = new MemberLatency();
+  private final MemberLatency c = new MemberLatency();
+  private final List<MemberLatency> members = List.of(a, b, c);
+  private Runnable inEachRound = () -> {};
+  private long now;
+
+  /** Returns the milliseconds that the probes of a member take. The last one is repeated. */
+  private static int[] takes(int... millis) {
+    return millis;
+  }
+
+  /** Runs a comparison, and returns its number of rounds. */
+  private int compare(int[]... times) {
+    LatencyComparison comparison = new LatencyComparison(members);
+    int round = 0;
+    do {
+      for (int i = 0; i < times.length; i++) {
+        probe(members.get(i), times[i][Math.min(round, times[i].length - 1)]);
+      }
+      inEachRound.run();
+      comparison.addRound();
+      now += ROUND;
+      round++;
+    } while (comparison.needsRound(now));
+    comparison.conclude(now);
+    return round;
+  }
+
+  private void probe(MemberLatency member, int millis) {
+    if (member.isProbeInFlight()) {
+      return;
+    }
+    TimedProbe probe = member.newProbe(now);
+    if (millis == REFUSED) {
+      probe.ended(now, ProbeResult.REFUSED);
+    } else if (millis != UNANSWERED) {
+      probe.ended(now + ofMillis(millis).toNanos(), ProbeResult.ANSWERED);
+    }
+  }
+
+  private static void read(MemberLatency member, int count, int millis) {
+    for (int i = 0; i < count; i++) {
+      member.readCompleted(ofMillis(millis).toNanos());
+    }
+  }
+
+  private List<MemberLatency> slow() {
+    return members.stream().filter(MemberLatency::isSlow).toList();
+  }
+
+  @Test
+  void equalMembersNeedOneRound() {
+    assertThat(compare(takes(1), takes(1), takes(1))).isEqualTo(1);
+    assertThat(slow()).isEmpty();
+  }
+
+  @Test
+  void aMemberThatOftenStallsIsSlowAfterEightRounds() {
+    assertThat(compare(takes(20, 1, 20, 1, 20), takes(1), takes(1))).isEqualTo(8);
+    assertThat(a.slowBy()).contains(ofMillis(19));
+  }
+
+  @Test
+  void aDistantMemberIsSlowAfterThirtyTwoRounds() {
+    assertThat(compare(takes(5), takes(1), takes(1))).isEqualTo(32);
+    assertThat(a.slowBy()).contains(ofMillis(4));
+  }
+
+  @Test
+  void oneQuickProbeShowsThatAMemberIsNear() {
+    compare(takes(5, 5, 5, 5, 5, 5, 5, 5, 5, 1, 5), takes(1), takes(1));
+
+    assertThat(slow()).isEmpty();
+  }
+
+  @Test
+  void quickReadsShowThatAMemberIsNear() {
+    inEachRound = () -> read(a, 4, 1);
+
+    assertThat(compare(takes(5), takes(1), takes(1))).isEqualTo(1);
+    assertThat(slow()).isEmpty();
+  }
+
+  @Test
+  void quickReadsCountUntilTheLastRound() {
+    inEachRound = () -> read(a, now < 20 * ROUND ? 0 : 4, 1);
+
+    compare(takes(5), takes(1), takes(1));
+
+    assertThat(slow()).isEmpty();
+  }
+
+  @Test
+  void quickReadsBeforeTheComparisonDoNotCount() {
+    read(a, 4, 1);
+
+    compare(takes(5), takes(1), takes(1));
+
+    assertThat(slow()).containsExactly(a);
+  }
+
+  @Test
+  void theQuickReadsOfOneMemberAreTheMeasureForTheOthers() {
+    inEachRound = () -> read(b, 4, 1);
+
+    compare(takes(5), takes(4), takes(4));
+
+    assertThat(slow()).containsExactly(a);
+  }
+
+  @Test
+  void aMemberNearTheLimitKeepsItsVerdict() {
+    a.markSlow(ofMillis(5));
+
+    compare(takes(15), takes(15), takes(10));
+
+    assertThat(slow()).containsExactly(a);
+  }
+
+  @Test
+  void anIdleMemberDoesNotMakeThoseSlowThatCarryItsShare() {
+    a.markSlow(ofMillis(50));
+
+    compare(takes(1), takes(20), takes(20));
+
+    assertThat(slow()).isEmpty();
+  }
+
+  @Test
+  void oneNoisyProbeDoesNotHideARecovery() {
+    a.markSlow(ofMillis(100));
+
+    compare(takes(5, 1), takes(1), takes(1));
+
+    assertThat(slow()).isEmpty();
+  }
+
+  @Test
+  void aMemberThatRefusesIsNeitherSlowNorTheMeasure() {
+    compare(takes(1, REFUSED), takes(20), takes(20));
+
+    assertThat(slow()).isEmpty();
+  }
+
+  @Test
+  void aThrottledMemberIsNotTheMeasureForAnother() {
+    a.markSlow(ofMillis(100));
+    b.markSlow(ofMillis(100));
+
+    compare(takes(24, 1, 24), takes(5), takes(5));
+
+    assertThat(slow()).containsExactly(a);
+  }
+
+  @Test
+  void aProbeInFlightDoesNotLowerTheDelay() {
+    compare(takes(300), takes(1), takes(1));
+
+    compare(takes(UNANSWERED), takes(1), takes(1));
+
+    assertThat(a.slowBy()).contains(ofMillis(299));
+  }
+
+  @Test
+  void aFewVeryLateReadsRaiseADoubt() {
+    read(b, 4, 1);
+    read(a, 4, 5);
+    assertThat(LatencyComparison.isSuggestedByReads(members)).isFalse();
+
+    read(a, 4, 20);
+
+    assertThat(LatencyComparison.isSuggestedByReads(members)).isTrue();
+  }
+
+  @Test
+  void manySlightlyLateReadsRaiseADoubtUnlessTheMemberIsSlowAlready() {
+    read(b, 64, 1);
+    read(a, 64, 5);
+    assertThat(LatencyComparison.isSuggestedByReads(members)).isTrue();
+
+    a.markSlow(ofMillis(4));
+
+    assertThat(LatencyComparison.isSuggestedByReads(members)).isFalse();
+  }
+
+  @Test
+  void readsDuringAComparisonDoNotStartTheNext() {
+    inEachRound = () -> List.of(a, b).forEach(member -> read(member, 4, member == a ? 20 : 1));
+
+    compare(takes(1), takes(1), takes(1));
+
+    assertThat(LatencyComparison.isSuggestedByReads(members)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theThirdStallRaisesADoubtUnlessAnotherMemberStallsToo(boolean isShared) {
+    boolean isRecurring = false;
+    for (int i = 0; i < 3; i++) {
+      isRecurring = a.observeStall(true);
+      b.observeStall(isShared);
+      LatencyComparison.forgetSharedStalls(members);
+      members.forEach(member -> member.observeStall(false));
+    }
+
+    assertThat(isRecurring).isEqualTo(!isShared);
+  }
+}

@@ -1,0 +1,44 @@
+package dev.rondo.etcd.balancer.latency;
+
+import static java.time.Duration.ofMillis;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** Tests when a read counts as late. */
+class RecentReadsTest {
+  private final RecentReads reads = new RecentReads();
+
+  private Duration lateAfter(int count, int millis) {
+    for (int i = 0; i < count; i++) {
+      reads.add(ofMillis(millis).toNanos());
+    }
+    return Duration.ofNanos(reads.lateAfter());
+  }
+
+  @Test
+  void afterHalfASecondWhileThereAreFewReads() {
+    assertThat(lateAfter(7, 1)).isEqualTo(ofMillis(500));
+  }
+
+  @Test
+  void neverBeforeTenMilliseconds() {
+    assertThat(lateAfter(100, 1)).isEqualTo(ofMillis(10));
+  }
+
+  @Test
+  void afterTwiceTheUsualTimeWhateverTheFirstReadTook() {
+    lateAfter(1, 200);
+
+    assertThat(lateAfter(20, 30)).isEqualTo(ofMillis(60));
+  }
+
+  @Test
+  void readsThatWaitedForAnElectionCountOnlyIfMostHave() {
+    lateAfter(100, 1);
+
+    assertThat(lateAfter(20, 2_000)).isEqualTo(ofMillis(500));
+    assertThat(lateAfter(100, 2_000)).isEqualTo(ofMillis(4_000));
+  }
+}

@@ -1,0 +1,54 @@
+package dev.rondo.etcd.balancer.monitor;
+
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.health.ContextTimers;
+import dev.rondo.etcd.balancer.health.HealthContext;
+import dev.rondo.etcd.balancer.health.LivenessSettings;
+import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.health.RequestThroughput;
+import dev.rondo.etcd.balancer.health.SlowCallThreshold;
+import dev.rondo.etcd.balancer.health.TickClock;
+import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import dev.rondo.etcd.balancer.transport.NettyView;
+import dev.rondo.etcd.testing.FakeTime;
+import io.grpc.SynchronizationContext;
+import java.time.Duration;
+import java.util.function.IntConsumer;
+
+/** Makes connections without a socket, on fake time. Random pauses have their mean length. */
+final class FakeConnections {
+  final FakeTime time = new FakeTime();
+  final ContextTimers timers =
+      new ContextTimers(
+          new SynchronizationContext(
+              (thread, failure) -> {
+                throw new AssertionError(failure);
+              }),
+          new ExecutorScheduler(time, time::nanoTime, () -> Long.MIN_VALUE));
+
+  /** Returns a context whose clock ticks for ever once an attempt has started it. */
+  HealthContext newContext(IntConsumer onTick) {
+    return new HealthContext(
+        LivenessSettings.DEFAULT,
+        new TickClock(timers, onTick, () -> false),
+        new SlowCallThreshold(),
+        new SlowCallThreshold(),
+        new RequestThroughput());
+  }
+
+  static EndpointConnection connecting(MemberHealth health) {
+    return new EndpointConnection(
+        Endpoint.parse("http://member:2379"),
+        new UnconnectedSubchannel(),
+        new NettyView(),
+        health,
+        () -> {});
+  }
+
+  static EndpointConnection ready(MemberHealth health) {
+    EndpointConnection connection = connecting(health);
+    connection.becomeReady(1, Duration.ZERO);
+    return connection;
+  }
+}
