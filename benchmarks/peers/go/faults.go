@@ -35,6 +35,7 @@ func openFaults(arguments []string) func(string) []string {
 	client := connect(config)
 	clients := map[string]*clientv3.Client{arguments[0]: client}
 	var current *callers
+	var watching watchers
 	return func(command string) []string {
 		words := strings.Fields(command)
 		switch words[0] {
@@ -54,6 +55,12 @@ func openFaults(arguments []string) func(string) []string {
 			}
 			current = start(client, words[1], number(words[2]), number(words[3]), time.Duration(number(words[4]))*time.Millisecond, options)
 			return []string{"started"}
+		case "watch":
+			config.Endpoints = strings.Split(words[1], ",")
+			watching.add(connect(config), words[2])
+			return []string{"watching"}
+		case "heard":
+			return watching.events()
 		case "answering":
 			return []string{current.takeAnswering()}
 		case "failures":
@@ -64,6 +71,38 @@ func openFaults(arguments []string) func(string) []string {
 			return append([]string{strconv.Itoa(len(current.calls))}, current.calls...)
 		}
 	}
+}
+
+// watchers are clients with one watch each, and the events that they have had.
+type watchers struct {
+	mutex sync.Mutex
+	count int
+	heard []string
+}
+
+// add starts a watch that asks for a leader, and starts it again where it was if etcd ends it for lack of one.
+func (all *watchers) add(client *clientv3.Client, key string) {
+	index := all.count
+	all.count++
+	go func() {
+		var next int64
+		for ; ; time.Sleep(50 * time.Millisecond) {
+			for response := range client.Watch(clientv3.WithRequireLeader(context.Background()), key, clientv3.WithRev(next)) {
+				for _, event := range response.Events {
+					next = event.Kv.ModRevision + 1
+					all.mutex.Lock()
+					all.heard = append(all.heard, fmt.Sprintf("%d %d %s", index, nanoTime(), event.Kv.Value))
+					all.mutex.Unlock()
+				}
+			}
+		}
+	}()
+}
+
+func (all *watchers) events() []string {
+	all.mutex.Lock()
+	defer all.mutex.Unlock()
+	return append([]string{strconv.Itoa(len(all.heard))}, all.heard...)
 }
 
 func start(client *clientv3.Client, prefix string, readers, writers int, pause time.Duration, readOptions []clientv3.OpOption) *callers {

@@ -96,9 +96,12 @@ class ListingsTest {
 
     cluster.advance(Duration.ofMinutes(3));
 
+    Duration staleness = watch().staleness();
+    assertThat(staleness).isLessThan(Duration.ofMillis(1_200));
     assertThat(watch())
         .isEqualTo(
-            new WatchStatus(RANGE, WatchState.ACTIVE, last, 0, 0, Duration.ZERO, Duration.ZERO));
+            new WatchStatus(
+                RANGE, WatchState.ACTIVE, last, 0, 0, Duration.ZERO, Duration.ZERO, staleness));
   }
 
   @Test
@@ -144,8 +147,9 @@ class ListingsTest {
     assertThat(kv.caches())
         .containsExactly(new CacheStatus(RANGE, CacheState.RELOADING, Revision.NONE, 0, 0));
 
-    cluster.await(loading);
-    assertThat(kv.caches()).containsExactly(new CacheStatus(RANGE, CacheState.ACTIVE, last, 2, 20));
+    Duration staleness = cluster.await(loading).staleness();
+    assertThat(kv.caches())
+        .containsExactly(new CacheStatus(RANGE, CacheState.ACTIVE, last, 2, 20, staleness));
 
     cluster.members().forEach(SimulatedMember::kill);
     cluster.advance(SECOND);

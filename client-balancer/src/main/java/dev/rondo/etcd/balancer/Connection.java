@@ -18,7 +18,8 @@ import java.util.function.Function;
  * <p>The connection keeps all endpoints connected. By default, it distributes calls round robin
  * over the connected endpoints, and sends a retry to another endpoint at random. When an endpoint
  * is disconnected, calls immediately go to the others; the endpoint is used again as soon as it is
- * reconnected. There is no list of unhealthy endpoints.
+ * reconnected. Calls and watches also leave a member that is silent or behind; {@link #endpoints}
+ * has the verdict about each.
  *
  * <pre>{@code
  * try (Connection connection =

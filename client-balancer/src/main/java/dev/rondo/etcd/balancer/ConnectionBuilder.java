@@ -54,6 +54,7 @@ public final class ConnectionBuilder<T> {
   private @Nullable Executor executor;
   private PickPolicy policy = PickPolicy.QUICKEST;
   private LivenessSettings liveness = LivenessSettings.DEFAULT;
+  private @Nullable Duration heartbeat; // null for the default
   private GrpcTuning tuning = GrpcTuning.builder().build();
   private @Nullable UserCredentials userCredentials;
   private @Nullable HttpProxy proxy;
@@ -415,9 +416,9 @@ public final class ConnectionBuilder<T> {
    * flight there fail or are retried by the usual rules. But as long as no other connection
    * responds, writes keep waiting there.
    *
-   * <p>An endpoint gets more time if it is distant, has only quiet streams or transfers large
-   * messages, if no other endpoint responds either, and while this process gets no CPU time. The
-   * guide to endpoints has all times under "Liveness".
+   * <p>An endpoint gets more time if it is distant or transfers large messages, if no other
+   * endpoint responds either, and while this process gets no CPU time. The guide to endpoints has
+   * all times under "Liveness".
    *
    * <p>Shorter times disconnect a frozen member sooner, but also a healthy one that has no CPU time
    * or network for that long. On a network that loses packets, a {@code probe} of 3 s lets writes
@@ -430,6 +431,23 @@ public final class ConnectionBuilder<T> {
     requireTick("threshold", threshold);
     requireTick("probe", probe);
     liveness = new LivenessSettings(threshold, probe);
+    return this;
+  }
+
+  /**
+   * Sets how often the member that serves the watches has to confirm that it is current. If it does
+   * not, and another member does, the watches move there. So a member that fails delays their
+   * events by no more than this interval and about half a second.
+   *
+   * <p>A heartbeat is a linearizable read that counts one key. A connection needs one for all its
+   * watches and caches, and none while its calls to that member show the same.
+   *
+   * @param interval 100 ms to one hour; by default one second, or the threshold of {@link
+   *     #liveness} if that is longer
+   */
+  public ConnectionBuilder<T> heartbeat(Duration interval) {
+    requireTick("interval", interval);
+    heartbeat = interval;
     return this;
   }
 
@@ -498,7 +516,7 @@ public final class ConnectionBuilder<T> {
             maxResponseBytes,
             executor,
             policy,
-            liveness,
+            heartbeat == null ? liveness : liveness.withHeartbeat(heartbeat),
             tuning,
             userCredentials,
             proxy,

@@ -25,6 +25,8 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.BeforeClose;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.CallsSource;
+import dev.rondo.etcd.balancer.internal.RestoreDetector;
+import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.balancer.internal.observed.CallObservers;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.login.TokenSource;
@@ -118,6 +120,11 @@ final class GrpcConnection
                 new ProbeCredentials(this::tokens, () -> credentials.bundle().mayShowCertificate()),
                 source.allowsNewCluster()),
             source.fixed());
+    RestoreDetector store = channel.cluster().store();
+    store.onReplaced(
+        () ->
+            events.dispatch(
+                new ConnectionEvent.StoreReplaced(Wire.revision(store.latest().revision()))));
     this.reachability = new Reachability(channel, this::discoveryFailure);
     this.outages = new OutageLog(reachability, scheduler);
     CallContext context =
@@ -127,7 +134,7 @@ final class GrpcConnection
             inFlight,
             new RetryBudget(scheduler),
             settings.writes(),
-            channel.cluster().store(),
+            store,
             shared,
             scheduler,
             callbacks,

@@ -262,7 +262,7 @@ class RetryTest {
         .on(
             KVGrpc.getRangeMethod(),
             (request, call) ->
-                call.fail(Status.UNAVAILABLE.withDescription("etcdserver: no leader")));
+                call.fail(Status.UNAVAILABLE.withDescription("etcdserver: leader changed")));
 
     IntStream.range(0, 300).forEach(i -> get());
 

@@ -2,7 +2,6 @@ package dev.rondo.etcd.cluster;
 
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.MemberId;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MemberChanges;
 import dev.rondo.etcd.balancer.internal.Rpc;
@@ -19,7 +18,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Lists and changes the members of the cluster without blocking. Has the operations of {@link
@@ -31,11 +29,9 @@ import java.util.function.Supplier;
  */
 public class AsyncClusterClient {
   private final Calls calls;
-  private final Supplier<List<Endpoint>> endpoints;
 
-  AsyncClusterClient(Calls calls, Supplier<List<Endpoint>> endpoints) {
+  AsyncClusterClient(Calls calls) {
     this.calls = calls;
-    this.endpoints = endpoints;
   }
 
   /** Returns a client with changed call settings; {@code changes} receives the current ones. */
@@ -45,7 +41,7 @@ public class AsyncClusterClient {
 
   /** Returns a client with these call settings in place of all current ones. */
   public AsyncClusterClient with(CallSettings settings) {
-    return new AsyncClusterClient(calls.with(settings), endpoints);
+    return new AsyncClusterClient(calls.with(settings));
   }
 
   /** See {@link ClusterClient#checkQuorum}. */
@@ -53,7 +49,7 @@ public class AsyncClusterClient {
     CallSettings limited = calls.settings().with(call -> call.timeout(timeout));
     return calls
         .with(limited)
-        .observe(QuorumCheck.OPERATION, steps -> new QuorumCheck(steps, endpoints).start());
+        .observe(QuorumCheck.OPERATION, steps -> new QuorumCheck(steps).start());
   }
 
   /** See {@link ClusterClient#list}. */

@@ -48,7 +48,7 @@ public class ClusterClient {
     this.calls = calls;
     this.endpoints = endpoints;
     this.connector = connector;
-    this.direct = new AsyncClusterClient(calls, endpoints);
+    this.direct = new AsyncClusterClient(calls);
   }
 
   /** Returns a client that uses {@code connection}. The caller closes the connection. */
@@ -85,7 +85,7 @@ public class ClusterClient {
    * #promoteWhenInSync} and {@link #replace}, which take minutes.
    */
   public AsyncClusterClient async() {
-    return new AsyncClusterClient(calls.async(), endpoints);
+    return new AsyncClusterClient(calls.async());
   }
 
   /**

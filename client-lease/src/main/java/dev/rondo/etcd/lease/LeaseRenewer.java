@@ -53,6 +53,12 @@ final class LeaseRenewer implements AutoCloseable {
     StreamReopener reopener = new StreamReopener(tasks);
     this.sharedStreams = new RenewalStreams(this, calls, reopener);
     this.separateStreams = new RenewalStreams(this, calls, reopener.withOwnBackoff());
+    calls.history().onReplaced(() -> tasks.execute(this::renewAll));
+  }
+
+  /** Finds out at once which leases a restored store still has. */
+  private void renewAll() {
+    leases.values().stream().flatMap(Set::stream).toList().forEach(RenewedLease::renewUnlessDue);
   }
 
   TaskLoop tasks() {
@@ -179,14 +185,18 @@ final class LeaseRenewer implements AutoCloseable {
   }
 
   /** Handles the response to the renewal that was sent at {@code sentAt}. */
-  void answered(LeaseId id, LeaseKeepAliveResponse response, long sentAt, String endpoint) {
+  void answered(LeaseId id, LeaseKeepAliveResponse response, long sentAt, RenewalStream from) {
+    String endpoint = from.where();
+    long countsFrom = from.countsFrom(sentAt);
     LeaseGrant renewal = AsyncLeaseClient.toGrant(response.getHeader(), id, response.getTTL());
     for (RenewedLease lease : handles(id)) {
       streams(id).remove(lease);
       if (!lease.isConfirmed()) {
         lastFirstResponse = new FirstResponse(lease.known().confirmedAt(), now());
       }
-      if (response.getTTL() > 0) {
+      if (response.getTTL() > 0 && countsFrom != sentAt && lease.isConfirmed()) {
+        lease.renewedInDoubt(renewal, countsFrom, endpoint);
+      } else if (response.getTTL() > 0) {
         lease.renewed(renewal, sentAt, endpoint);
       } else if (lease.lost(endpoint, sentAt)) {
         remove(lease);

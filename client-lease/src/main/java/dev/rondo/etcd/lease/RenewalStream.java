@@ -99,6 +99,11 @@ final class RenewalStream implements StreamListener<LeaseKeepAliveResponse> {
     return sentAt;
   }
 
+  /** See {@link RpcStream#renewalCountsFrom}. */
+  long countsFrom(long sentAt) {
+    return rpc.renewalCountsFrom(sentAt);
+  }
+
   /** Waits for no more responses for this lease. Returns whether it waits for none at all. */
   boolean forget(LeaseId id) {
     unanswered.remove(id);

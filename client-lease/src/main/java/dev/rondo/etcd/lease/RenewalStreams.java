@@ -187,7 +187,7 @@ final class RenewalStreams {
       reopener.avoidNone();
       window = (int) Math.min(2L * window, Integer.MAX_VALUE);
     }
-    renewer.answered(id, answer, sentAt, from.where());
+    renewer.answered(id, answer, sentAt, from);
     flush();
   }
 
@@ -276,7 +276,7 @@ final class RenewalStreams {
     return true;
   }
 
-  private static EtcdException failure(Code code, @Nullable String endpoint, String detail) {
+  static EtcdException failure(Code code, @Nullable String endpoint, String detail) {
     return EtcdException.of(
         code,
         WriteOutcome.UNKNOWN,

@@ -215,6 +215,26 @@ final class RenewedLease implements LeaseRegistry.Keeper {
   }
 
   /**
+   * A member that may be a deposed leader has confirmed a renewal. The lease is certain to last
+   * only from {@code countsFrom} on, and is renewed again soon.
+   */
+  void renewedInDoubt(LeaseGrant grant, long countsFrom, String endpoint) {
+    if (renewalState.isOver()) {
+      return;
+    }
+    if (countsFrom - renewalState.confirmedAt() > 0) {
+      renewalState = renewalState.renewed(countsFrom, grant);
+      checkTime();
+    }
+    unconfirmed(
+        RenewalStreams.failure(
+            Code.UNAVAILABLE,
+            endpoint,
+            "the member confirms renewals, but not that it has a quorum"));
+    renewal.renewLater();
+  }
+
+  /**
    * The server at {@code endpoint} has reported that there is no such lease.
    *
    * @return false if that was before the lease was granted again under the same id

@@ -5,6 +5,7 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.Queue;
@@ -12,7 +13,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
-/** Counts what a client sends, including retries and its own probes. Thread-safe. */
+/**
+ * Counts what a client sends, including retries and its own probes, but not the heartbeats of its
+ * watches. Thread-safe.
+ */
 public final class RequestCounter implements ClientInterceptor {
   private final Predicate<MethodDescriptor<?, ?>> countsCall;
   private final Predicate<Object> countsMessage;
@@ -59,13 +63,21 @@ public final class RequestCounter implements ClientInterceptor {
   @Override
   public <Q, R> ClientCall<Q, R> interceptCall(
       MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-    if (countsCall.test(method)) {
-      count.incrementAndGet();
-    }
     return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+      private volatile boolean isHeartbeat;
+
+      @Override
+      public void start(Listener<R> listener, Metadata headers) {
+        isHeartbeat = headers.keys().contains("rondo-heartbeat");
+        if (!isHeartbeat && countsCall.test(method)) {
+          count.incrementAndGet();
+        }
+        super.start(listener, headers);
+      }
+
       @Override
       public void sendMessage(Q message) {
-        if (countsMessage.test(message)) {
+        if (!isHeartbeat && countsMessage.test(message)) {
           messages.add(message);
           count.incrementAndGet();
         }

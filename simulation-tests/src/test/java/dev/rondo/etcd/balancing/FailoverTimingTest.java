@@ -98,7 +98,8 @@ class FailoverTimingTest {
 
     List<Duration> took = readFor(ofSeconds(30));
 
-    assertThat(Collections.max(took)).isLessThan(ofMillis(1_200));
+    assertThat(Collections.max(took)).isLessThan(ofMillis(300));
+    assertThat(events).filteredOn(ConnectionEvent.Rotated.class::isInstance).hasSize(1);
     assertThat(dropped()).isEmpty();
   }
 
@@ -179,6 +180,6 @@ class FailoverTimingTest {
     writer.put("quiet/a", "b");
     Duration took = cluster.runUntil("the event has come", () -> !heard.isEmpty());
 
-    assertThat(took).isBetween(ofMillis(100), ofMillis(2_600));
+    assertThat(took).isBetween(ofMillis(100), ofMillis(1_400));
   }
 }

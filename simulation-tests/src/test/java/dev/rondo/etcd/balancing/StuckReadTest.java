@@ -34,7 +34,7 @@ class StuckReadTest {
       KvClient.over(cluster.connect()).put("key", "value");
 
       var reads = Stream.generate(() -> kv.get("key")).limit(12).toList();
-      cluster.advance(ofMillis(1_150));
+      cluster.advance(ofMillis(300));
 
       assertThat(reads).allSatisfy(read -> assertThat(read).isCompleted());
     }

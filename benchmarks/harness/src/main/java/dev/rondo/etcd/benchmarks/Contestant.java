@@ -39,6 +39,9 @@ public record Contestant(String name, Path program, List<String> arguments, bool
   /** The system property that tells {@link #RONDO} the name of its pick policy. */
   public static final String POLICY = "benchmark.policy";
 
+  /** The system property that tells {@link #RONDO} the interval of its heartbeat. */
+  public static final String HEARTBEAT_MILLIS = "benchmark.heartbeat";
+
   private static final String ROOT = "dev.rondo.etcd.benchmarks.";
 
   /** Returns a program that runs in a JVM of its own. */

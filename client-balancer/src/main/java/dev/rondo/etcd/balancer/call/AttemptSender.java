@@ -98,9 +98,7 @@ final class AttemptSender<Q, R> {
             pendingWrite(),
             patience());
     attempt.setEarlierEvictions(evictions);
-    if (rpc.has(Rpc.Trait.WITHOUT_QUORUM)) {
-      attempt.setWithoutQuorum();
-    }
+    attempt.setEvidence(rpc);
     attempts = earlier + 1;
     currentAttempt = attempt;
     if (isGivenUp()) { // the caller may have been told that nothing was sent
@@ -152,6 +150,7 @@ final class AttemptSender<Q, R> {
         new PickRequest(
             requiredMember(), attempts, Set.of(late), null, true, GrpcCalls.knowing(token));
     CallAttempt copy = new CallAttempt(anywhereElse, CallAttempt.Kind.READ);
+    copy.setEvidence(rpc);
     start(newCall(copy), copy, token, callback);
   }
 

@@ -2,7 +2,10 @@ package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.balancer.health.Freshness;
 import dev.rondo.etcd.balancer.internal.MemberKey;
+import dev.rondo.etcd.balancer.internal.ReadableKey;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
@@ -11,8 +14,10 @@ import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.login.TokenSource;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
+import dev.rondo.etcd.balancer.transport.MonitoredStream;
 import dev.rondo.etcd.balancer.transport.PickRequest;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
+import dev.rondo.etcd.wire.ResponseHeader;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -22,18 +27,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream to one endpoint. It ends when the endpoint is disconnected or removed from the list.
+ * A stream to one endpoint. It ends when the endpoint is disconnected or removed from the list, or
+ * when the balancer moves it.
  *
  * <p>If there is no token for it yet, it is opened once there is one. Operations are queued until
  * then, and run in the same order.
  */
-final class GrpcStream<Q, R> extends ClientCall.Listener<R> implements RpcStream<Q> {
+final class GrpcStream<Q, R> extends ClientCall.Listener<R>
+    implements RpcStream<Q>, MonitoredStream {
   private final GrpcCalls calls;
   private final Rpc<Q, R> rpc;
   private final Executor executor;
@@ -46,6 +54,8 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R> implements RpcStream
   private volatile @Nullable ClientCall<Q, R> call; // null until there is a token
   private volatile String cancelled = InFlightCalls.CLOSED;
   private volatile boolean isOver;
+  private volatile @Nullable ReadableKey readableKey;
+  private volatile boolean isStale;
 
   /** The queued operations; null once all of them have run. Guarded by this. */
   private @Nullable List<Consumer<ClientCall<Q, R>>> queue = new ArrayList<>();
@@ -63,6 +73,9 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R> implements RpcStream
             isDownload() ? CallAttempt.Kind.DOWNLOAD : CallAttempt.Kind.STREAM,
             null,
             calls.patience());
+    if (!isDownload()) {
+      attempt.setMonitoredStream(this);
+    }
   }
 
   private boolean isDownload() {
@@ -82,7 +95,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R> implements RpcStream
     if (!rpc.has(Rpc.Trait.LEADER)) {
       return RequiredMember.ANY;
     }
-    return rpc.kind() == Rpc.Idempotency.READ || !calls.avoided().isEmpty()
+    return !isRenewal() || !calls.avoided().isEmpty()
         ? RequiredMember.VOTERS
         : RequiredMember.LEADER;
   }
@@ -189,6 +202,65 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R> implements RpcStream
   }
 
   @Override
+  public boolean isRenewal() {
+    return rpc.kind() != Rpc.Idempotency.READ;
+  }
+
+  @Override
+  public void setReadableKey(ReadableKey key) {
+    readableKey = key;
+  }
+
+  @Override
+  public @Nullable ReadableKey readableKey() {
+    return readableKey;
+  }
+
+  @Override
+  public OptionalLong currentAt() {
+    Freshness freshness = attempt.freshness();
+    return freshness == null ? OptionalLong.empty() : freshness.currentAt();
+  }
+
+  @Override
+  public long renewalCountsFrom(long sentAt) {
+    Freshness freshness = attempt.freshness();
+    return freshness == null ? sentAt : freshness.renewalCountsFrom(sentAt);
+  }
+
+  @Override
+  public boolean isStale() {
+    return isStale;
+  }
+
+  @Override
+  public void setStale(boolean isStaleNow) {
+    if (isStale != isStaleNow) {
+      isStale = isStaleNow;
+      notifyListener(listener::onStaleChange);
+    }
+  }
+
+  @Override
+  public void adviseMove(Runnable move) {
+    notifyListener(() -> listener.onMoveAdvised(move));
+  }
+
+  /** The executor may run a task at once, which must not be in gRPC's synchronization context. */
+  private void notifyListener(Runnable notification) {
+    calls
+        .scheduler()
+        .execute(
+            () ->
+                executor.execute(
+                    () -> {
+                      if (!isOver) {
+                        notification.run();
+                      }
+                    }));
+  }
+
+  @Override
   public void tokenRefused(Code code) {
     SentToken sent = token;
     if (sent != null) {
@@ -203,7 +275,9 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R> implements RpcStream
 
   @Override
   public void onMessage(R message) {
-    calls.history().observe(startPosition, rpc.header().apply(message), false);
+    ResponseHeader header = rpc.header().apply(message);
+    calls.context().channel().observeTerm(header.getRaftTerm());
+    calls.history().observe(startPosition, header, false);
     listener.onMessage(message);
   }
 
@@ -230,6 +304,12 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R> implements RpcStream
     var failed = CallFailure.ofStream(calls, rpc.operation(), failure.isLoginFailure() ? 0 : 1);
     if (calls.context().inFlight().isClosed()) {
       return failed.exception(failure, Code.CLOSED, failure.detail());
+    }
+    if (member != null && !isDownload() && failure.code().category() == Code.Category.RETRY_LATER) {
+      calls
+          .context()
+          .events()
+          .accept(new ConnectionEvent.Rotated(rpc.operation(), member.endpoint(), failure.code()));
     }
     return failure.isMisconfigured()
         ? failed.misconfigured(failure)

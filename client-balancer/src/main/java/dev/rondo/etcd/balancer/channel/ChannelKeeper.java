@@ -118,7 +118,7 @@ final class ChannelKeeper {
   }
 
   private Generation open(boolean needsOwnLoops, Duration replaceableAfter) {
-    ProbeSender probes = new ProbeSender(scheduler, context.probeCredentials());
+    ProbeSender probes = new ProbeSender(scheduler, context.probeCredentials(), cluster.store());
     BalancerProvider balancer =
         new BalancerProvider(context, transport, probes, cluster, this::over);
     Transport.ChannelSetup setup = transport.setUp("rondo:///etcd", this::configure, needsOwnLoops);

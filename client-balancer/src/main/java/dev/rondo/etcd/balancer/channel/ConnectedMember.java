@@ -67,10 +67,18 @@ final class ConnectedMember implements MemberProber.Listener {
     context.leaders().quorumConfirmed(startNanos);
   }
 
+  @Override
+  public void onTerm(long term) {
+    context.leaders().termSeen(term);
+  }
+
   /** Takes a report. A learner is probed again after a delay, because it may be promoted. */
   void accept(MemberReport said) {
     report = said;
     prober.setLearner(said.isLearner());
+    if (!said.version().isEmpty()) {
+      connection.health().freshness().setMayRenewWhenDeposed(said.mayRenewWhenDeposed());
+    }
     if (said.hasLeaderInfo()) {
       connection.health().setLeaderless(said.leaderId() == 0);
     }
@@ -97,7 +105,8 @@ final class ConnectedMember implements MemberProber.Listener {
    * a leader that is disconnected from its peers stays connected to us, and nothing else reveals
    * that.
    */
-  void refused(Code code) {
+  @Override
+  public void onRefusal(Code code) {
     if (code == Code.NO_LEADER) {
       connection.health().setLeaderless(true);
     }

@@ -225,7 +225,7 @@ final class EndpointBalancer extends LoadBalancer {
     if (member == null) {
       return;
     }
-    member.refused(code);
+    member.onRefusal(code);
     if (!member.hasLeaderInfo() && leader().equals(Optional.of(key))) {
       leaders.probeAll(); // only the others have said that it leads
     }
@@ -317,6 +317,11 @@ final class EndpointBalancer extends LoadBalancer {
     @Override
     public PickTargets targets() {
       return publisher.targets();
+    }
+
+    @Override
+    public long leaderId() {
+      return leaders.leaderId();
     }
   }
 }

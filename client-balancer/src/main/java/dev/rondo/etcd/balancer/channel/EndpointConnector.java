@@ -14,6 +14,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
+import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
@@ -123,6 +124,12 @@ final class EndpointConnector {
     ConnectorStatus now = connectorStatus;
     EndpointConnection connection = now.connection();
     Optional<MemberReport> said = Optional.ofNullable(now.report());
+    MemberVerdict verdict =
+        connection == null ? MemberVerdict.NOT_CONNECTED : connection.health().verdict();
+    String reason =
+        connection == null
+            ? now.description().map(EndpointFailure::reason).orElse("still connecting")
+            : connection.health().reason(verdict);
     return new EndpointStatus(
         endpoint,
         now.state(),
@@ -132,7 +139,9 @@ final class EndpointConnector {
         said.filter(report -> report.memberId() != 0).map(report -> MemberId.of(report.memberId())),
         said.map(MemberReport::isLearner).orElse(false),
         said.map(report -> leader != 0 && report.memberId() == leader).orElse(false),
-        connection == null ? Optional.empty() : connection.health().slowBy());
+        connection == null ? Optional.empty() : connection.health().slowBy(),
+        verdict,
+        reason);
   }
 
   /** Returns the member that serves; empty while the endpoint is not connected. */

@@ -114,6 +114,13 @@ final class LeaderMonitor {
     probeAll(); // the other members notice first if this one is down
   }
 
+  /** Handles the Raft term in the response to a probe. */
+  void termSeen(long term) {
+    if (tracker.isNewTerm(term)) {
+      probeAll();
+    }
+  }
+
   /** Handles a probe that began at this time, and has confirmed a quorum. */
   void quorumConfirmed(long startNanos) {
     if (tracker.isMissing() && startNanos - lostAt >= 0) {

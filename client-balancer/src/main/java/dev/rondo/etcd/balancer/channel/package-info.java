@@ -13,7 +13,7 @@
  *       {@code MistakesTest} prints.
  *   <li>Which cluster is used? {@code ClusterAdmission}, {@code ClusterVote}, {@code KnownCluster};
  *       see {@code docs/decisions/choosing-the-cluster.md}.
- *   <li>Which member leads? {@code LeaderTracker}, {@code LeaderProber}; see {@code
+ *   <li>Which member leads? {@code LeaderTracker}, {@code LeaderMonitor}; see {@code
  *       docs/decisions/leader-first.md}.
  *   <li>A new setting of the connection goes from {@code ConnectionBuilder} into {@code
  *       ConnectionSettings}. {@code EndpointText}, {@code Endpoints} and {@code FileText} read

@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.endpoint;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.api.Revision;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -88,6 +89,14 @@ public interface ConnectionEvent {
       return "ClusterChanged[before=%x, clusterId=%x]".formatted(before, clusterId);
     }
   }
+
+  /**
+   * The store has gone back to a backup, or is that of another cluster. Watches and caches start
+   * again, and leases are renewed at once. Not every restore can be noticed.
+   *
+   * @param revision the revision of the store that is used from now on
+   */
+  record StoreReplaced(Revision revision) implements ConnectionEvent {}
 
   /**
    * A member reported a leader that was not known yet, or the leader of a new term.

@@ -22,6 +22,8 @@ import java.util.Optional;
  *     when a response shows a new term.
  * @param slowBy how much longer than the quickest member this one takes, if reads avoid it for that
  *     reason. Only {@link PickPolicy#QUICKEST} measures that.
+ * @param verdict what the client thinks of the member
+ * @param reason the evidence for that verdict, in one line for people. The text may change.
  */
 public record EndpointStatus(
     Endpoint endpoint,
@@ -32,7 +34,35 @@ public record EndpointStatus(
     Optional<MemberId> member,
     boolean isLearner,
     boolean isLeader,
-    Optional<Duration> slowBy) {
+    Optional<Duration> slowBy,
+    MemberVerdict verdict,
+    String reason) {
+
+  /** Creates a status whose verdict follows from the other components, and has no reason. */
+  public EndpointStatus(
+      Endpoint endpoint,
+      State state,
+      Instant since,
+      Optional<EndpointFailure> lastFailure,
+      int inFlight,
+      Optional<MemberId> member,
+      boolean isLearner,
+      boolean isLeader,
+      Optional<Duration> slowBy) {
+    this(
+        endpoint,
+        state,
+        since,
+        lastFailure,
+        inFlight,
+        member,
+        isLearner,
+        isLeader,
+        slowBy,
+        verdict(state, slowBy),
+        "");
+  }
+
   /** Creates the status of an endpoint that is not slow. */
   public EndpointStatus(
       Endpoint endpoint,
@@ -53,6 +83,13 @@ public record EndpointStatus(
         isLearner,
         isLeader,
         Optional.empty());
+  }
+
+  private static MemberVerdict verdict(State state, Optional<Duration> slowBy) {
+    if (state != State.CONNECTED) {
+      return MemberVerdict.NOT_CONNECTED;
+    }
+    return slowBy.isPresent() ? MemberVerdict.SLOW : MemberVerdict.HEALTHY;
   }
 
   /** The state of the connection to an endpoint. */

@@ -2,7 +2,8 @@ package dev.rondo.etcd.balancer.endpoint;
 
 /**
  * What the client thinks of a member. A verdict belongs to one connection, and ends with it, or as
- * soon as the member responds as it should.
+ * soon as the member responds as it should. The guide to slow members says what calls and streams
+ * do for each.
  */
 public enum MemberVerdict {
   /** Nothing speaks against the member. */
@@ -11,8 +12,16 @@ public enum MemberVerdict {
   SLOW,
   /** This client has asked it to defragment its store, and it responds to nothing until then. */
   DEFRAGMENTING,
-  /** It responds, but cannot confirm that it has a leader with a quorum. */
+  /** It has not confirmed a heartbeat for two seconds, and no other member has done better. */
+  STALE,
+  /** It sees no leader, or lets a write and a probe wait. No other member has done better. */
   NO_QUORUM,
+  /** It lets a linearizable read wait while others answer: its data is older than theirs. */
+  BEHIND,
+  /** It cannot confirm a quorum, while other members can. */
+  ISOLATED,
   /** It does not respond to a probe, while another member does. */
-  SILENT
+  SILENT,
+  /** The endpoint has no connection, so there is no member to judge. */
+  NOT_CONNECTED
 }

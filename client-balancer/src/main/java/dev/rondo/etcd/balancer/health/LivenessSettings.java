@@ -1,6 +1,8 @@
 package dev.rondo.etcd.balancer.health;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * Defines when a connection is unresponsive.
@@ -9,8 +11,9 @@ import java.time.Duration;
  *     probed
  * @param probeTimeout how long the response to the probe may take if other endpoints respond
  *     meanwhile
+ * @param heartbeat how often a member with watches has to confirm that it is current
  */
-public record LivenessSettings(Duration quietThreshold, Duration probeTimeout) {
+public record LivenessSettings(Duration quietThreshold, Duration probeTimeout, Duration heartbeat) {
   /** The interval between checks of all connections. */
   public static final Duration TICK = Duration.ofMillis(50);
 
@@ -20,12 +23,7 @@ public record LivenessSettings(Duration quietThreshold, Duration probeTimeout) {
    */
   private static final Duration LONE_PROBE_TIMEOUT = Duration.ofSeconds(3);
 
-  /**
-   * The probe interval for connections that have only quiet streams. A probe costs etcd about 0.15
-   * ms of CPU time, so ten thousand clients that only watch use less than one CPU, spread over the
-   * cluster.
-   */
-  private static final Duration STREAM_PROBE_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration USUAL_HEARTBEAT = Duration.ofSeconds(1);
 
   /**
    * A healthy member responds to a health check from memory, so it misses the timeout only if it
@@ -33,6 +31,16 @@ public record LivenessSettings(Duration quietThreshold, Duration probeTimeout) {
    */
   public static final LivenessSettings DEFAULT =
       new LivenessSettings(Duration.ofMillis(100), Duration.ofMillis(500));
+
+  /** Creates settings with the usual heartbeat, which is no more frequent than the other probes. */
+  public LivenessSettings(Duration quietThreshold, Duration probeTimeout) {
+    this(quietThreshold, probeTimeout, Collections.max(List.of(quietThreshold, USUAL_HEARTBEAT)));
+  }
+
+  /** Returns these settings with another heartbeat. */
+  public LivenessSettings withHeartbeat(Duration interval) {
+    return new LivenessSettings(quietThreshold, probeTimeout, interval);
+  }
 
   public int probeTimeoutTicks() {
     return ticks(probeTimeout);
@@ -45,10 +53,6 @@ public record LivenessSettings(Duration quietThreshold, Duration probeTimeout) {
 
   int loneProbeTimeoutTicks() {
     return ticks(maxProbeTimeout());
-  }
-
-  int streamProbeTicks() {
-    return Math.max(ticks(quietThreshold), ticks(STREAM_PROBE_INTERVAL));
   }
 
   public static int ticks(Duration duration) {

@@ -31,7 +31,6 @@ public final class LivenessState {
   private final LivenessSettings limits;
   private @Nullable Duration roundTrip; // the shortest so far; null before the first one
   private int quietTicks; // ticks with calls in flight and no data
-  private int quietStreamTicks; // ticks with calls or streams in flight and no data
   private int ticksSinceProbe = -1; // -1 while no probe is in flight
   private int silentFrom; // in ticks since the probe; each health check that succeeds puts it off
   private boolean areOthersResponsive; // since the probe, and under the same conditions
@@ -56,7 +55,7 @@ public final class LivenessState {
   }
 
   /** Returns a limit in ticks, which is extended to a number of round trips. */
-  private int within(Duration limit, int roundTrips) {
+  public int within(Duration limit, int roundTrips) {
     Duration trips = roundTrip == null ? Duration.ZERO : roundTrip.multipliedBy(roundTrips);
     return LivenessSettings.ticks(trips.compareTo(limit) > 0 ? trips : limit);
   }
@@ -66,7 +65,6 @@ public final class LivenessState {
    *
    * @param isDataReceived whether data has arrived since the last tick
    * @param hasCalls whether a response is due
-   * @param hasStreams whether a stream is in flight
    * @param isDataReceivedElsewhere whether data has arrived from another endpoint since the last
    *     tick, which proves that this machine and its network work
    * @param isComparable whether this endpoint could have responded as fast as others
@@ -75,13 +73,11 @@ public final class LivenessState {
   public LivenessAction tick(
       boolean isDataReceived,
       boolean hasCalls,
-      boolean hasStreams,
       boolean isDataReceivedElsewhere,
       boolean isComparable,
       int sendTicks) {
     if (isDataReceived) {
       quietTicks = 0;
-      quietStreamTicks = 0;
       ticksSinceProbe = -1;
       return LivenessAction.NONE;
     }
@@ -102,12 +98,9 @@ public final class LivenessState {
       return ticksSinceProbe == 1 ? LivenessAction.PROBE_OTHERS : LivenessAction.NONE;
     }
     quietTicks = hasCalls ? quietTicks + 1 : 0;
-    quietStreamTicks = hasCalls || hasStreams ? quietStreamTicks + 1 : 0;
-    if (quietTicks < within(limits.quietThreshold(), 2)
-        && quietStreamTicks < limits.streamProbeTicks()) {
-      return LivenessAction.NONE;
-    }
-    return LivenessAction.PROBE;
+    return quietTicks < within(limits.quietThreshold(), 2)
+        ? LivenessAction.NONE
+        : LivenessAction.PROBE;
   }
 
   /**
@@ -167,6 +160,11 @@ public final class LivenessState {
   public void observeEventLoop(boolean isStalled) {
     stalledTicks += isStalled ? 1 : 0;
     stalledTicksInARow = isStalled ? stalledTicksInARow + 1 : 0;
+  }
+
+  /** Returns whether a probe waits, and the event loop would not have noticed a response. */
+  public boolean isEventLoopStalled() {
+    return isProbing() && stalledTicksInARow > 0;
   }
 
   /** Returns whether a probe is in flight. */

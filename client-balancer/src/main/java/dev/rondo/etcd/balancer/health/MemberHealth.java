@@ -4,6 +4,7 @@ import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.latency.MemberLatency;
 import dev.rondo.etcd.balancer.latency.ReadObserver;
 import dev.rondo.etcd.balancer.latency.ReadPath;
+import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -25,21 +26,23 @@ public final class MemberHealth {
   private final HealthContext context;
   private final LivenessState liveness;
   private final QuorumState quorum;
+  private final Freshness freshness;
   private final MemberLatency localLatency = new MemberLatency();
   private final MemberLatency quorumLatency = new MemberLatency();
   private final AtomicInteger defragmentations = new AtomicInteger(); // in flight
   private volatile @Nullable ReadObserver readObserver; // null unless reads are measured
   private volatile boolean hasReceivedData;
   private volatile boolean isResponseDue; // although no call waits for it
-  private volatile long leaderlessUntil;
-  private volatile MemberVerdict atLastTick = MemberVerdict.HEALTHY;
+  private volatile @Nullable Long leaderlessAt; // when the member last said that it sees none
+  private volatile MemberVerdict judged = MemberVerdict.HEALTHY; // by all that needs ticks
+  private boolean isVerdictNew;
 
   /** Creates the health of a member of which nothing is known. */
   public MemberHealth(HealthContext context) {
     this.context = context;
     this.liveness = new LivenessState(context.limits());
     this.quorum = new QuorumState(context.clock());
-    this.leaderlessUntil = context.clock().nanoTime();
+    this.freshness = new Freshness(context.clock());
   }
 
   public HealthContext context() {
@@ -54,38 +57,71 @@ public final class MemberHealth {
     return quorum;
   }
 
+  public Freshness freshness() {
+    return freshness;
+  }
+
   public MemberLatency latency(ReadPath path) {
     return path == ReadPath.LOCAL ? localLatency : quorumLatency;
   }
 
-  /** Returns the verdict for attempts that take this path. Only slowness depends on it. */
-  public MemberVerdict verdict(ReadPath path) {
-    MemberVerdict judged = atLastTick;
-    if (judged != MemberVerdict.HEALTHY) {
-      return judged;
+  /** Returns the verdict. The member is slow if it is slow on either path. */
+  public MemberVerdict verdict() {
+    MemberVerdict now = judged;
+    if (now != MemberVerdict.HEALTHY) {
+      return now;
     }
     if (isDefragmenting()) {
       return MemberVerdict.DEFRAGMENTING;
     }
-    return latency(path).isSlow() ? MemberVerdict.SLOW : MemberVerdict.HEALTHY;
+    return localLatency.isSlow() || quorumLatency.isSlow()
+        ? MemberVerdict.SLOW
+        : MemberVerdict.HEALTHY;
   }
 
-  /**
-   * Weighs the evidence at the end of a tick, and returns whether the verdict has changed.
-   *
-   * @param isInUse whether the connection accepts attempts
-   */
-  public boolean judge(boolean isInUse) {
-    MemberVerdict before = atLastTick;
-    atLastTick = isInUse ? fromEvidence() : MemberVerdict.HEALTHY;
-    return atLastTick != before;
+  /** Returns the evidence for a verdict that this member has, for people. */
+  public String reason(MemberVerdict verdict) {
+    String noQuorum = isLeaderless() ? "it sees no leader" : "it lets a write and a probe wait";
+    return switch (verdict) {
+      case HEALTHY, NOT_CONNECTED -> "nothing speaks against it";
+      case SLOW ->
+          "it answers reads " + slowBy().orElse(Duration.ZERO) + " later than the quickest member";
+      case DEFRAGMENTING -> "this client has asked it to defragment its store";
+      case STALE -> "it does not confirm heartbeats in time, and no other member does better";
+      case NO_QUORUM -> noQuorum;
+      case BEHIND ->
+          "it has not confirmed that it is current, while another member has done so twice";
+      case ISOLATED -> noQuorum + ", while another member has a quorum";
+      case SILENT -> "it does not respond to a probe, while another member does";
+    };
+  }
+
+  /** Weighs the evidence at the end of a tick, and returns whether the verdict has changed. */
+  public boolean judge() {
+    updateVerdict();
+    boolean isNew = isVerdictNew;
+    isVerdictNew = false;
+    return isNew;
+  }
+
+  private void updateVerdict() {
+    MemberVerdict next = fromEvidence();
+    isVerdictNew |= next != judged;
+    judged = next;
   }
 
   private MemberVerdict fromEvidence() {
     if (liveness.isSuspect()) {
       return MemberVerdict.SILENT;
     }
-    return quorum.isUnconfirmed() ? MemberVerdict.NO_QUORUM : MemberVerdict.HEALTHY;
+    boolean lacksQuorum = quorum.isUnconfirmed() || isLeaderless();
+    if (freshness.isBehind()) {
+      return lacksQuorum ? MemberVerdict.ISOLATED : MemberVerdict.BEHIND;
+    }
+    if (lacksQuorum) {
+      return MemberVerdict.NO_QUORUM;
+    }
+    return freshness.isStale() ? MemberVerdict.STALE : MemberVerdict.HEALTHY;
   }
 
   /** Returns whether ticks are needed to settle something, even without attempts. */
@@ -93,7 +129,26 @@ public final class MemberHealth {
     return liveness.isProbing()
         || isResponseDue
         || quorum.isInDoubt()
-        || atLastTick == MemberVerdict.NO_QUORUM;
+        || isVerdictNew
+        || (judged != MemberVerdict.HEALTHY && judged != MemberVerdict.BEHIND);
+  }
+
+  /** Returns whether the caller may send a quorum probe, which is so unless one is in flight. */
+  public boolean tryStartQuorumProbe() {
+    boolean may = quorum.tryStartProbe();
+    if (may) {
+      freshness.probeStarted();
+    }
+    return may;
+  }
+
+  /** Records the end of that probe. */
+  public void quorumProbeCompleted(ProbeResult result) {
+    quorum.probeCompleted(result);
+    freshness.probeCompleted(result);
+    if (freshness.isBehind()) {
+      context.clock().start(); // the next tick may end the verdict
+    }
   }
 
   /** Returns by how much the member is slow, on the path where that is most. */
@@ -137,14 +192,23 @@ public final class MemberHealth {
     return defragmentations.get() > 0;
   }
 
-  /** Records whether the member has said that it sees no leader. */
+  /**
+   * Records whether the member sees no leader. That takes effect at once: writes may wait for it.
+   */
   public void setLeaderless(boolean isLeaderless) {
-    leaderlessUntil = context.clock().nanoTime() + (isLeaderless ? LEADERLESS.toNanos() : 0);
+    leaderlessAt = isLeaderless ? context.clock().nanoTime() : null;
+    updateVerdict();
+    if (isVerdictNew) {
+      context.clock().start();
+    }
   }
 
-  /** Returns whether the member has lately said that it sees no leader. */
+  /** Returns whether the member has lately said that it sees no leader, and not shown one since. */
   public boolean isLeaderless() {
-    return context.clock().nanoTime() - leaderlessUntil < 0;
+    Long said = leaderlessAt;
+    return said != null
+        && context.clock().nanoTime() - said < LEADERLESS.toNanos()
+        && !freshness.isCurrentAt(said);
   }
 
   /** Records that data has arrived. Called for every response, so it avoids volatile writes. */

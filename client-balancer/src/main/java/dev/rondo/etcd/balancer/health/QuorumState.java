@@ -4,39 +4,39 @@ import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
 import java.time.Duration;
 
 /**
- * When the member of one connection has last shown that it has a quorum. Used in gRPC's
- * synchronization context, except for {@link #confirm} and {@link #isMissing}.
+ * Whether the member of one connection may have lost its quorum while writes wait there, and the
+ * probes that decide that. Used in gRPC's synchronization context, except for {@link #confirm}.
  */
 public final class QuorumState {
   private static final int PROBE_TICKS = LivenessSettings.ticks(Duration.ofMillis(100));
 
   private final TickClock clock;
   private volatile int confirmedAt = -1;
-  private volatile int probedSince = -1; // the tick of the first probe after confirmedAt
   private int probeStart; // the tick in which the latest probe began
   private int successfulProbeStart = -1;
   private boolean isProbeInFlight;
   private int doubtedAt = -1; // -1 while there is no doubt
 
-  public QuorumState(TickClock clock) {
+  QuorumState(TickClock clock) {
     this.clock = clock;
   }
 
   /** Returns whether the caller may send a quorum probe, which is so unless one is in flight. */
-  public boolean tryStartProbe() {
-    boolean may = !isProbeInFlight;
+  boolean tryStartProbe() {
+    if (isProbeInFlight) {
+      return false;
+    }
     isProbeInFlight = true;
-    if (may) {
-      probeStart = clock.now();
-    }
-    if (probedSince <= confirmedAt) {
-      probedSince = clock.now();
-    }
-    return may;
+    probeStart = clock.now();
+    return true;
+  }
+
+  public boolean isProbeInFlight() {
+    return isProbeInFlight;
   }
 
   /** Records the end of a probe. A refusal ends a doubt too: the member will refuse writes. */
-  public void probeCompleted(ProbeResult result) {
+  void probeCompleted(ProbeResult result) {
     isProbeInFlight = false;
     if (result != ProbeResult.TIMED_OUT) {
       doubtedAt = -1;
@@ -68,7 +68,7 @@ public final class QuorumState {
   }
 
   /** Returns whether the doubt has outlasted the time in which a probe is usually answered. */
-  public boolean isUnconfirmed() {
+  boolean isUnconfirmed() {
     return isInDoubt() && clock.now() - doubtedAt >= PROBE_TICKS;
   }
 
@@ -77,27 +77,8 @@ public final class QuorumState {
     return confirmedAt;
   }
 
-  /**
-   * Returns whether a quorum was confirmed after the probes of this tick began. A call that has
-   * ended in the same tick may have ended before.
-   */
-  public boolean isConfirmedSince(int tick) {
-    return confirmedAt > tick || successfulProbeStart >= tick;
-  }
-
   /** Returns the tick in which the latest successful probe began; -1 for none. */
   public int successfulProbeStart() {
     return successfulProbeStart;
-  }
-
-  /** Returns the tick of the first probe since a quorum was last confirmed; -1 for none. */
-  public int missingSince() {
-    return probedSince > confirmedAt ? probedSince : -1;
-  }
-
-  /** Returns whether probes have found no quorum for longer than one usually takes. */
-  public boolean isMissing() {
-    int since = missingSince();
-    return since >= 0 && clock.now() - since >= PROBE_TICKS;
   }
 }

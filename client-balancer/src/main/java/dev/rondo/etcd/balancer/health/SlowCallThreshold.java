@@ -25,6 +25,11 @@ public final class SlowCallThreshold {
     }
   }
 
+  /** Returns the recent average in ticks. */
+  public double average() {
+    return average;
+  }
+
   /** Returns the threshold in ticks. */
   public int ticks() {
     return Math.max(MIN_TICKS, (int) (MULTIPLE_OF_AVERAGE * average));

@@ -1,13 +1,14 @@
 /**
- * When a member counts as unresponsive, a call as stuck and a write as lost. These classes weigh
- * evidence, and do no I/O. Not for users.
+ * The evidence about one member, and its verdict. These classes do no I/O. Not for users.
  *
- * <p>{@code LivenessState} decides about a connection, within the limits of {@code
- * LivenessSettings}; its {@code isOvertaken} says why a write still waits at a silent member.
- * {@code PendingWrite} decides about a write. All count the ticks of a {@code TickClock}.
+ * <p>Start with {@code MemberHealth}. {@code LivenessState} says whether the member is silent,
+ * within the limits of {@code LivenessSettings}; its {@code isOvertaken} says why a write still
+ * waits there. {@code Freshness} says when the member was last current, and {@code QuorumState}
+ * whether it may have lost its quorum. {@code PendingWrite} decides about a write. All count the
+ * ticks of a {@code TickClock}.
  *
- * <p>The reasons are in {@code docs/decisions/liveness.md} and {@code
- * docs/decisions/lost-writes.md}.
+ * <p>The reasons are in {@code liveness.md}, {@code partitioned-members.md} and {@code
+ * lost-writes.md} in {@code docs/decisions}.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.health;

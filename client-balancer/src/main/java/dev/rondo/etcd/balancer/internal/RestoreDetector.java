@@ -1,7 +1,9 @@
 package dev.rondo.etcd.balancer.internal;
 
 import dev.rondo.etcd.wire.ResponseHeader;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -27,7 +29,7 @@ public final class RestoreDetector {
 
   private final AtomicReference<StorePosition> latest =
       new AtomicReference<>(new StorePosition(0, 0, 0, 0, 0));
-  private volatile Runnable onReplaced = () -> {};
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
   /** Returns the latest known state of the store. */
   public StorePosition latest() {
@@ -35,11 +37,11 @@ public final class RestoreDetector {
   }
 
   /**
-   * Sets a listener that is called when the store was replaced. It may be called on any thread, and
+   * Adds a listener that is called when the store was replaced. It may be called on any thread, and
    * must not block.
    */
   public void onReplaced(Runnable listener) {
-    onReplaced = listener;
+    listeners.add(listener);
   }
 
   /**
@@ -64,7 +66,7 @@ public final class RestoreDetector {
       next = after(begun, now, header, isOfQuorum);
     } while (!next.equals(now) && !latest.compareAndSet(now, next));
     if (next.epoch() != now.epoch()) {
-      onReplaced.run();
+      listeners.forEach(Runnable::run);
     }
   }
 

@@ -2,10 +2,11 @@ package dev.rondo.etcd.balancer.internal;
 
 import dev.rondo.etcd.api.Code;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
- * A stream to one endpoint. It ends when that endpoint is disconnected, and its owner may then open
- * another one. Safe for use by many threads.
+ * A stream to one endpoint. It ends when that endpoint is disconnected or another member serves it
+ * better, and its owner may then open another one. Safe for use by many threads.
  *
  * @param <Q> request
  */
@@ -31,6 +32,30 @@ public interface RpcStream<Q> {
    * the stream for that reason.
    */
   default void tokenRefused(Code code) {}
+
+  /** Names a key for the heartbeats that this stream needs. */
+  default void setReadableKey(ReadableKey key) {}
+
+  /**
+   * Returns the latest time at which the member is known to have had all changes of the cluster, by
+   * the connection's clock; empty if there is none.
+   */
+  default OptionalLong currentAt() {
+    return OptionalLong.empty();
+  }
+
+  /** Returns whether the member has not confirmed heartbeats for seconds. */
+  default boolean isStale() {
+    return false;
+  }
+
+  /**
+   * Returns from when a renewal of a lease counts that was sent at this time, and has just been
+   * answered. That is earlier if the member may be a leader that was deposed.
+   */
+  default long renewalCountsFrom(long sentAt) {
+    return sentAt;
+  }
 
   /** Returns the member; empty while the stream waits for a connected one. */
   Optional<MemberKey> member();

@@ -13,6 +13,17 @@ public interface StreamListener<R> {
   /** Called when {@link RpcStream#isReady} becomes true. */
   default void onReady() {}
 
+  /** Called when {@link RpcStream#isStale} may have changed. */
+  default void onStaleChange() {}
+
+  /**
+   * Called when another member would serve the stream better. {@code move} ends the stream with a
+   * failure. An owner for whom that is costly may wait: the stream also ends once it is stale.
+   */
+  default void onMoveAdvised(Runnable move) {
+    move.run();
+  }
+
   /** Called for each message. {@link RpcStream#request} must be called to get more. */
   void onMessage(R message);
 

@@ -1,6 +1,5 @@
 package dev.rondo.etcd.balancer.monitor;
 
-import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.HealthContext;
 import dev.rondo.etcd.balancer.health.LivenessSettings;
@@ -13,8 +12,8 @@ import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.probe.MemberProber;
 import dev.rondo.etcd.balancer.routing.RoutingRules;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
+import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
-import io.grpc.Status;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,10 +33,6 @@ public final class HealthMonitor {
   /** NATs and firewalls drop connections that are idle for more than a few minutes. */
   public static final Duration KEEP_WARM_INTERVAL = Duration.ofMinutes(1);
 
-  private static final Status SILENT =
-      Status.UNAVAILABLE.withDescription(
-          "the member has not responded to a probe yet, but another endpoint has");
-
   private final ContextTimers timers;
   private final Duration keepWarmInterval;
   private final MonitorListener listener;
@@ -45,9 +40,13 @@ public final class HealthMonitor {
   private final Set<EndpointConnection> connections = members.keySet();
   private final HealthContext context;
   private final SilenceDetector silence;
-  private final IsolationDetector isolation;
+  private final Heartbeat heartbeat;
+  private final OverdueWriteDetector overdueWrites;
+  private final LagDetector lag;
   private final LostWriteDetector lostWrites;
   private final LatencyMonitor latency;
+  private final CallMover calls;
+  private final StreamMover streams;
   private @Nullable Timer warmTimer;
 
   /** Creates a monitor without connections. */
@@ -68,8 +67,11 @@ public final class HealthMonitor {
             new SlowCallThreshold(),
             new RequestThroughput());
     this.silence = new SilenceDetector(context, members.values());
-    this.isolation =
-        new IsolationDetector(context, connections, this::probeQuorum, listener::targets);
+    this.heartbeat = new Heartbeat(timers.scheduler(), limits.heartbeat());
+    this.overdueWrites = new OverdueWriteDetector(context, connections);
+    this.lag = new LagDetector(context, members.values());
+    this.calls = new CallMover(context);
+    this.streams = new StreamMover(lag, listener);
     this.lostWrites = new LostWriteDetector(context, connections, this::probeQuorum);
     this.latency = new LatencyMonitor(timers, this::measure, listener::onEvent);
   }
@@ -90,6 +92,7 @@ public final class HealthMonitor {
 
   private void removeEnded() {
     connections.removeIf(connection -> connection.isEnded() && isIdle(connection));
+    streams.retain(connections);
   }
 
   /** Compares the latency of these connections from now on, and copies their late reads. */
@@ -103,7 +106,12 @@ public final class HealthMonitor {
    * @param hasLeader whether the next one is elected
    */
   public void leaderChanged(boolean hasLeader) {
-    connections.forEach(connection -> lostWrites.leaderChanged(connection, hasLeader));
+    for (EndpointConnection connection : connections) {
+      lostWrites.leaderChanged(connection, hasLeader);
+      if (hasLeader) {
+        connection.health().setLeaderless(false); // one that still sees none will say so again
+      }
+    }
   }
 
   private void tick(int tick) {
@@ -116,12 +124,17 @@ public final class HealthMonitor {
                 .mapToLong(EndpointConnection::requestBytes)
                 .sum());
     silence.check(tick);
-    for (EndpointConnection connection : connections) {
-      isolation.check(connection, tick);
-      lostWrites.check(connection, tick);
+    for (MonitoredConnection member : members.values()) {
+      heartbeat.check(member, tick);
+      overdueWrites.check(member, tick);
+      lostWrites.check(member.connection(), tick);
     }
+    lag.check(tick);
     judge(); // before attempts leave, so that they find the other members
-    connections.forEach(connection -> moveReads(connection, tick));
+    for (MonitoredConnection member : members.values()) {
+      calls.check(member.connection(), listener.targets(), tick);
+      streams.check(member, tick);
+    }
     silence.disconnect();
     removeEnded();
   }
@@ -129,23 +142,10 @@ public final class HealthMonitor {
   private void judge() {
     boolean isChanged = false;
     for (EndpointConnection connection : connections) {
-      isChanged |= connection.health().judge(connection.isReady());
+      isChanged |= connection.health().judge();
     }
     if (isChanged) {
       listener.onVerdictChanged();
-    }
-  }
-
-  private void moveReads(EndpointConnection connection, int tick) {
-    if (connection.health().verdict(ReadPath.LOCAL) != MemberVerdict.SILENT) {
-      return;
-    }
-    for (AttemptStream stream : connection.attempts()) {
-      if (stream.mayMove(tick)
-          && stream.attempt().earlierEvictions() == 0
-          && !listener.targets().of(stream.attempt().request().requiredMember()).isEmpty()) {
-        stream.evict(SILENT);
-      }
     }
   }
 
@@ -177,7 +177,7 @@ public final class HealthMonitor {
    */
   private void keepWarm() {
     for (MonitoredConnection member : members.values()) {
-      if (member.connection().isReady() && isIdle(member.connection())) {
+      if (member.connection().isReady() && isQuiet(member.connection())) {
         SilenceDetector.probe(member);
       }
     }
@@ -185,6 +185,16 @@ public final class HealthMonitor {
       context.clock().start();
     }
     warmTimer = timers.schedule(this::keepWarm, keepWarmInterval);
+  }
+
+  private boolean isQuiet(EndpointConnection connection) {
+    for (AttemptStream attempt : connection.attempts()) {
+      if (attempt.kind() != CallAttempt.Kind.STREAM) {
+        return false;
+      }
+    }
+    boolean beatsMoreOften = context.limits().heartbeat().compareTo(keepWarmInterval) < 0;
+    return !(beatsMoreOften && Heartbeat.isNeeded(connection));
   }
 
   /** Stops permanently, because the channel is closed. */

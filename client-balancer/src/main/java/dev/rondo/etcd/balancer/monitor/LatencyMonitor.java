@@ -150,9 +150,7 @@ final class LatencyMonitor implements ReadObserver {
     return detector.connections().stream()
         .anyMatch(
             other ->
-                other != late
-                    && other.isFree()
-                    && RoutingRules.mayStart(other.health().verdict(ReadPath.LOCAL)));
+                other != late && other.isFree() && RoutingRules.isSound(other.health().verdict()));
   }
 
   /** A read that may be large is copied only if a probe shows that it is not late for its size. */

@@ -13,4 +13,7 @@ public interface MonitorListener {
 
   /** Returns the connections that new attempts get. */
   PickTargets targets();
+
+  /** Returns the ID of the leader; 0 if there is none or it is unknown. */
+  long leaderId();
 }

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer.monitor;
 
+import dev.rondo.etcd.balancer.health.Freshness;
+import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.probe.MemberProber;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.EventLoopPulse;
@@ -14,4 +16,13 @@ public record MonitoredConnection(
     EndpointConnection connection,
     MemberProber prober,
     EventLoopPulse pulse,
-    Runnable onUnresponsive) {}
+    Runnable onUnresponsive) {
+
+  MemberHealth health() {
+    return connection.health();
+  }
+
+  Freshness freshness() {
+    return health().freshness();
+  }
+}

@@ -31,7 +31,7 @@ final class SilenceDetector {
 
   /** Probes a member, which counts as silent until any data arrives. */
   static void probe(MonitoredConnection member) {
-    member.connection().health().liveness().probeStarted();
+    member.health().liveness().probeStarted();
     member.prober().status();
   }
 
@@ -41,7 +41,7 @@ final class SilenceDetector {
     boolean isSaturated = false;
     for (MonitoredConnection member : members) {
       isSaturated |= member.connection().isSaturated(tick);
-      if (member.connection().health().takeDataReceived()) {
+      if (member.health().takeDataReceived()) {
         responsive.add(member.connection());
       }
     }
@@ -57,7 +57,7 @@ final class SilenceDetector {
    *     share that network, quiet ones may only be waiting for capacity
    */
   private void check(MonitoredConnection member, boolean isSaturated) {
-    LivenessState liveness = member.connection().health().liveness();
+    LivenessState liveness = member.health().liveness();
     if (liveness.isProbing()) {
       liveness.observeEventLoop(member.pulse().pollStalled());
     }
@@ -70,6 +70,9 @@ final class SilenceDetector {
               .forEach(SilenceDetector::probe);
       case DISCONNECT -> unresponsive.add(member);
     }
+    if (liveness.isProbing()) {
+      member.prober().status(); // probes time out, and one must be there when the member continues
+    }
     if (member.connection().isOpen() && liveness.isHealthCheckDue()) {
       member.prober().healthCheck();
     }
@@ -78,10 +81,8 @@ final class SilenceDetector {
   private LivenessState.LivenessAction tick(EndpointConnection connection, boolean isSaturated) {
     MemberHealth health = connection.health();
     boolean hasCalls = health.isResponseDue();
-    boolean hasStreams = false;
     for (AttemptStream stream : connection.attempts()) {
       hasCalls |= stream.kind() != CallAttempt.Kind.STREAM;
-      hasStreams |= stream.kind() == CallAttempt.Kind.STREAM;
     }
     boolean isDataReceived = responsive.contains(connection);
     boolean isDataReceivedElsewhere = responsive.size() > (isDataReceived ? 1 : 0);
@@ -91,7 +92,6 @@ final class SilenceDetector {
         .tick(
             isDataReceived,
             hasCalls && !health.isDefragmenting(),
-            hasStreams,
             isDataReceivedElsewhere,
             isComparable,
             context.throughput().ticksInFlight());
@@ -101,9 +101,7 @@ final class SilenceDetector {
   void disconnect() {
     for (MonitoredConnection member : unresponsive) {
       EndpointConnection connection = member.connection();
-      if (connection.isUnresponsive()) {
-        member.prober().status(); // probes time out, and one must be there when it continues
-      } else {
+      if (!connection.isUnresponsive()) {
         connection
             .attempts()
             .forEach(stream -> context.throughput().requestLost(stream.requestBytes()));

@@ -2,8 +2,10 @@
  * Compares the members, and moves attempts away from those that cannot serve them. Not for users.
  *
  * <p>{@code HealthMonitor} has the tick. {@code SilenceDetector} finds members that do not respond,
- * {@code IsolationDetector} those without a quorum, and {@code LostWriteDetector} writes that the
- * cluster has lost. What counts as which is in the package {@code health}.
+ * {@code LagDetector} those that are not current, and {@code Heartbeat} asks for the sake of quiet
+ * streams. {@code OverdueWriteDetector} and {@code LostWriteDetector} look after writes. Their
+ * evidence is in the package {@code health}. {@code CallMover} and {@code StreamMover} act on the
+ * verdicts.
  *
  * <p>{@code LatencyMonitor} has late reads copied, and its {@code SlowMemberDetector}s find slow
  * members, by the rules of the package {@code latency}.

@@ -3,9 +3,9 @@ package dev.rondo.etcd.balancer.probe;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.MemberHealth;
-import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.internal.ReadableKey;
+import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpcs;
-import dev.rondo.etcd.balancer.internal.time.GrowingTimeout;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.latency.TimedProbe;
@@ -24,6 +24,8 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -41,15 +43,27 @@ public final class MemberProber {
 
     /** Called when a probe that began at this time has confirmed a quorum. */
     default void onQuorum(long startNanos) {}
-  }
 
-  private static final Rpc<RangeRequest, RangeResponse> QUORUM_READ =
-      Rpcs.Kv.GET.named("quorum probe");
+    /** Called with the Raft term in the response to such a probe. */
+    default void onTerm(long term) {}
+
+    /** Called when the member has refused such a probe. */
+    default void onRefusal(Code code) {}
+  }
 
   /** A request that etcd serves alone and for anybody, because it names no key. */
   private static final TxnRequest EMPTY_TXN = TxnRequest.getDefaultInstance();
 
+  /**
+   * Lets interceptors, proxies and the companion server tell a heartbeat from the application's
+   * reads.
+   */
+  private static final Metadata.Key<String> HEARTBEAT =
+      Metadata.Key.of("rondo-heartbeat", Metadata.ASCII_STRING_MARSHALLER);
+
   private static final Duration ROUND_TRIP_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration MIN_QUORUM_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration MAX_QUORUM_TIMEOUT = Duration.ofSeconds(8);
   private static final Duration WITH_TOKEN_TIMEOUT = Duration.ofSeconds(3);
 
   private final EndpointConnection connection;
@@ -58,8 +72,7 @@ public final class MemberProber {
   private final ProbeCredentials credentials;
   private final ContextTimers timers;
   private final Scheduler scheduler;
-  private final GrowingTimeout quorumTimeout =
-      new GrowingTimeout(Duration.ofSeconds(1), Duration.ofSeconds(8));
+  private Duration quorumTimeout = MIN_QUORUM_TIMEOUT;
   private Listener listener = new Listener() {};
   private boolean isLearner;
   private boolean isStatusInFlight;
@@ -82,6 +95,11 @@ public final class MemberProber {
   /** Sets whether the member is a learner, which cannot confirm a quorum. */
   public void setLearner(boolean given) {
     isLearner = given;
+  }
+
+  /** Returns whether the member can be asked for a quorum. */
+  public boolean canConfirmQuorum() {
+    return connection.isReady() && !isLearner;
   }
 
   /**
@@ -116,18 +134,13 @@ public final class MemberProber {
     }
     isStatusInFlight = true;
     long start = scheduler.nanoTime();
-    Duration limit = health.context().limits().maxProbeTimeout();
     identify(
-        limit,
+        health.context().limits().maxProbeTimeout(),
         (said, status) -> {
           isStatusInFlight = false;
           if (said != null) {
             health.liveness().observeRoundTrip(scheduler.since(start));
             complete(said);
-          } else if (scheduler.since(start).compareTo(limit) >= 0
-              && !connection.isEnded()
-              && health.liveness().isProbing()) {
-            status();
           }
         });
   }
@@ -218,44 +231,89 @@ public final class MemberProber {
    * quorum as well. Others do not: a learner, or a member that is starting, sends them by itself.
    */
   public void quorum() {
-    if (!connection.isReady() || isLearner || !health.quorum().tryStartProbe()) {
+    if (canConfirmQuorum() && health.tryStartQuorumProbe()) {
+      readThroughQuorum(
+          Rpcs.Kv.EMPTY_READ,
+          Rpcs.Kv.GET.headers(),
+          credentials.mayNameUnknownUser() ? credentials.tokenFor(connection.member()) : null);
+    }
+  }
+
+  /**
+   * As {@link #quorum}, but with the token and a key of the user, if there are any. Heartbeats go
+   * on all day, so they should not show as failed requests in etcd's metrics.
+   */
+  public void heartbeat(@Nullable ReadableKey readable) {
+    if (!canConfirmQuorum() || !health.tryStartQuorumProbe()) {
       return;
     }
+    RangeRequest request =
+        readable == null
+            ? Rpcs.Kv.EMPTY_READ
+            : Rpcs.Kv.EMPTY_READ.toBuilder().setKey(readable.key()).build();
+    if (credentials.mayNameUnknownUser() || (readable != null && readable.isProxied())) {
+      scheduler.execute(credentials::logInUnlessLoggedIn);
+    }
+    Metadata headers = Rpcs.Kv.GET.headers();
+    headers.put(HEARTBEAT, "true");
+    readThroughQuorum(request, headers, credentials.tokenKnownAt(connection.member()));
+  }
+
+  private void readThroughQuorum(RangeRequest request, Metadata headers, @Nullable Token token) {
     long start = scheduler.nanoTime();
-    boolean needsToken = credentials.mayNameUnknownUser();
-    Token token = needsToken ? credentials.tokenFor(connection.member()) : null;
-    if (needsToken && token == null) {
+    if (token == null && credentials.mayNameUnknownUser()) {
       health.latency(ReadPath.QUORUM).newProbe(start).ended(start, ProbeResult.REFUSED);
-      inContext(() -> quorumEnded(start, ProbeResult.REFUSED));
+      health.quorumProbeCompleted(ProbeResult.REFUSED);
       return;
     }
+    RestoreDetector.StorePosition begun = sender.store().latest();
     timed(
         ReadPath.QUORUM,
-        QUORUM_READ,
-        Rpcs.Kv.EMPTY_READ,
+        KVGrpc.getRangeMethod(),
+        request,
+        headers,
         token,
         response -> {
-          inContext(() -> quorumEnded(start, response.result()));
+          RangeResponse range = response.message();
+          if (range != null) {
+            sender.store().observe(begun, range.getHeader(), /* isOfQuorum= */ true);
+          }
+          inContext(() -> quorumEnded(start, response));
         });
   }
 
-  private void quorumEnded(long start, ProbeResult result) {
-    quorumTimeout.requestEnded(result == ProbeResult.TIMED_OUT);
-    health.quorum().probeCompleted(result);
-    if (result == ProbeResult.ANSWERED) {
+  /** The next probe gets twice the time that this one took, because etcd may only be slow. */
+  private void quorumEnded(long start, ProbeResponse<RangeResponse> response) {
+    Duration twice = Collections.min(List.of(response.took().multipliedBy(2), MAX_QUORUM_TIMEOUT));
+    quorumTimeout = Collections.max(List.of(twice, MIN_QUORUM_TIMEOUT));
+    health.quorumProbeCompleted(response.result());
+    RangeResponse range = response.message();
+    if (range != null) {
+      listener.onTerm(range.getHeader().getRaftTerm());
+    }
+    if (response.result() == ProbeResult.ANSWERED) {
       listener.onQuorum(start);
+    } else {
+      listener.onRefusal(response.code());
     }
   }
 
   /** Measures the round trip with a status request, or with its refusal without a login. */
   public void roundTrip() {
     if (credentials.mayNameUnknownUser()) {
-      timed(ReadPath.LOCAL, Rpcs.Kv.TXN, EMPTY_TXN, null, response -> {});
+      timed(
+          ReadPath.LOCAL,
+          KVGrpc.getTxnMethod(),
+          EMPTY_TXN,
+          Rpcs.Kv.TXN.headers(),
+          null,
+          response -> {});
     } else {
       timed(
           ReadPath.LOCAL,
-          Rpcs.Maintenance.STATUS,
+          MaintenanceGrpc.getStatusMethod(),
           StatusRequest.getDefaultInstance(),
+          new Metadata(),
           null,
           response -> {});
     }
@@ -264,20 +322,21 @@ public final class MemberProber {
   /** Sends a probe, and records its time. */
   private <Q, R> void timed(
       ReadPath path,
-      Rpc<Q, R> rpc,
+      MethodDescriptor<Q, R> method,
       Q request,
+      Metadata headers,
       @Nullable Token token,
       Consumer<ProbeResponse<R>> then) {
-    Duration limit = path == ReadPath.QUORUM ? quorumTimeout.current() : ROUND_TRIP_TIMEOUT;
+    Duration limit = path == ReadPath.QUORUM ? quorumTimeout : ROUND_TRIP_TIMEOUT;
     TimedProbe probe = health.latency(path).newProbe(scheduler.nanoTime());
     scheduler.execute(
         () -> {
           probe.sent(scheduler.nanoTime());
           sender.send(
               connection,
-              rpc.method(),
+              method,
               request,
-              rpc.headers(),
+              headers,
               token,
               limit,
               response -> {

@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.probe;
 
 import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.StatusResponse;
+import java.util.regex.Pattern;
 
 /**
  * What a member has reported about itself and its cluster.
@@ -15,6 +16,9 @@ import dev.rondo.etcd.wire.StatusResponse;
  */
 public record MemberReport(
     long clusterId, long memberId, long term, long leaderId, boolean isLearner, String version) {
+  private static final Pattern RENEWS_WHEN_DEPOSED =
+      Pattern.compile("3\\.([0-3]\\.\\d+|4\\.([12]?\\d|30)|5\\.(\\d|1[0-2]))(\\D.*)?");
+
   /** The report of a learner that reveals nothing else without permission. */
   static final MemberReport OF_LEARNER = new MemberReport(0, 0, 0, 0, true);
 
@@ -36,6 +40,14 @@ public record MemberReport(
   /** Returns the report of a voter that reveals only its identity without permission. */
   static MemberReport of(ResponseHeader header) {
     return new MemberReport(header.getClusterId(), header.getMemberId(), 0, 0, false);
+  }
+
+  /**
+   * Returns whether the member may go on confirming renewals of leases after it was deposed, as
+   * etcd does before 3.4.31 and 3.5.13.
+   */
+  public boolean mayRenewWhenDeposed() {
+    return RENEWS_WHEN_DEPOSED.matcher(version).matches();
   }
 
   /** Returns whether the member has reported its leader, or that it sees none. */

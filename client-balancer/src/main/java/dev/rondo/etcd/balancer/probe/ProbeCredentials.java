@@ -3,17 +3,20 @@ package dev.rondo.etcd.balancer.probe;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.login.TokenSource;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lends the token of the connection's user to probes. They never cause a login, and do not repeat a
- * token to a member that has refused it, because etcd logs each refusal. Thread-safe.
+ * Lends the token of the connection's user to probes. They cause no login unless a heartbeat needs
+ * one, and do not repeat a token to a member that has refused it, because etcd logs each refusal.
+ * Thread-safe.
  */
 public final class ProbeCredentials {
   private final Supplier<@Nullable TokenSource> tokens;
   private final BooleanSupplier mayShowCertificate;
+  private final AtomicBoolean isLoggingIn = new AtomicBoolean();
 
   /**
    * Creates the credentials.
@@ -39,6 +42,23 @@ public final class ProbeCredentials {
     TokenSource source = tokens.get();
     Token token = source == null ? null : source.current();
     return token == null || token.wasRefusedBy(member) ? null : token;
+  }
+
+  /**
+   * As {@link #tokenFor}, but a member that has refused the token gets it again from time to time.
+   */
+  @Nullable Token tokenKnownAt(MemberKey member) {
+    TokenSource source = tokens.get();
+    Token token = source == null ? null : source.current();
+    return token != null && token.isKnownAt(member) ? token : null;
+  }
+
+  /** Starts a login if there is no token. Runs the application's interceptors. */
+  void logInUnlessLoggedIn() {
+    TokenSource source = tokens.get();
+    if (source != null && source.current() == null && isLoggingIn.compareAndSet(false, true)) {
+      var unused = source.next().whenComplete((token, failure) -> isLoggingIn.set(false));
+    }
   }
 
   /** Handles a refusal. If the token has ended, the next call logs in without trying it. */

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.probe;
 
+import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.login.Token;
@@ -21,9 +22,11 @@ import org.jspecify.annotations.Nullable;
 public final class ProbeSender {
   private final Scheduler scheduler;
   private final ProbeCredentials credentials;
+  private final RestoreDetector store;
   private volatile @Nullable Channel channel;
 
-  public ProbeSender(Scheduler scheduler, ProbeCredentials credentials) {
+  public ProbeSender(Scheduler scheduler, ProbeCredentials credentials, RestoreDetector store) {
+    this.store = store;
     this.scheduler = scheduler;
     this.credentials = credentials;
   }
@@ -31,6 +34,10 @@ public final class ProbeSender {
   /** Sets the channel for the probes. Must be called before the first probe. */
   public void setChannel(Channel channel) {
     this.channel = channel;
+  }
+
+  RestoreDetector store() {
+    return store;
   }
 
   ProbeCredentials credentials() {
@@ -67,6 +74,8 @@ public final class ProbeSender {
           var response = new ProbeResponse<R>(message, status, scheduler.since(start));
           if (token != null && TokenRefusal.isTokenRefused(response.code())) {
             credentials.refused(token, connection.member());
+          } else if (token != null && message != null) {
+            token.acceptedBy(connection.member());
           }
           then.accept(response);
         });

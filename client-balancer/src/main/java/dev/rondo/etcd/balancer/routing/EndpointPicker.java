@@ -75,7 +75,7 @@ public final class EndpointPicker extends SubchannelPicker {
     if (outageStatus != null && !request.waitsForReady()) {
       return PickResult.withDrop(outageStatus);
     }
-    List<EndpointConnection> suitable = unblocked(request.requiredMember());
+    List<EndpointConnection> suitable = sound(request.requiredMember());
     for (EndpointConnection connection : suitable) {
       if (!request.knowsToken().test(connection.member())) {
         return pick(attempt, knowingToken(suitable, request));
@@ -91,7 +91,7 @@ public final class EndpointPicker extends SubchannelPicker {
         connection ->
             request.knowsToken().test(connection.member())
                 && !request.avoided().contains(connection.member());
-    return Stream.of(suitable, unblocked(RequiredMember.VOTERS))
+    return Stream.of(suitable, sound(RequiredMember.VOTERS))
         .map(connections -> connections.stream().filter(isPreferred).toList())
         .filter(preferred -> !preferred.isEmpty())
         .findFirst()
@@ -100,7 +100,7 @@ public final class EndpointPicker extends SubchannelPicker {
 
   /** Picks for a call that an interceptor has made, or a probe whose options it has dropped. */
   private PickResult pickForUnknown() {
-    List<EndpointConnection> connections = unblocked(RequiredMember.VOTERS);
+    List<EndpointConnection> connections = sound(RequiredMember.VOTERS);
     return connections.isEmpty()
         ? PickResult.withNoResult()
         : strategy(RequiredMember.VOTERS).choose(connections).pick();
@@ -119,6 +119,11 @@ public final class EndpointPicker extends SubchannelPicker {
 
   private EndpointConnection choose(CallAttempt attempt, List<EndpointConnection> connections) {
     PickRequest request = attempt.request();
+    EndpointConnection watched =
+        attempt.kind() == CallAttempt.Kind.STREAM ? withWatches(connections, attempt) : null;
+    if (watched != null) {
+      return watched;
+    }
     if (request.previousAttempts() == 0 && request.avoided().isEmpty()) {
       List<EndpointConnection> suitable = inTurn(withFreeStream(connections, attempt), request);
       return suitable.size() == 1
@@ -127,11 +132,21 @@ public final class EndpointPicker extends SubchannelPicker {
     }
     List<EndpointConnection> others =
         prefer(connections, connection -> !request.avoided().contains(connection.member()));
-    if (attempt.earlierEvictions() > 0) { // so that it does not get stuck again
-      others = prefer(others, connection -> !connection.health().quorum().isMissing());
-    }
     List<EndpointConnection> suitable = inTurn(withFreeStream(others, attempt), request);
     return suitable.get(scheduler.random().nextInt(suitable.size()));
+  }
+
+  /** Streams stay together, so that one heartbeat serves them all. */
+  private static @Nullable EndpointConnection withWatches(
+      List<EndpointConnection> connections, CallAttempt stream) {
+    for (EndpointConnection connection : connections) {
+      if (connection.hasWatches()
+          && !connection.isFullFor(stream)
+          && !stream.request().avoided().contains(connection.member())) {
+        return connection;
+      }
+    }
+    return null;
   }
 
   /** Returns the connections without slow members, unless all are slow. */
@@ -159,12 +174,11 @@ public final class EndpointPicker extends SubchannelPicker {
     return Objects.requireNonNull(strategies.get(requiredMember));
   }
 
-  /** Returns the connections without members that are blocked by a request, unless all are. */
-  private List<EndpointConnection> unblocked(RequiredMember requiredMember) {
+  /** Returns the connections to sound members, or all if none is. */
+  private List<EndpointConnection> sound(RequiredMember requiredMember) {
     return prefer(
         targets.of(requiredMember),
-        connection ->
-            !RoutingRules.isLastResort(connection.health().verdict(requiredMember.path())));
+        connection -> RoutingRules.isSound(connection.health().verdict()));
   }
 
   /** Returns the connections that match, or all if none does. */

@@ -2,7 +2,6 @@ package dev.rondo.etcd.balancer.routing;
 
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
-import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
 import java.util.List;
@@ -48,7 +47,8 @@ public record PickTargets(
     return switch (policy) {
       case ROUND_ROBIN, LEAST_BUSY -> new PickTargets(voting, voting, voting, all);
       case LEADER_FOR_WRITES, QUICKEST -> new PickTargets(leader, voting, voting, all);
-      case LEADER_FIRST -> new PickTargets(leader, leader, voting, all);
+      case LEADER_FIRST ->
+          new PickTargets(leader, isAnyOvertaken(leaders) ? voting : leader, voting, all);
     };
   }
 
@@ -60,12 +60,19 @@ public record PickTargets(
         : usable(leaders);
   }
 
+  /**
+   * Followers can serve reads without a leader that is behind, but not without one that is silent.
+   */
+  private static boolean isAnyOvertaken(List<EndpointConnection> leaders) {
+    return usable(leaders).stream().anyMatch(each -> RoutingRules.isOvertaken(verdict(each)));
+  }
+
   private static List<EndpointConnection> usable(List<EndpointConnection> connections) {
     return connections.stream().filter(each -> RoutingRules.mayStart(verdict(each))).toList();
   }
 
   private static MemberVerdict verdict(EndpointConnection connection) {
-    return connection.health().verdict(ReadPath.QUORUM);
+    return connection.health().verdict();
   }
 
   /** Returns the connections to members that can serve an attempt. */
@@ -76,5 +83,10 @@ public record PickTargets(
       case VOTERS -> voters;
       case ANY -> all;
     };
+  }
+
+  /** Returns the verdicts about the members that can serve an attempt. */
+  public List<MemberVerdict> verdicts(RequiredMember requiredMember) {
+    return of(requiredMember).stream().map(PickTargets::verdict).toList();
   }
 }

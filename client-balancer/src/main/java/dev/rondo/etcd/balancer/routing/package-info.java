@@ -1,5 +1,6 @@
 /**
- * The choice of an endpoint for each attempt. Not for users.
+ * Where an attempt goes, and when it has to leave: {@code RoutingRules} has the table. Not for
+ * users.
  *
  * <p>{@link dev.rondo.etcd.balancer.routing.EndpointPicker} is gRPC's picker; it uses a {@link
  * dev.rondo.etcd.balancer.routing.PickStrategy} to choose among the connections.
@@ -7,10 +8,9 @@
  * <ul>
  *   <li>Why does a call wait? No suitable endpoint is connected, or the server limits the streams;
  *       see {@code docs/decisions/stream-limits.md}.
- *   <li>A new {@code PickPolicy} needs {@code EndpointBalancer.strategy}, which maps it to a
- *       strategy, and {@code pickTargets}, which says which endpoints take part. Retries go to a
- *       random endpoint. {@code EndpointConnection} knows the calls in flight, and whether its
- *       member is slow. Tests: {@code SpreadTest}, {@code MemberIdentificationTest}.
+ *   <li>A new {@code PickPolicy} needs {@code PickStrategy.of}, and {@code PickTargets.of}, which
+ *       says which endpoints take part. Retries go to a random endpoint. Tests: {@code SpreadTest},
+ *       {@code MemberIdentificationTest}.
  * </ul>
  */
 @NullMarked

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.transport;
 
+import dev.rondo.etcd.balancer.health.Freshness;
 import dev.rondo.etcd.balancer.health.HealthContext;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.internal.MemberKey;
@@ -7,6 +8,7 @@ import dev.rondo.etcd.balancer.latency.ReadPath;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An attempt in flight on one connection. As the tracer of its stream, it learns from gRPC whether
@@ -35,6 +37,9 @@ public final class AttemptStream extends ClientStreamTracer {
     REFUSED
   }
 
+  /** The oldest request of a long-lived stream after which no message has arrived. */
+  public record OpenRequest(int tick, long nanoTime) {}
+
   private static final int GRACE_TICKS = 20;
 
   private final CallAttempt attempt;
@@ -42,10 +47,11 @@ public final class AttemptStream extends ClientStreamTracer {
   private final MemberHealth health;
   private final int number;
   private final int start; // in ticks
-  private final long startNanos; // 0 without a hedge
+  private final long startNanos;
   private volatile Progress progress = Progress.STARTED;
   private volatile int requestBytes; // 0 once the response begins
   private volatile int receivingSince = -1; // when the current message began to arrive; -1 for none
+  private volatile @Nullable OpenRequest openRequest; // of a long-lived stream
   private int evictions; // used in the synchronization context
   private boolean isHedged; // likewise
 
@@ -55,7 +61,7 @@ public final class AttemptStream extends ClientStreamTracer {
     this.health = connection.health();
     this.number = number;
     this.start = connection.now();
-    this.startNanos = attempt.hedge() == null ? 0 : health.context().clock().nanoTime();
+    this.startNanos = health.context().clock().nanoTime();
   }
 
   public CallAttempt attempt() {
@@ -73,6 +79,20 @@ public final class AttemptStream extends ClientStreamTracer {
 
   MemberKey member() {
     return connection.member();
+  }
+
+  Freshness freshness() {
+    return health.freshness();
+  }
+
+  /** Returns when the attempt was handed to its endpoint. */
+  public long startNanos() {
+    return startNanos;
+  }
+
+  /** Returns the request for which a long-lived stream awaits a response; null if there is none. */
+  public @Nullable OpenRequest openRequest() {
+    return openRequest;
   }
 
   Progress progress() {
@@ -165,6 +185,9 @@ public final class AttemptStream extends ClientStreamTracer {
   public void outboundMessage(int sequence) {
     if (kind() == CallAttempt.Kind.STREAM) {
       health.expectResponse();
+      if (openRequest == null) {
+        openRequest = new OpenRequest(connection.now(), health.context().clock().nanoTime());
+      }
     }
   }
 
@@ -184,6 +207,9 @@ public final class AttemptStream extends ClientStreamTracer {
   @Override
   public void inboundMessage(int sequence) {
     receivingSince = connection.now();
+    if (openRequest != null) {
+      openRequest = null;
+    }
   }
 
   @Override
@@ -225,9 +251,12 @@ public final class AttemptStream extends ClientStreamTracer {
     if (attempt.confirmsQuorum()) {
       health.quorum().confirm();
     }
+    long end = context.clock().nanoTime();
+    if (attempt.confirmsRevision()) {
+      health.freshness().callSucceeded(startNanos, end);
+    }
     if (attempt.hedge() != null) {
-      ReadPath path = attempt.request().requiredMember().path();
-      health.readCompleted(path, context.clock().nanoTime() - startNanos);
+      health.readCompleted(attempt.request().requiredMember().path(), end - startNanos);
     }
   }
 }

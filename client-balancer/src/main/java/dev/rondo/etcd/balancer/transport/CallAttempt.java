@@ -1,7 +1,9 @@
 package dev.rondo.etcd.balancer.transport;
 
+import dev.rondo.etcd.balancer.health.Freshness;
 import dev.rondo.etcd.balancer.health.PendingWrite;
 import dev.rondo.etcd.balancer.internal.MemberKey;
+import dev.rondo.etcd.balancer.internal.Rpc;
 import io.grpc.CallOptions;
 import io.grpc.Status;
 import java.time.Duration;
@@ -52,6 +54,8 @@ public final class CallAttempt {
   private Runnable onEventLoopEnded = () -> {}; // set with the call
   private int earlierEvictions; // set before the attempt starts
   private boolean needsQuorum = true; // set before the attempt starts
+  private boolean confirmsRevision; // set before the attempt starts
+  private @Nullable MonitoredStream monitoredStream; // set before the attempt starts
   private @Nullable Hedge hedge; // set before the attempt starts
   private volatile @Nullable EndpointConnection streamSource;
   private volatile @Nullable AttemptStream stream; // the last one; null until a transport has it
@@ -99,9 +103,25 @@ public final class CallAttempt {
     return earlierEvictions;
   }
 
-  /** Says that the member answers this attempt alone, whichever member it requires. */
-  public void setWithoutQuorum() {
-    needsQuorum = false;
+  /** Sets what a success of this attempt says about the member. */
+  public void setEvidence(Rpc<?, ?> rpc) {
+    needsQuorum = !rpc.has(Rpc.Trait.WITHOUT_QUORUM);
+    confirmsRevision = rpc.has(Rpc.Trait.CONFIRMED_REVISION);
+  }
+
+  /** Returns whether a success shows that the member has applied all earlier changes. */
+  boolean confirmsRevision() {
+    return confirmsRevision;
+  }
+
+  /** Sets the owner of an attempt of the kind {@link Kind#STREAM}. */
+  public void setMonitoredStream(MonitoredStream given) {
+    monitoredStream = given;
+  }
+
+  /** Returns the owner of a long-lived stream; null for other attempts. */
+  public @Nullable MonitoredStream monitoredStream() {
+    return monitoredStream;
   }
 
   /** Returns whether this is a call that the leader has to commit. */
@@ -125,6 +145,11 @@ public final class CallAttempt {
   /** Returns how to copy this attempt; null if that is not allowed, or if a copy has won. */
   public @Nullable Hedge hedge() {
     return hedge == null || hedge.isOver() ? null : hedge;
+  }
+
+  /** Returns whether a copy has answered this read, so that nobody waits for it. */
+  public boolean isSuperseded() {
+    return hedge != null && hedge.isOver();
   }
 
   /** Returns options that carry this attempt to the balancer. */
@@ -163,6 +188,12 @@ public final class CallAttempt {
   public @Nullable MemberKey member() {
     AttemptStream last = stream;
     return last == null ? null : last.member();
+  }
+
+  /** Returns how fresh the data of that member is; null if there was none. */
+  public @Nullable Freshness freshness() {
+    AttemptStream last = stream;
+    return last == null ? null : last.freshness();
   }
 
   /** Returns how far the attempt has come. That is final once its call is closed. */
@@ -233,7 +264,7 @@ public final class CallAttempt {
     return write;
   }
 
-  Kind kind() {
+  public Kind kind() {
     return kind;
   }
 
@@ -250,7 +281,7 @@ public final class CallAttempt {
   }
 
   /** Cancels the call, so that the caller can use another endpoint. */
-  void evict(Status why) {
+  public void evict(Status why) {
     if (call != null) {
       evictionReason(why);
       call.cancel(FailureReason.of(why), null);

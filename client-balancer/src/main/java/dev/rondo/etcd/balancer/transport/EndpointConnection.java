@@ -135,6 +135,17 @@ public final class EndpointConnection {
     return attempts;
   }
 
+  /** Returns whether a stream of watches is among the attempts. */
+  public boolean hasWatches() {
+    for (AttemptStream attempt : attempts) {
+      MonitoredStream stream = attempt.attempt().monitoredStream();
+      if (stream != null && !stream.isRenewal()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns the total size of the requests that may still be in flight. */
   public long requestBytes() {
     long bytes = 0;

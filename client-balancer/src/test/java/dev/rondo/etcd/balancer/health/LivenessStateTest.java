@@ -15,11 +15,7 @@ class LivenessStateTest {
       new LivenessState(new LivenessSettings(Duration.ofMillis(250), Duration.ofMillis(150)));
 
   private LivenessState.LivenessAction silentWithCalls(boolean isDataReceivedElsewhere) {
-    return liveness.tick(false, true, false, isDataReceivedElsewhere, true, 0);
-  }
-
-  private LivenessState.LivenessAction silentWithStreams() {
-    return liveness.tick(false, false, true, true, true, 0);
+    return liveness.tick(false, true, isDataReceivedElsewhere, true, 0);
   }
 
   private void untilProbed() {
@@ -96,14 +92,14 @@ class LivenessStateTest {
     LivenessState stalled = new LivenessState(LivenessSettings.DEFAULT);
     stalled.probeStarted();
     for (int i = 0; i < 200; i++) {
-      stalled.tick(false, true, false, false, true, 0);
+      stalled.tick(false, true, false, true, 0);
     }
 
     for (int i = 0; i < 8; i++) {
-      stalled.tick(false, true, false, true, true, 0);
+      stalled.tick(false, true, true, true, 0);
       assertThat(stalled.isOvertaken()).isFalse();
     }
-    stalled.tick(false, true, false, true, true, 0);
+    stalled.tick(false, true, true, true, 0);
 
     assertThat(stalled.isOvertaken()).isTrue();
   }
@@ -127,7 +123,7 @@ class LivenessStateTest {
     untilProbed();
     silentWithCalls(true);
 
-    assertThat(liveness.tick(true, true, false, true, true, 0)).isEqualTo(NONE);
+    assertThat(liveness.tick(true, true, true, true, 0)).isEqualTo(NONE);
 
     untilProbed();
   }
@@ -135,10 +131,10 @@ class LivenessStateTest {
   @Test
   void waitsForTheAnswerEvenIfThoseWhoWaitedWentElsewhere() {
     untilProbed();
-    liveness.tick(false, false, false, true, true, 0);
-    liveness.tick(false, false, false, true, true, 0);
+    liveness.tick(false, false, true, true, 0);
+    liveness.tick(false, false, true, true, 0);
 
-    assertThat(liveness.tick(false, false, false, true, true, 0)).isEqualTo(DISCONNECT);
+    assertThat(liveness.tick(false, false, true, true, 0)).isEqualTo(DISCONNECT);
   }
 
   @Test
@@ -146,22 +142,9 @@ class LivenessStateTest {
     for (int i = 0; i < 4; i++) {
       silentWithCalls(true);
     }
-    liveness.tick(false, false, false, true, true, 0);
+    liveness.tick(false, false, true, true, 0);
 
     untilProbed();
-  }
-
-  @Test
-  void asksQuietStreamsEveryTwoSeconds() {
-    for (int i = 0; i < 39; i++) {
-      assertThat(silentWithStreams()).isEqualTo(NONE);
-    }
-    assertThat(silentWithStreams()).isEqualTo(PROBE);
-    liveness.probeStarted();
-    silentWithStreams();
-    silentWithStreams();
-
-    assertThat(silentWithStreams()).isEqualTo(DISCONNECT);
   }
 
   @Test
@@ -188,7 +171,7 @@ class LivenessStateTest {
     assertThat(liveness.isSuspect()).isFalse();
     silentWithCalls(false);
     assertThat(liveness.isSuspect()).isTrue();
-    liveness.tick(true, true, false, true, true, 0);
+    liveness.tick(true, true, true, true, 0);
     assertThat(liveness.isSuspect()).isFalse();
   }
 
@@ -211,17 +194,17 @@ class LivenessStateTest {
     distant.probeStarted();
 
     for (int i = 0; i < 5; i++) {
-      distant.tick(false, true, false, true, true, 0);
+      distant.tick(false, true, true, true, 0);
       assertThat(distant.isSuspect()).isFalse();
     }
-    distant.tick(false, true, false, true, true, 0);
+    distant.tick(false, true, true, true, 0);
     assertThat(distant.isSuspect()).isTrue();
   }
 
   @Test
   void waitsLongerWhileALargeRequestIsOnItsWay() {
     untilProbed();
-    liveness.tick(false, true, false, true, true, 20);
+    liveness.tick(false, true, true, true, 20);
 
     for (int i = 0; i < 21; i++) { // even after the request was cancelled
       assertThat(silentWithCalls(true)).isEqualTo(NONE);

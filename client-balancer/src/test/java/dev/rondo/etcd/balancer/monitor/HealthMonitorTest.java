@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.LivenessSettings;
+import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.probe.MemberProber;
 import dev.rondo.etcd.balancer.probe.ProbeCredentials;
 import dev.rondo.etcd.balancer.probe.ProbeSender;
@@ -48,6 +49,11 @@ class HealthMonitorTest {
     public PickTargets targets() {
       return PickTargets.NONE;
     }
+
+    @Override
+    public long leaderId() {
+      return 0;
+    }
   }
 
   /** Records whom the probes are for, and answers none. */
@@ -81,7 +87,11 @@ class HealthMonitorTest {
 
   private EndpointConnection connected() {
     EndpointConnection connection = FakeConnections.connecting(monitor.newHealth());
-    var sender = new ProbeSender(timers.scheduler(), new ProbeCredentials(() -> null, () -> false));
+    var sender =
+        new ProbeSender(
+            timers.scheduler(),
+            new ProbeCredentials(() -> null, () -> false),
+            new RestoreDetector());
     sender.setChannel(new SilentChannel());
     monitor.add(
         new MonitoredConnection(

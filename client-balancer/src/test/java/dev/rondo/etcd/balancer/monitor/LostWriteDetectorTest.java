@@ -44,14 +44,13 @@ class LostWriteDetectorTest {
     if (tick == probeEnd) {
       lastProbed
           .health()
-          .quorum()
-          .probeCompleted(hasQuorum ? ProbeResult.ANSWERED : ProbeResult.REFUSED);
+          .quorumProbeCompleted(hasQuorum ? ProbeResult.ANSWERED : ProbeResult.REFUSED);
     }
     detector.check(connection, tick);
   }
 
   private void probe(EndpointConnection probed) {
-    if (probed.health().quorum().tryStartProbe()) {
+    if (probed.health().tryStartQuorumProbe()) {
       probes++;
       lastProbed = probed;
       probeEnd = probed.now() + probeTicks;

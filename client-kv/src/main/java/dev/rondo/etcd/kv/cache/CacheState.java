@@ -5,6 +5,11 @@ public enum CacheState {
   /** The cache receives changes as they are made. */
   ACTIVE,
   /**
+   * No member confirms that the cache is current. It keeps its contents, and changes may be late or
+   * not come at all; see {@link KeyCache#staleness}.
+   */
+  STALE,
+  /**
    * The watch of the cache lost its endpoint. The cache keeps its contents, and the watch resumes
    * as soon as it can.
    */

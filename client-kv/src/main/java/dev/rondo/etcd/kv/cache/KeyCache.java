@@ -5,9 +5,11 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.api.Subscription;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * A local copy of a range of keys. The cache reads the range at one revision and then keeps it up
@@ -101,6 +103,25 @@ public interface KeyCache extends AutoCloseable {
 
   /** Returns the current state of the cache. */
   CacheState state();
+
+  /**
+   * Returns how long ago the cache was last known to be current: it has applied all changes that
+   * were made before then. While all is well, that is up to one heartbeat of the connection, by
+   * default a little more than a second. It grows while no member confirms that it is current, and
+   * while the cache catches up or reads its range again.
+   */
+  default Duration staleness() {
+    throw new UnsupportedOperationException(getClass().getName() + " does not implement staleness");
+  }
+
+  /**
+   * Calls {@code listener} after each change of state from now on, on the connection's executor. To
+   * miss none, register first and read {@link #state} afterwards.
+   */
+  default Subscription onStateChange(Consumer<CacheState> listener) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement onStateChange");
+  }
 
   /**
    * Returns how long the cache has been disconnected or reading the range again; otherwise empty.

@@ -3,16 +3,18 @@ package dev.rondo.etcd.kv.watch;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.api.Subscription;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A watch on a range of keys. It runs until it is closed. Safe for use by multiple threads.
  *
- * <p>A watch survives the loss of its endpoint: it reconnects to another one, resumes at the next
- * revision, and delivers each change exactly once. A disconnected watch has not failed; see {@link
- * #state} and {@link #disconnectedFor}. The watch ends by itself only for one of the reasons in
- * {@link WatchEnd}.
+ * <p>A watch survives the loss of its endpoint, and leaves a member that falls behind: it moves to
+ * another one, resumes at the next revision, and delivers each change exactly once. A disconnected
+ * watch has not failed; see {@link #state} and {@link #disconnectedFor}. The watch ends by itself
+ * only for one of the reasons in {@link WatchEnd}.
  *
  * <pre>{@code
  * Watch watch =
@@ -40,6 +42,25 @@ public interface Watch extends AutoCloseable {
   WatchState state();
 
   /**
+   * Returns how long ago the watch was last known to be current: it has delivered all changes that
+   * were made before then. While all is well, that is up to one heartbeat of the connection, by
+   * default a little more than a second. It grows while no member confirms that it is current,
+   * while the watch catches up, and while changes wait for the application.
+   */
+  default Duration staleness() {
+    throw new UnsupportedOperationException(getClass().getName() + " does not implement staleness");
+  }
+
+  /**
+   * Calls {@code listener} after each change of state from now on, on the connection's executor. To
+   * miss none, register first and read {@link #state} afterwards.
+   */
+  default Subscription onStateChange(Consumer<WatchState> listener) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement onStateChange");
+  }
+
+  /**
    * Returns the revision up to which all changes were consumed, which means that the listener has
    * returned. A watch that starts at the next revision receives all later changes. {@link
    * Revision#NONE} until a revision is known.
@@ -51,10 +72,10 @@ public interface Watch extends AutoCloseable {
    * changes up to some revision, {@link #revision} advances to it. The watch also delivers a {@link
    * WatchEvent.Progress} if {@link WatchOptions#progressNotify()} was set.
    *
-   * <p>Does nothing unless the watch is {@link WatchState#ACTIVE}. Also does nothing with etcd
-   * before 3.4.25 and 3.5.8, where the response could overtake changes, and with etcd's gRPC proxy,
-   * which does not respond. If the watch started at a past revision, the server may not respond
-   * until the store has a newer revision than when the watch was created.
+   * <p>Does nothing unless the watch is {@link WatchState#ACTIVE} or {@link WatchState#STALE}. Also
+   * does nothing with etcd before 3.4.25 and 3.5.8, where the response could overtake changes, and
+   * with etcd's gRPC proxy, which does not respond. If the watch started at a past revision, the
+   * server may not respond until the store has a newer revision than when the watch was created.
    */
   void requestProgress();
 

@@ -6,6 +6,11 @@ public enum WatchState {
   STARTING,
   /** Changes are delivered as they are made. */
   ACTIVE,
+  /**
+   * The watch is at a member that has not confirmed for two seconds that it is current, and there
+   * is no better one. Changes may be late, or not come at all; see {@link Watch#staleness}.
+   */
+  STALE,
   /** The watch lost its endpoint, and resumes as soon as it can. */
   DISCONNECTED,
   /** The buffer is full. The watch resumes when half of the buffer was consumed. */

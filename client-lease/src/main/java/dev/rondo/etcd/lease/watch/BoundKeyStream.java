@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MemberKey;
+import dev.rondo.etcd.balancer.internal.ReadableKey;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
@@ -114,6 +115,7 @@ final class BoundKeyStream implements StreamListener<WatchResponse> {
     } else if (isWanted) {
       idsByKey.put(key, response.getWatchId());
       ids.add(response.getWatchId());
+      rpc.setReadableKey(new ReadableKey(Wire.bytes(key), /* isProxied= */ false));
       watcher.created(key);
     } else {
       cancel(response.getWatchId());

@@ -67,6 +67,14 @@ public final class BoundKeyWatcher implements AutoCloseable {
     this.calls = calls;
     this.tasks = new TaskLoop(calls.scheduler(), this::close);
     this.reopener = new StreamReopener(tasks);
+    calls.history().onReplaced(() -> tasks.execute(this::storeReplaced));
+  }
+
+  /** A proxy keeps its watches through a restore, and they wait for revisions that are gone. */
+  private void storeReplaced() {
+    if (stream != null) {
+      open();
+    }
   }
 
   /** Returns the watcher of the connection that {@code calls} use. */

@@ -7,8 +7,8 @@ import java.util.List;
  * It is thread-safe.
  *
  * <p>Streams, such as watches and lease renewals, are not recorded. Nor are the probes that clients
- * send by themselves: {@code Status}, {@code MemberList}, health checks, and reads of the single
- * key {@code \0}.
+ * send by themselves: {@code Status}, {@code MemberList}, health checks, reads of the single key
+ * {@code \0}, and the heartbeats of Rondo's watches.
  */
 public interface CallRecording extends AutoCloseable {
   /**

@@ -27,6 +27,8 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class RecordingInterceptor implements ServerInterceptor {
   private static final Metadata.Key<String> USER_AGENT =
       Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Metadata.Key<String> HEARTBEAT =
+      Metadata.Key.of("rondo-heartbeat", Metadata.ASCII_STRING_MARSHALLER);
   private static final int MAX_CLIENT_LENGTH = 100;
   private static final ByteString PROBED_KEY = ByteString.copyFrom(new byte[1]);
 
@@ -57,7 +59,7 @@ public final class RecordingInterceptor implements ServerInterceptor {
     return new GatedCallListener<>(
         gate,
         next.startCall(reporting, headers),
-        reporting::begin,
+        headers.containsKey(HEARTBEAT) ? request -> {} : reporting::begin,
         () -> recorder.end(reporting, unanswered));
   }
 

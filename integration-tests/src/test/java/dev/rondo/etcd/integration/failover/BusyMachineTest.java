@@ -1,6 +1,5 @@
 package dev.rondo.etcd.integration.failover;
 
-import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
@@ -12,6 +11,7 @@ import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.BackgroundLoad;
+import dev.rondo.etcd.integration.BusyLoops;
 import dev.rondo.etcd.integration.Sleep;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.AsyncLeaseClient;
@@ -24,13 +24,11 @@ import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.run.Lengths;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -63,14 +61,14 @@ class BusyMachineTest {
             Connection.builder().endpoints(cluster.endpoints()).listener(events::add).build()) {
       await().until(() -> AllConnected.of(connection));
       events.clear();
-      List<Process> others = takeAllProcessors(2);
+      BusyLoops others = takeAllProcessors(2);
       List<BackgroundLoad.LoadCall> loadCalls;
       try (BackgroundLoad load =
           BackgroundLoad.start(KvClient.over(connection), "busy/", CALLERS, CALLERS)) {
         Sleep.of(LENGTH);
         loadCalls = load.stop();
       } finally {
-        end(others);
+        others.close();
       }
 
       long repeated = events.stream().filter(ConnectionEvent.Retried.class::isInstance).count();
@@ -93,13 +91,13 @@ class BusyMachineTest {
       await().until(() -> AllConnected.of(connection));
       KvClient kv = KvClient.over(connection);
       Map<MemberId, Integer> answered = new HashMap<>();
-      List<Process> others = takeAllProcessors(2);
+      BusyLoops others = takeAllProcessors(2);
       try {
         for (int i = 0; i < READS; i++) {
           answered.merge(kv.get(KeyRange.key("a")).header().memberId(), 1, Integer::sum);
         }
       } finally {
-        end(others);
+        others.close();
       }
 
       System.out.printf(
@@ -121,7 +119,7 @@ class BusyMachineTest {
               .map(CompletableFuture::join)
               .map(LeaseGrant::id)
               .toList();
-      List<Process> others = takeAllProcessors(10);
+      BusyLoops others = takeAllProcessors(10);
       try {
         long start = System.nanoTime();
         List<KeptLease> kept =
@@ -135,27 +133,12 @@ class BusyMachineTest {
         assertThat(kept).allMatch(lease -> !lease.whenLost().isDone());
         assertThat(leases.list().join()).containsExactlyInAnyOrderElementsOf(granted);
       } finally {
-        end(others);
+        others.close();
       }
     }
   }
 
-  private static void end(List<Process> others) throws InterruptedException {
-    for (Process process : others) {
-      process.destroyForcibly().waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-    }
-  }
-
-  /** Starts busy loops. */
-  private static List<Process> takeAllProcessors(int loopsForEach) throws IOException {
-    List<Process> others = new ArrayList<>();
-    for (int i = 0; i < loopsForEach * Runtime.getRuntime().availableProcessors(); i++) {
-      others.add(
-          new ProcessBuilder("sh", "-c", "while :; do :; done")
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start());
-    }
-    return others;
+  private static BusyLoops takeAllProcessors(int loopsForEach) throws IOException {
+    return new BusyLoops(loopsForEach * Runtime.getRuntime().availableProcessors());
   }
 }

@@ -287,10 +287,10 @@ class PartitionedMemberTest {
   }
 
   @Test
-  void aMemberThatIsCutOffCostsSomeReadsOneMoreAttemptAndWritesNone() {
+  void aMemberThatIsCutOffCostsAFewReadsOneMoreAttemptAndWritesNone() {
     int calls = Lengths.of(150, 1_500);
     EtcdMember member = follower();
-    // the default policy would send probes and copies as well
+    // the default policy would send copies as well
     Etcd client =
         connect(PickPolicy.LEADER_FOR_WRITES, cluster.members().toArray(EtcdMember[]::new));
     KvClient kv = within(DEADLINE, client);
@@ -311,7 +311,7 @@ class PartitionedMemberTest {
         "[figure] %s, member cut off from its peers: %d of %d calls took 2 attempts, none more%n",
         backend, two, needed.size());
     assertThat(needed).allSatisfy(count -> assertThat(count).isBetween(1, 2));
-    assertThat(two).isBetween(calls * 30L / 100, calls * 37L / 100);
+    assertThat(two).isBetween(1L, calls / 20L);
     assertThat(needed.subList(calls, needed.size())).containsOnly(1);
   }
 }

@@ -10,6 +10,7 @@ import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.fault.SlowDisk;
 import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.run.Lengths;
 import java.io.IOException;

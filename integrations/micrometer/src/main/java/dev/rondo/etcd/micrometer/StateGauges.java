@@ -65,6 +65,10 @@ final class StateGauges {
         "watches.lag",
         "The longest time that a watch has been cut off, or has had an event waiting",
         () -> kv.watches().stream().map(WatchStatus::lag).max(Duration::compareTo));
+    meters.timeGauge(
+        "watches.staleness",
+        "The longest time since a watch was known to be current",
+        () -> kv.watches().stream().map(WatchStatus::staleness).max(Duration::compareTo));
     meters.gauge(
         "watches.buffered",
         "Events that were received, but not consumed",
@@ -76,6 +80,10 @@ final class StateGauges {
         "caches",
         EnumSet.complementOf(EnumSet.of(CacheState.ENDED, CacheState.CLOSED)),
         () -> kv.caches().stream().map(CacheStatus::state));
+    meters.timeGauge(
+        "caches.staleness",
+        "The longest time since a cache was known to be current",
+        () -> kv.caches().stream().map(CacheStatus::staleness).max(Duration::compareTo));
     meters.gauge(
         "caches.keys",
         "Keys in all caches",

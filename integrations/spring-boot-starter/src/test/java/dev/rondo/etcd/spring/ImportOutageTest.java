@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.SpringApplicationAotProcessor;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -134,19 +136,22 @@ class ImportOutageTest {
     }
   }
 
-  @Test
+  /** With the last settings the watches stay where they are, and only the deprecated poll helps. */
+  @ParameterizedTest
+  @CsvSource({
+    "liveness.heartbeat=1s, liveness.probe=1m, 1500",
+    "liveness.heartbeat=250ms, liveness.probe=1m, 600",
+    "liveness.heartbeat=1m, config.poll-interval=300ms, 1000"
+  })
   @Measured
-  void pollingFindsAChangeWhileTheEndpointOfTheWatchesIsSilent() {
-    try (TcpProxy other = store.newProxy()) {
-      other.refuse(); // so that the watches are at the first one
-      var endpoints = List.of(proxy.authority(), other.authority());
+  void aChangeArrivesWhileTheEndpointOfTheWatchesIsSilent(
+      String one, String other, int goalMillis) {
+    try (TcpProxy second = store.newProxy()) {
+      second.refuse(); // so that the watches are at the first one
+      var endpoints = List.of(proxy.authority(), second.authority());
       try (Shop shop =
-          Shop.start(
-              Shop.importing(
-                  endpoints,
-                  "rondo.etcd.config.poll-interval=300ms",
-                  "rondo.etcd.liveness.probe=1m"))) {
-        other.accept();
+          Shop.start(Shop.importing(endpoints, "rondo.etcd." + one, "rondo.etcd." + other))) {
+        second.accept();
         await()
             .until(
                 () ->
@@ -156,7 +161,8 @@ class ImportOutageTest {
         proxy.blackhole();
         store.put("shop/limits.max", 5);
 
-        new Figure("change, watches silent", Duration.ofSeconds(1)).check(() -> shop.awaitMax(5));
+        new Figure("change, watches silent, " + one, Duration.ofMillis(goalMillis))
+            .check(() -> shop.awaitMax(5));
       }
     }
   }

@@ -9,6 +9,7 @@ import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -17,6 +18,8 @@ import java.util.concurrent.TimeUnit;
 public final class HarmChecks {
   /** How much later than a fault a client that runs may act on it. */
   private static final long AFTERMATH = TimeUnit.MILLISECONDS.toNanos(ManualTimes.PROBE);
+
+  private static final Set<String> STREAMS = Set.of("watch", "lease keep-alive");
 
   private final SimulatedCluster cluster;
   private final FaultLog faults;
@@ -33,6 +36,17 @@ public final class HarmChecks {
     List<LoggedFault> met = faultsAt(event.endpoint().toString(), cluster.loop().now());
     if (!explainDisconnect(met)) {
       fail("has dropped a member that responds", event, met);
+    }
+  }
+
+  /** Fails the run if a stream has left a member that has had no fault. */
+  public void checkMoved(ConnectionEvent.Rotated event) {
+    if (!STREAMS.contains(event.operation())) {
+      return;
+    }
+    List<LoggedFault> met = faultsAt(event.from().toString(), cluster.loop().now());
+    if (met.stream().allMatch(fault -> fault.isAnyOf(FaultEffect.LOGIN, FaultEffect.COMPACTED))) {
+      fail("has moved a stream without need", event, met);
     }
   }
 

@@ -28,8 +28,18 @@ final class ManualTimes {
    */
   private static final long DISCONNECT = 100 + PROBE + TICK;
 
-  /** endpoints-tls-login.md, Liveness: the same if only idle streams use the connection. */
-  private static final long IDLE_DISCONNECT = 2_000 + PROBE + TICK;
+  /** watches.md, When a member fails: the longest pause between two heartbeats. */
+  private static final long HEARTBEAT = 1_100 + TICK;
+
+  /**
+   * slow-members.md, A member that is behind: a request is late, and two rounds of probes follow.
+   */
+  private static final long OVERTAKEN = 250 + TICK;
+
+  /**
+   * watches.md, When a member fails: a watch that cannot resume stays until its member is stale.
+   */
+  private static final long STALE = 2_000;
 
   /** endpoints-tls-login.md, Connections: the longest pause between two attempts to connect. */
   static final long RECONNECT = 500;
@@ -51,9 +61,6 @@ final class ManualTimes {
   /** calls-and-retries.md, When they are retried: a stuck read moves to another member. */
   private static final long STUCK_READ = 1_000 + TICK;
 
-  /** calls-and-retries.md, When they are retried: a read returns to the old leader. */
-  private static final long TWICE_STUCK_READ = 3 * STUCK_READ;
-
   /** slow-members.md, Limits: etcd's own timeout, for a request that it has lost. */
   private static final long ETCD_TIMEOUT = 7_000;
 
@@ -62,9 +69,6 @@ final class ManualTimes {
 
   /** ARCHITECTURE.md, A watch event: the longest pause before a stream is opened again. */
   private static final long REOPEN = 1_000;
-
-  /** etcd: a member gives up its leader within 2 s, and ends its streams 3 s later. */
-  private static final long LEADERLESS_STREAM = 2_000 + 3_000;
 
   /** leases.md, Renewal: half of the time to live. The client adds up to a tenth to spread them. */
   static final double RENEWAL_DUE = 0.5 * 1.1;
@@ -112,26 +116,34 @@ final class ManualTimes {
 
   /** Returns whether nothing is promised for as long as a fault lasts. */
   boolean suspends(Promise promise, LoggedFault fault) {
-    boolean reads = promise == Promise.READ || (promise == Promise.EVENT && client.checksHistory());
-    boolean hasNoChoice = promise == Promise.WRITE || (reads && client.readsFromLeader());
+    boolean hasNoChoice = promise == Promise.WRITE || client.cluster().members() == 1;
     return fault.isAnyOf(FaultEffect.OUTAGE, FaultEffect.PAUSED)
         || (fault.effect() == FaultEffect.LOGIN && promise != Promise.LOGIN)
         || (fault.effect() == FaultEffect.HUNG && hasNoChoice);
   }
 
   /**
-   * Returns what a fault adds for a watch at its member. slow-members.md, Limits: streams do not
-   * move because a member is slow.
-   *
-   * @param lasted for how much of the wait the fault was there
+   * Returns how much longer a watch may stay at a member that has failed. watches.md, When a member
+   * fails: it waits twice as long after each stall, and for its member to be stale if it cannot
+   * resume.
    */
-  static long ofStayingWatch(LoggedFault fault, long lasted) {
-    return switch (fault.effect()) {
-      case HUNG -> lasted + WITHOUT_FAULT;
-      case BEHIND -> fault.delay().toMillis();
-      case SLOW_DISK -> 2 * fault.delay().toMillis(); // a new stream asks for the version
-      default -> 0;
-    };
+  long ofPatience(Promise promise, List<LoggedFault> met) {
+    if (promise != Promise.EVENT || met.stream().noneMatch(ManualTimes::mayCauseMoves)) {
+      return 0;
+    }
+    long stalls = faults.since(0).filter(ManualTimes::mayCauseMoves).count() - 1;
+    return ((2L << Math.min(stalls, 10)) - 2) * TICK
+        + (faults.hasAny(FaultEffect.COMPACTED) ? STALE : 0);
+  }
+
+  private static boolean mayCauseMoves(LoggedFault fault) {
+    return fault.isAnyOf(
+        FaultEffect.SILENT,
+        FaultEffect.ISOLATED,
+        FaultEffect.HUNG,
+        FaultEffect.BEHIND,
+        FaultEffect.SLOW_DISK,
+        FaultEffect.LATE);
   }
 
   /**
@@ -154,22 +166,19 @@ final class ManualTimes {
 
   /**
    * Returns what several faults add beyond their sum. calls-and-retries.md, When they are retried:
-   * each move doubles the time after which a read is stuck.
+   * a read that has moved once moves again only when it is stuck, and each move doubles that time.
    */
   static long ofRepeatedMoves(Promise promise, List<LoggedFault> met) {
-    long stuck =
-        met.stream().filter(fault -> fault.isAnyOf(FaultEffect.ISOLATED, FaultEffect.HUNG)).count();
-    long silent = met.stream().filter(fault -> fault.effect() == FaultEffect.SILENT).count();
-    long periods = ((1L << stuck) - 1) << silent;
-    return promise == Promise.READ ? (periods - stuck) * STUCK_READ : 0;
+    long moves = met.stream().filter(ManualTimes::mayCauseMoves).count();
+    boolean reads = promise == Promise.READ || promise == Promise.EVENT;
+    return reads && moves > 1 ? ((1L << Math.min(moves, 10)) - 2) * STUCK_READ : 0;
   }
 
   private long ofRead(LoggedFault fault) {
     return switch (fault.effect()) {
       case SILENT -> client.readsFromLeader() ? DISCONNECT + BACKOFF : SUSPICION;
-      case ISOLATED -> client.readsFromLeader() ? TWICE_STUCK_READ : STUCK_READ;
+      case ISOLATED, HUNG -> OVERTAKEN;
       case ONE_WAY -> fault.delay().toMillis();
-      case HUNG -> STUCK_READ;
       case BEHIND, SLOW_DISK, LATE -> ofSlowMember(fault);
       case BROKEN -> BACKOFF + (client.logsIn() ? YOUNG_TOKEN : 0);
       case ELECTION, REPEATED, OUTAGE, PAUSED, LOGIN -> BACKOFF;
@@ -181,21 +190,25 @@ final class ManualTimes {
     return switch (fault.effect()) {
       case SILENT -> DISCONNECT + BACKOFF;
       case ISOLATED -> client.writesToLeader() ? STUCK_READ : ETCD_TIMEOUT;
+      case HUNG -> STUCK_READ;
       case ELECTION -> client.mayNotKnowStatus() ? ETCD_TIMEOUT : LOST_WRITE;
       case BEHIND, SLOW_DISK, LATE -> ofSlowMember(fault) + ofLostSlot(fault);
       default -> ofRead(fault);
     };
   }
 
-  private static long ofEvent(LoggedFault fault) {
+  private long ofEvent(LoggedFault fault) {
+    long move = HEARTBEAT + OVERTAKEN;
     return switch (fault.effect()) {
-      case SILENT -> IDLE_DISCONNECT + REOPEN;
+      case SILENT, ISOLATED, HUNG -> move;
       case ONE_WAY -> fault.delay().toMillis();
-      case ISOLATED -> LEADERLESS_STREAM + REOPEN;
-      case LATE -> ofSlowMember(fault);
+      case BEHIND, SLOW_DISK, LATE ->
+          client.cluster().members() == 1
+              ? ofSlowMember(fault)
+              : Math.min(move, ofSlowMember(fault));
       case BROKEN, OUTAGE, PAUSED, LOGIN -> REOPEN;
       case REPEATED -> BACKOFF;
-      case HUNG, BEHIND, SLOW_DISK, ELECTION, COMPACTED, REMOVED -> 0;
+      case ELECTION, COMPACTED, REMOVED -> 0;
     };
   }
 

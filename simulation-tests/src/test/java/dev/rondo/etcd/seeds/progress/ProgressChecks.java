@@ -10,7 +10,6 @@ import dev.rondo.etcd.seeds.fault.OutageTracker;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.loop.EventLoop;
-import dev.rondo.etcd.simulation.member.SimulatedMember;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -69,17 +68,13 @@ public final class ProgressChecks {
 
   /** Fails the run if a wait that began at {@code since} should be over by now. */
   public void check(Promise promise, long since) {
-    check(promise, since, 0);
-  }
-
-  private void check(Promise promise, long since, long extra) {
     long waited = TimeUnit.NANOSECONDS.toMillis(loop.now() - since);
-    long allowed = times.base(promise) + extra;
+    long allowed = times.base(promise);
     if (waited <= allowed) {
       return;
     }
     List<LoggedFault> met = met(promise, since);
-    allowed += ManualTimes.ofRepeatedMoves(promise, met);
+    allowed += ManualTimes.ofRepeatedMoves(promise, met) + times.ofPatience(promise, met);
     for (LoggedFault fault : met) {
       allowed +=
           times.delay(promise, fault) + (times.suspends(promise, fault) ? lasted(fault, since) : 0);
@@ -91,21 +86,6 @@ public final class ProgressChecks {
               "%s of %s has taken %s ms, but may take %s ms with the faults %s and %s"
                   .formatted(promise, process, waited, allowed, met, client)));
     }
-  }
-
-  /**
-   * Fails the run if a change that was committed at {@code since} should have arrived by now.
-   *
-   * @param hosts the members that have served the watch since then
-   */
-  public void checkEvent(long since, List<SimulatedMember> hosts) {
-    long staying =
-        faults
-            .since(since)
-            .filter(fault -> hosts.stream().anyMatch(fault::concerns))
-            .mapToLong(fault -> ManualTimes.ofStayingWatch(fault, lasted(fault, since)))
-            .sum();
-    check(Promise.EVENT, since, staying);
   }
 
   /** Fails the run if a lease that was last renewed at this time should be renewed again by now. */

@@ -108,6 +108,8 @@ public final class Application {
     run.check(!(event instanceof ConnectionEvent.ChannelReplaced), "gRPC has given up its channel");
     if (event instanceof ConnectionEvent.Disconnected dropped && !isClosed) {
       harm.checkDropped(dropped);
+    } else if (event instanceof ConnectionEvent.Rotated moved && !isClosed) {
+      harm.checkMoved(moved);
     }
   }
 

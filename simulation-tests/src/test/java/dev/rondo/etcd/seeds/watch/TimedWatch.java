@@ -5,27 +5,30 @@ import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.seeds.fault.FaultEffect;
+import dev.rondo.etcd.seeds.progress.Promise;
 import dev.rondo.etcd.seeds.run.Application;
 import dev.rondo.etcd.seeds.run.RunContext;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that one watch from "now" delivers all changes after its creation, in the manual's time.
+ * Checks that one watch from "now" delivers all changes after its creation, in the manual's time,
+ * and does not claim to be fresher than it is.
  */
 final class TimedWatch implements WatchListener {
+  /** A member may confirm a heartbeat just before it sends an event. */
+  private static final Duration IN_TRANSIT = Duration.ofMillis(100);
+
   private final RunContext run;
   private final Application application;
   private final WatchedHistory seen;
   private final Runnable onEnd;
   private final long start;
   private final List<WatchBatch> early = new ArrayList<>(); // that have overtaken the caller
-  private final NavigableMap<Long, Long> hosts = new TreeMap<>(); // ids of members, by time
+  private long createdAt;
   private @Nullable Watch watch; // null until it is created
   private boolean hasEnded;
 
@@ -39,7 +42,7 @@ final class TimedWatch implements WatchListener {
 
   void created(Watch created) {
     watch = created;
-    hosts.put(run.loop.now(), created.header().memberId().value());
+    createdAt = run.loop.now();
     seen.startWithoutContents(created.header().revision().value());
     early.forEach(this::onBatch);
   }
@@ -49,7 +52,6 @@ final class TimedWatch implements WatchListener {
     if (watch == null) {
       early.add(batch);
     } else {
-      hosts.put(run.loop.now(), batch.header().memberId().value());
       seen.onBatch(batch);
     }
   }
@@ -57,14 +59,19 @@ final class TimedWatch implements WatchListener {
   /** After a restore, the watch has to end instead. */
   void checkProgress() {
     if (!hasEnded && !application.isClosed() && !run.history.wasRestoredSince(start)) {
-      seen.firstMissing().ifPresent(entry -> checkWait(Math.max(entry.time(), hosts.firstKey())));
+      seen.firstMissing().ifPresent(entry -> checkWait(Math.max(entry.time(), createdAt)));
     }
   }
 
   private void checkWait(long since) {
-    Collection<Long> ids = hosts.tailMap(hosts.floorKey(since)).values();
-    application.progress.checkEvent(
-        since, run.cluster.members().stream().filter(member -> ids.contains(member.id())).toList());
+    application.progress.check(Promise.EVENT, since);
+    long currentAt = run.loop.now() - Objects.requireNonNull(watch).staleness().toNanos();
+    run.check(
+        currentAt - since <= IN_TRANSIT.toNanos(),
+        "%s lacks a change of %s ns, but says that it was current at %s ns",
+        this,
+        since,
+        currentAt);
   }
 
   @Override

@@ -119,6 +119,23 @@ public final class ClientProcess implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
+  /** Opens one more client that watches {@code key}, and reads with this many callers. */
+  public void watch(List<String> endpoints, String key, int readers) throws IOException {
+    var unused = child.ask("watch %s %s %d".formatted(String.join(",", endpoints), key, readers));
+  }
+
+  /**
+   * Returns the events of those clients so far: the number of the client, the time and the value.
+   */
+  public List<String> heard() throws IOException {
+    int count = Integer.parseInt(child.ask("heard"));
+    List<String> events = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      events.add(child.answer());
+    }
+    return events;
+  }
+
   /** Stops the callers. */
   public void stop() {
     child.tell("stop");

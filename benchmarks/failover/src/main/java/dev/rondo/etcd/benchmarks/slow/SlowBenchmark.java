@@ -46,7 +46,11 @@ public final class SlowBenchmark {
       return;
     }
     try {
-      System.out.print(run(options, contestants(Path.of(arguments[0]))));
+      System.out.print(
+          run(
+              options,
+              Contestant.withEarlierRondo(
+                  "rondo.RondoUnderFaults", contestants(Path.of(arguments[0])))));
     } catch (IllegalArgumentException | IllegalStateException | MissingPrerequisite e) {
       System.err.println(e.getMessage());
       System.exit(1);

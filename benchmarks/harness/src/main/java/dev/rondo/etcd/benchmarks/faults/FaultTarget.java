@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The blocking calls of one client that knows all members. Each call ends after {@link #LIMIT}.
@@ -21,6 +22,11 @@ public interface FaultTarget {
 
   /** Writes {@code value}, and returns the id of the member that responded. */
   long write(String key, String value) throws Exception;
+
+  /** Starts a watch that passes each new value of {@code key} to {@code values}. */
+  default void watch(String key, Consumer<String> values) throws Exception {
+    throw new UnsupportedOperationException("this client has no watch in the benchmarks of faults");
+  }
 
   /** Returns whether this failure of a write says that the write may have been applied. */
   default boolean isUnknown(Exception failure) {

@@ -2,16 +2,18 @@ package dev.rondo.etcd.benchmarks.faults;
 
 import dev.rondo.etcd.benchmarks.Worker;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code use ENDPOINTS}: lets later callers use a client with these endpoints. Each list of
  *       endpoints has one client, which stays open;
  *   <li>{@code start PREFIX READERS WRITERS PAUSE-MILLIS [serializable]}: starts the callers;
+ *   <li>{@code watch ENDPOINTS KEY READERS}: opens one more client that watches the key, with
+ *       readers that pause for 50 ms;
+ *   <li>{@code heard}: returns the number of events that these clients have had, followed by the
+ *       client, the time and the value of each;
  *   <li>{@code answering}: returns the members that have responded since the last such command;
  *   <li>{@code failures}: returns the last failure of a read and the last failure of a write;
  *   <li>{@code stop}: stops the callers, and returns the number of calls, followed by all calls.
@@ -31,6 +37,8 @@ public final class FaultWorker implements Worker.Service {
   private final FaultTarget.FaultTargetFactory factory;
   private final Optional<Path> ca;
   private final Map<String, FaultTarget> targets = new HashMap<>(); // by their endpoints
+  private final Queue<String> heard = new ConcurrentLinkedQueue<>();
+  private int watchers;
   private FaultTarget target;
   private @Nullable FaultCallers faultCallers;
 
@@ -59,6 +67,8 @@ public final class FaultWorker implements Worker.Service {
       case "clock" -> List.of(Long.toString(System.nanoTime()));
       case "use" -> use(words[1]);
       case "start" -> start(words);
+      case "watch" -> watch(words[1], words[2], Integer.parseInt(words[3]));
+      case "heard" -> counted(List.copyOf(heard));
       case "answering" -> List.of(words(started().answering()));
       case "failures" -> List.of(started().lastFailures());
       case "stop" -> stop();
@@ -92,6 +102,14 @@ public final class FaultWorker implements Worker.Service {
     return List.of("started");
   }
 
+  private List<String> watch(String endpoints, String key, int readers) throws Exception {
+    int client = watchers++;
+    FaultTarget watcher = factory.open(List.of(endpoints.split(",", -1)), ca);
+    watcher.watch(key, value -> heard.add(client + " " + System.nanoTime() + " " + value));
+    FaultCallers.start(watcher, "other", readers, 0, 50, false);
+    return List.of("watching");
+  }
+
   private FaultCallers started() {
     if (faultCallers == null) {
       throw new IllegalStateException("start the callers first");
@@ -104,10 +122,10 @@ public final class FaultWorker implements Worker.Service {
   }
 
   private List<String> stop() throws InterruptedException {
-    List<TimedCall> timedCalls = started().stop();
-    List<String> lines = new ArrayList<>();
-    lines.add(Integer.toString(timedCalls.size()));
-    timedCalls.forEach(timedCall -> lines.add(timedCall.toString()));
-    return lines;
+    return counted(started().stop());
+  }
+
+  private static List<String> counted(List<?> items) {
+    return Stream.concat(Stream.of(items.size()), items.stream()).map(String::valueOf).toList();
   }
 }

@@ -11,13 +11,17 @@ import dev.rondo.etcd.benchmarks.Contestant;
 import dev.rondo.etcd.benchmarks.faults.FaultTarget;
 import dev.rondo.etcd.benchmarks.faults.FaultWorker;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.kv.watch.WatchEvent;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Rondo with its default settings, which include the timeout of {@link #LIMIT}. The system property
- * {@link Contestant#POLICY} may name another policy.
+ * {@link Contestant#POLICY} may name another policy, and {@link Contestant#HEARTBEAT_MILLIS}
+ * another heartbeat.
  */
 public final class RondoUnderFaults implements FaultTarget {
   private final KvClient kv;
@@ -28,6 +32,9 @@ public final class RondoUnderFaults implements FaultTarget {
     Optional.ofNullable(System.getProperty(Contestant.POLICY))
         .map(PickPolicy::valueOf)
         .ifPresent(builder::policy);
+    Optional.ofNullable(Long.getLong(Contestant.HEARTBEAT_MILLIS))
+        .map(Duration::ofMillis)
+        .ifPresent(builder::heartbeat);
     kv = KvClient.over(builder.endpoints(endpoints).build());
   }
 
@@ -49,6 +56,19 @@ public final class RondoUnderFaults implements FaultTarget {
   @Override
   public long write(String key, String value) {
     return kv.put(Bytes.utf8(key), Bytes.utf8(value)).header().memberId().value();
+  }
+
+  @Override
+  public void watch(String key, Consumer<String> values) {
+    kv.watch(
+        KeyRange.key(key),
+        batch -> {
+          for (WatchEvent event : batch.events()) {
+            if (event instanceof WatchEvent.Put put) {
+              values.accept(put.kv().value().utf8());
+            }
+          }
+        });
   }
 
   @Override

@@ -7,7 +7,6 @@ import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
-import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.coordination.registry.DirectoryStatus;
 import dev.rondo.etcd.coordination.registry.DirectoryStatus.State;
 import dev.rondo.etcd.coordination.registry.ServiceDirectory;
@@ -38,9 +37,6 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
   private static final Logger log = LoggerFactory.getLogger(CachedDirectory.class);
   private static final String OPERATION = "service directory";
 
-  /** A cache does not report that it is disconnected, so its state is read this often. */
-  private static final Duration STATUS_INTERVAL = Duration.ofMillis(500);
-
   private final RegistryContext<T> context;
   private final KeyRange range;
   private final TaskLoop tasks;
@@ -56,8 +52,6 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
   private final ServiceIndex<T> index;
   private final Backoff backoff;
   private @Nullable CompletableFuture<KeyCache> opened; // the last attempt
-  private @Nullable Timer statusTimer;
-  private @Nullable RevisionCheck revisionCheck; // while a cache is followed
 
   /** Creates a directory that does nothing until {@link #start}. */
   public CachedDirectory(RegistryContext<T> context, KeyRange range, Duration grace) {
@@ -73,7 +67,6 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
   public void start() {
     tasks.execute(
         () -> {
-          statusTimer = context.scheduler().every(STATUS_INTERVAL, tasks, this::publish);
           publish();
           open();
         });
@@ -91,21 +84,15 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
 
   private void follow(KeyCache cache) {
     try {
+      cache.onStateChange(state -> publish());
       cache.onChange(new IndexUpdater(cache));
     } catch (EtcdException ended) {
       failed(ended);
     }
   }
 
-  private void unfollow() {
-    followed = null;
-    if (revisionCheck != null) {
-      revisionCheck.stop();
-    }
-  }
-
   private void failed(Throwable thrown) {
-    unfollow();
+    followed = null;
     if (end.get() != null) {
       return;
     }
@@ -201,8 +188,7 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
   }
 
   private void release() {
-    Timer.stop(statusTimer);
-    unfollow();
+    followed = null;
     if (opened != null && !opened.cancel(true)) {
       var unused = opened.thenAccept(KeyCache::close);
     }
@@ -229,7 +215,6 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
       failure.clear();
       backoff.reset();
       followed = cache;
-      revisionCheck = new RevisionCheck(context, tasks, range, failure);
       lists.loaded();
       publish();
     }

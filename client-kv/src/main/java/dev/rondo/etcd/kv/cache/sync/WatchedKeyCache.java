@@ -7,6 +7,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
@@ -28,13 +29,17 @@ import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEndedException;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchOptions;
+import dev.rondo.etcd.kv.watch.WatchState;
 import dev.rondo.etcd.kv.watch.stream.RevisionListener;
 import dev.rondo.etcd.kv.watch.stream.WatchHandle;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -136,8 +141,9 @@ public final class WatchedKeyCache implements KeyCache {
     KeyRange keys = namespace.addPrefix(range);
     return Optional.of(
         held == null
-            ? new CacheStatus(keys, CacheState.RELOADING, Revision.NONE, 0, 0)
-            : new CacheStatus(keys, state, held.revision(), held.keys().size(), held.bytes()));
+            ? new CacheStatus(keys, CacheState.RELOADING, Revision.NONE, 0, 0, staleness())
+            : new CacheStatus(
+                keys, state, held.revision(), held.keys().size(), held.bytes(), staleness()));
   }
 
   @Override
@@ -196,16 +202,39 @@ public final class WatchedKeyCache implements KeyCache {
 
   @Override
   public CacheState state() {
-    if (end != null) {
-      return CacheState.ENDED;
-    }
-    return switch (watch.state()) {
+    return end == null ? state(watch.state()) : CacheState.ENDED;
+  }
+
+  private static CacheState state(WatchState ofWatch) {
+    return switch (ofWatch) {
       case STARTING, RESYNCING -> CacheState.RELOADING;
       case ACTIVE, BEHIND -> CacheState.ACTIVE;
+      case STALE -> CacheState.STALE;
       case DISCONNECTED -> CacheState.DISCONNECTED;
       case ENDED -> CacheState.ENDED;
       case CLOSED -> CacheState.CLOSED;
     };
+  }
+
+  @Override
+  public Duration staleness() {
+    return watch.staleness();
+  }
+
+  @Override
+  public Subscription onStateChange(Consumer<CacheState> listener) {
+    Objects.requireNonNull(listener, "listener");
+    AtomicReference<CacheState> last = new AtomicReference<>(state());
+    return watch.onStateChange(
+        ofWatch -> {
+          // a cache that ends by itself closes its watch
+          CacheState next =
+              ofWatch == WatchState.CLOSED && end != null ? CacheState.ENDED : state(ofWatch);
+          if (last.getAndSet(next) != next) {
+            listener.accept(next);
+          }
+        },
+        calls.executor());
   }
 
   @Override

@@ -62,7 +62,8 @@ final class HistoryCheck {
         isCompacted -> isCompacted ? bisect(middle, kept) : bisect(compacted, middle));
   }
 
-  private CompletableFuture<Boolean> isCompacted(long revision) {
+  /** Returns whether the store can no longer be read at this revision. */
+  CompletableFuture<Boolean> isCompacted(long revision) {
     return Operations.chain(
         OPERATION,
         reader.count(key, Revision.of(revision)),

@@ -28,6 +28,7 @@ import dev.rondo.etcd.kv.watch.stream.WatchPhase.Unassigned;
 import dev.rondo.etcd.wire.Event;
 import dev.rondo.etcd.wire.WatchRequest;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -68,6 +69,8 @@ final class ResumableWatch {
   private final WatchDelivery delivery;
   private final WatchAttempts attempts;
   private final boolean isDropIn;
+  private final WatchFreshness freshness;
+  private final StateListeners stateListeners = new StateListeners();
 
   // Written by tasks, read by the handle.
   private volatile StateSince stateSince;
@@ -98,6 +101,7 @@ final class ResumableWatch {
     this.attempts = attempts;
     this.isDropIn = calls.settings().isDropIn();
     this.stateSince = new StateSince(WatchState.STARTING, manager.now(), manager.now());
+    this.freshness = new WatchFreshness(manager.now());
     this.next = options.startRevision().value();
     this.epoch = calls.history().latest().epoch();
     if (next > 0) {
@@ -140,7 +144,22 @@ final class ResumableWatch {
             backlog.events(),
             backlog.bytes(),
             backlog.age(),
-            known.inactiveFor(manager.now())));
+            known.inactiveFor(manager.now()),
+            staleness(backlog)));
+  }
+
+  /** Returns the staleness, to any thread. */
+  Duration staleness() {
+    return staleness(delivery.buffer().backlog());
+  }
+
+  private Duration staleness(WatchBuffer.Backlog backlog) {
+    long currentAt = freshness.currentAt();
+    return Collections.max(List.of(backlog.age(), Duration.ofNanos(manager.now() - currentAt)));
+  }
+
+  StateListeners stateListeners() {
+    return stateListeners;
   }
 
   ResponseHeader firstHeader() {
@@ -190,6 +209,7 @@ final class ResumableWatch {
   private void setState(WatchState state) {
     if (stateSince.state() != state) {
       stateSince = stateSince.then(state, manager.now());
+      stateListeners.changed(state);
     }
   }
 
@@ -208,6 +228,12 @@ final class ResumableWatch {
   /** Called when the watch has left its stream. */
   void detached() {
     phase = new Unassigned();
+    freshness.detached();
+  }
+
+  /** Called when the member that serves the watch becomes stale, or is no longer. */
+  void memberIsStale(boolean isStale) {
+    setState(isStale ? WatchState.STALE : WatchState.ACTIVE);
   }
 
   /** Called when a server has created the watch, with the header of the response. */
@@ -221,7 +247,9 @@ final class ResumableWatch {
       startAfter(header.revision());
     }
     boolean wasCutOff = stateSince.state() == WatchState.DISCONNECTED;
-    setState(WatchState.ACTIVE); // first, because the caller may read it as soon as the wait ends
+    freshness.created(stream.rpc(), header.revision().value(), next, manager.now());
+    memberIsStale(
+        stream.rpc().isStale()); // first: the caller may read the state once the wait ends
     attempts.succeeded();
     if (wasCutOff) {
       delivery.buffer().offerNotice(new WatchEvent.Reconnected(Revision.of(next - 1)), header);
@@ -236,17 +264,25 @@ final class ResumableWatch {
     List<WatchEvent.Change> wanted = slotFilter.keep(changes, WatchEvent.Change::key);
     int taken = wanted.isEmpty() ? 0 : delivery.buffer().offer(wanted, header);
     if (taken > 0) {
-      next = wanted.get(taken - 1).revision().value() + 1;
+      advanceTo(wanted.get(taken - 1).revision());
     }
     Revision last = changes.get(changes.size() - 1).revision();
     if (taken < wanted.size()) {
       setState(WatchState.BEHIND);
       moveTo(new Parked());
     } else if (next <= last.value()) { // the last revisions changed only slots
-      next = last.value() + 1;
+      advanceTo(last);
       delivery.skipTo(last, header);
     }
     return taken == wanted.size();
+  }
+
+  private void advanceTo(Revision received) {
+    long from = next;
+    next = received.value() + 1;
+    if (freshness.isFromThePast(from)) {
+      freshness.receivedPast(next, manager.now());
+    }
   }
 
   private void roomAvailable() {
@@ -269,7 +305,7 @@ final class ResumableWatch {
     if (revision.value() < next - 1) {
       return; // the watch starts at a future revision
     }
-    next = revision.value() + 1;
+    advanceTo(revision);
     if (options.isProgressNotify()) {
       delivery.buffer().offerNotice(new WatchEvent.Progress(revision), header);
     } else {

@@ -3,6 +3,7 @@ package dev.rondo.etcd.kv.watch.stream;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
@@ -18,6 +19,8 @@ import dev.rondo.etcd.kv.watch.WatchState;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class WatchHandle implements Watch {
   private final WatchManager manager;
   private final OperationFuture<Watch> created;
+  private final Executor executor;
   private final ResumableWatch watch;
 
   /**
@@ -41,6 +45,7 @@ public final class WatchHandle implements Watch {
       WatchOptions options,
       @Nullable WatchListener listener) {
     this.manager = calls.shared(WatchManager.class, () -> WatchManager.over(calls));
+    this.executor = calls.executor();
     this.created =
         new OperationFuture<>(
             Rpcs.Watch.STREAM.operation(),
@@ -105,6 +110,21 @@ public final class WatchHandle implements Watch {
   public WatchState state() {
     WatchState known = watch.stateSince().state();
     return watch.delivery().isClosed() && known != WatchState.ENDED ? WatchState.CLOSED : known;
+  }
+
+  @Override
+  public Duration staleness() {
+    return watch.staleness();
+  }
+
+  @Override
+  public Subscription onStateChange(Consumer<WatchState> listener) {
+    return onStateChange(listener, executor);
+  }
+
+  /** As {@link #onStateChange(Consumer)}, with another executor for the listener. */
+  public Subscription onStateChange(Consumer<WatchState> listener, Executor on) {
+    return watch.stateListeners().add(listener, on);
   }
 
   @Override

@@ -52,6 +52,7 @@ final class WatchManager implements AutoCloseable {
   private final RestoreCheck restoreCheck;
 
   private final StreamReopener reopener; // a created watch counts as a success
+  private boolean isStaleLogged;
 
   WatchManager(Calls calls) {
     this.calls = calls;
@@ -158,7 +159,10 @@ final class WatchManager implements AutoCloseable {
   }
 
   /** Called when a server has created a watch. */
-  void watchCreated() {
+  void watchCreated(WatchStream stream) {
+    if (isStaleLogged) {
+      staleChanged(stream);
+    }
     reopener.avoidNone();
   }
 
@@ -238,6 +242,19 @@ final class WatchManager implements AutoCloseable {
    */
   void searchEnded(OversizedMessageSearch.Half half) {
     oversizedMessages.clear(half);
+  }
+
+  /** Logs one line when the first stream becomes stale, and one when none is any more. */
+  void staleChanged(WatchStream changed) {
+    boolean isAnyStale = streams.stream().anyMatch(stream -> stream.rpc().isStale());
+    if (isAnyStale && !isStaleLogged) {
+      log.warn(
+          "watches and caches may be out of date: {} does not confirm that it is current, and no other member does better",
+          changed.where());
+    } else if (!isAnyStale && isStaleLogged) {
+      log.info("watches and caches are served by {}, which is not stale", changed.where());
+    }
+    isStaleLogged = isAnyStale;
   }
 
   RestoreCheck restoreCheck() {

@@ -8,6 +8,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MemberKey;
+import dev.rondo.etcd.balancer.internal.ReadableKey;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
@@ -22,8 +23,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +57,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     /** Accepts no watches until the server responds to a creation. */
     HELD_UP,
     /** Keeps its watches, but accepts no more: its token is outdated, or its end is held back. */
-    STALE,
+    RETIRED,
     /** Has ended or was stopped, and ignores what still arrives. */
     OVER
   }
@@ -175,7 +178,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   void tokenRefused(Code code) {
     rpc.tokenRefused(code);
     if (state != State.OVER) {
-      state = State.STALE;
+      state = State.RETIRED;
       releaseWaiting();
     }
   }
@@ -252,7 +255,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
       return;
     }
     if (failure != null && catchingUp.holdsBackEnd(failure)) {
-      state = State.STALE;
+      state = State.RETIRED;
     } else {
       manager.ended(this, failure);
       over();
@@ -267,6 +270,27 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
       receive(response);
       requestMessages();
     }
+  }
+
+  @Override
+  public void onMoveAdvised(Runnable move) {
+    MoveCheck.thenMove(manager, createdWatches(), move);
+  }
+
+  @Override
+  public void onStaleChange() {
+    if (state != State.OVER) {
+      createdWatches().forEach(watch -> watch.memberIsStale(rpc.isStale()));
+      manager.staleChanged(this);
+    }
+  }
+
+  private Stream<ResumableWatch> createdWatches() {
+    return created.values().stream().map(WatchPlacement::watch).filter(Objects::nonNull);
+  }
+
+  RpcStream<?> rpc() {
+    return rpc;
   }
 
   /** Handles a message that has just arrived, or was held back. */
@@ -372,13 +396,15 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     lowestId = Math.min(lowestId, id);
     highestId = Math.max(highestId, id);
     memberId = header.memberId().value();
-    manager.watchCreated();
+    manager.watchCreated(this);
     ResumableWatch watch = placement.watch();
     if (watch == null) {
       cancelOnServer(id); // the watch left before it was created
       return;
     }
     created.put(id, placement);
+    rpc.setReadableKey(
+        new ReadableKey(Wire.bytes(watch.firstKey().start()), !creations.usesRequestedIds()));
     if (refreshProgress == null) {
       scheduleRefreshProgress();
     }

@@ -14,6 +14,7 @@ import dev.rondo.etcd.kv.watch.WatchState;
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
 import dev.rondo.etcd.spring.connection.EtcdProperties;
 import dev.rondo.etcd.spring.source.ConfigFolder;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,11 +46,16 @@ final class WatchedFolders {
   }
 
   /**
-   * Waits until a key may have changed since the last read began, or until it is time to poll.
-   * Returns at once if etcd failed that read.
+   * Waits until a key may have changed since the last read began, or until it is time to poll, if
+   * the user has asked for that. Returns at once if etcd failed that read.
    */
   void awaitChange() throws InterruptedException {
-    var unused = changes.tryAcquire(config.pollInterval().toMillis(), TimeUnit.MILLISECONDS);
+    Duration pollInterval = config.pollInterval();
+    if (pollInterval == null) {
+      changes.acquire();
+    } else {
+      var unused = changes.tryAcquire(pollInterval.toMillis(), TimeUnit.MILLISECONDS);
+    }
   }
 
   /**

@@ -93,6 +93,7 @@ public final class EtcdFactory {
         "liveness",
         properties.liveness(),
         times -> builder.liveness(times.threshold(), times.probe()));
+    set("liveness.heartbeat", properties.liveness().heartbeat(), builder::heartbeat);
   }
 
   private void setDnsServers(List<String> servers) {

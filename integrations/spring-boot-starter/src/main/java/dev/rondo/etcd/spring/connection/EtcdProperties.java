@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.DeprecatedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.unit.DataSize;
 
@@ -118,9 +119,13 @@ public record EtcdProperties(
    *
    * @param threshold Time without data, while a call waits, after which an endpoint is probed.
    * @param probe Time for the probe, after which the endpoint is disconnected.
+   * @param heartbeat Time after which the member that serves the watches has to confirm again that
+   *     it is current. By default, 1s.
    */
   public record Liveness(
-      @DefaultValue("100ms") Duration threshold, @DefaultValue("500ms") Duration probe) {}
+      @DefaultValue("100ms") Duration threshold,
+      @DefaultValue("500ms") Duration probe,
+      @Nullable Duration heartbeat) {}
 
   /**
    * The health indicator.
@@ -134,11 +139,21 @@ public record EtcdProperties(
    *
    * @param enabled Whether spring.config.import reads etcd.
    * @param maxSize Limit for all imported keys and values together.
-   * @param pollInterval Time without a change after which the keys are read again, in case the
-   *     watches are silent.
+   * @param pollInterval Time without a change after which the keys are read again. By default,
+   *     never.
    */
   public record Config(
       @DefaultValue("true") boolean enabled,
       @DefaultValue("2MB") DataSize maxSize,
-      @DefaultValue("1m") Duration pollInterval) {}
+      @Nullable Duration pollInterval) {
+
+    /** Returns the interval; null for no polls. */
+    @Override
+    @DeprecatedConfigurationProperty(
+        reason =
+            "Watches leave a member that is not current, and notice a restore. See rondo.etcd.liveness.heartbeat.")
+    public @Nullable Duration pollInterval() {
+      return pollInterval;
+    }
+  }
 }

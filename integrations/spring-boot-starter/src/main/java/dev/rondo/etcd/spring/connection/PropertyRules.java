@@ -2,6 +2,7 @@ package dev.rondo.etcd.spring.connection;
 
 import static java.util.stream.Collectors.joining;
 
+import java.time.Duration;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +54,8 @@ final class PropertyRules {
   }
 
   static void checkConfig(EtcdProperties.Config config) {
-    if (config.pollInterval().toMillis() < 100) {
+    Duration pollInterval = config.pollInterval();
+    if (pollInterval != null && pollInterval.toMillis() < 100) {
       throw new EtcdConfigurationException(
           "rondo.etcd.config.poll-interval must be at least 100ms");
     }

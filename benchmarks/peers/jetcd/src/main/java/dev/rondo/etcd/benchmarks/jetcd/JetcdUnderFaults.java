@@ -7,6 +7,7 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.WatchOption;
 import io.grpc.netty.GrpcSslContexts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 
 /**
@@ -26,6 +28,7 @@ import javax.net.ssl.SSLException;
 public final class JetcdUnderFaults implements FaultTarget {
   private static final GetOption SERIALIZABLE = GetOption.builder().withSerializable(true).build();
 
+  private final Client client;
   private final KV kv;
 
   private JetcdUnderFaults(List<String> endpoints, Optional<Path> ca) throws SSLException {
@@ -37,7 +40,8 @@ public final class JetcdUnderFaults implements FaultTarget {
     if (ca.isPresent()) {
       builder.sslContext(GrpcSslContexts.forClient().trustManager(ca.get().toFile()).build());
     }
-    kv = builder.build().getKVClient();
+    client = builder.build();
+    kv = client.getKVClient();
   }
 
   public static void main(String[] arguments) {
@@ -57,6 +61,27 @@ public final class JetcdUnderFaults implements FaultTarget {
   @Override
   public long write(String key, String value) throws Exception {
     return within(kv.put(bytes(key), bytes(value))).getHeader().getMemberId();
+  }
+
+  /** Asks for a leader, or the watch would stay at an isolated member for good. */
+  @Override
+  public void watch(String key, Consumer<String> values) {
+    var unused =
+        client
+            .getWatchClient()
+            .watch(
+                bytes(key),
+                WatchOption.builder().withRequireLeader(true).build(),
+                response ->
+                    response
+                        .getEvents()
+                        .forEach(
+                            event ->
+                                values.accept(
+                                    event
+                                        .getKeyValue()
+                                        .getValue()
+                                        .toString(StandardCharsets.UTF_8))));
   }
 
   private static ByteSequence bytes(String text) {

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.integration.overload;
+package dev.rondo.etcd.testing.fault;
 
 import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.Polling;
@@ -13,12 +13,12 @@ import java.time.Duration;
  * Delays each {@code fdatasync} of a member with {@code strace}, until it is closed. Since 3.5, the
  * cluster needs the flag {@code --unsafe-no-fsync=false}.
  */
-final class SlowDisk implements AutoCloseable {
+public final class SlowDisk implements AutoCloseable {
   private final Process strace;
   private final Path trace;
 
   /** Starts the fault. */
-  SlowDisk(EtcdMember member, Duration delay) throws IOException {
+  public SlowDisk(EtcdMember member, Duration delay) throws IOException {
 
     trace = member.log().resolveSibling(member.name() + ".strace");
     strace =
@@ -43,7 +43,7 @@ final class SlowDisk implements AutoCloseable {
   }
 
   /** Returns the number of syncs that were delayed so far. */
-  long delayedSyncs() throws IOException {
+  public long delayedSyncs() throws IOException {
     return Files.readString(trace).lines().filter(line -> line.contains("DELAYED")).count();
   }
 

@@ -1,0 +1,132 @@
+package dev.rondo.etcd.benchmarks.late;
+
+import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.failover.OptionValues;
+import dev.rondo.etcd.testing.MissingPrerequisite;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.fault.QuietFault;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Measures each fault once per round and client, and prints the table. One client runs at a time.
+ */
+public final class LateEventsBenchmark {
+  private static final String USAGE =
+      """
+      options:
+        --rounds=3             how often each cell is measured
+        --seconds=6            for how long changes are written during a fault
+        --faults=NAME,NAME     frozen, isolated, behind, hung-disk; all by default. All but frozen need root,
+                               and hung-disk needs strace
+        --clients=NAME,NAME    Rondo, jetcd, Go; all by default
+      """;
+
+  private static final String READING = Contestant.RONDO + ", also reading";
+
+  private int rounds = 3;
+  private Duration length = Duration.ofSeconds(6);
+  private Set<QuietFault> faults = EnumSet.allOf(QuietFault.class);
+  private List<Contestant> clients;
+
+  private LateEventsBenchmark(List<Contestant> known) {
+    this.clients = known;
+  }
+
+  /**
+   * Runs the benchmark. The first argument is the directory of the benchmarks, the others are
+   * options.
+   */
+  public static void main(String[] arguments) throws Exception {
+    List<String> options = Arrays.asList(arguments).subList(1, arguments.length);
+    if (options.contains("--help")) {
+      System.out.print(USAGE);
+      return;
+    }
+    try {
+      System.out.print(run(options, contestants(Path.of(arguments[0]))));
+    } catch (IllegalArgumentException | IllegalStateException | MissingPrerequisite e) {
+      System.err.println(e.getMessage());
+      System.exit(1);
+    }
+  }
+
+  private static List<Contestant> contestants(Path folder) throws IOException {
+    Contestant rondo =
+        Contestant.built(folder, Contestant.RONDO, "rondo-and-stub", "rondo.RondoUnderFaults");
+    return Contestant.withGo(
+        folder,
+        "faults",
+        rondo,
+        rondo.variant("heartbeat 0.25 s", "-D" + Contestant.HEARTBEAT_MILLIS + "=250"),
+        new Contestant(READING, rondo.program(), rondo.arguments(), true),
+        Contestant.jetcdOverRondo(folder, "jetcd.JetcdUnderFaults"),
+        Contestant.built(folder, Contestant.JETCD, "peers/jetcd", "jetcd.JetcdUnderFaults"));
+  }
+
+  /**
+   * Returns the table in Markdown.
+   *
+   * @param options as on the command line
+   * @param known all available clients
+   * @throws IllegalArgumentException if an option is invalid
+   */
+  static String run(List<String> options, List<Contestant> known) throws Exception {
+    LateEventsBenchmark benchmark = new LateEventsBenchmark(known);
+    options.forEach(benchmark::set);
+    return benchmark.measure(EtcdBackend.any());
+  }
+
+  private void set(String option) {
+    String[] nameAndValue = option.split("=", 2);
+    String name = nameAndValue[0];
+    String value = nameAndValue[nameAndValue.length - 1];
+    switch (name) {
+      case "--rounds" -> rounds = OptionValues.number(name, value);
+      case "--seconds" -> length = Duration.ofSeconds(OptionValues.number(name, value));
+      case "--faults" -> faults = OptionValues.some(EnumSet.allOf(QuietFault.class), name, value);
+      case "--clients" -> clients = OptionValues.clients(OptionValues.list(value), clients);
+      default -> throw new IllegalArgumentException("unknown option " + option + "\n" + USAGE);
+    }
+  }
+
+  private String measure(EtcdBackend backend) throws Exception {
+    Map<QuietFault, Map<String, Lateness>> cells = new EnumMap<>(QuietFault.class);
+    for (int round = 1; round <= rounds; round++) {
+      for (QuietFault fault : faults) {
+        for (Contestant client : clients) {
+          Lateness found =
+              LateEventsRound.run(
+                  backend, fault, client, client.name().equals(READING) ? 1 : 0, length);
+          System.err.printf(
+              "round %d, the follower %s, %s: %s%n", round, fault, client.name(), found.cell());
+          cells
+              .computeIfAbsent(fault, row -> new LinkedHashMap<>())
+              .merge(client.name(), found, Lateness::worst);
+        }
+      }
+    }
+    StringBuilder table =
+        new StringBuilder("Three members of %s; rounds: %d.%n%n".formatted(backend, rounds));
+    table.append(row("the follower", clients.stream().map(Contestant::name)));
+    table.append("|---|").append("--:|".repeat(clients.size())).append('\n');
+    cells.forEach(
+        (fault, row) ->
+            table.append(row(fault.toString(), row.values().stream().map(Lateness::cell))));
+    return table.toString();
+  }
+
+  private static String row(String first, Stream<String> cells) {
+    return cells.collect(Collectors.joining(" | ", "| " + first + " | ", " |\n"));
+  }
+}

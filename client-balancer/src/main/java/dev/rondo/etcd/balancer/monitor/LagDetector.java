@@ -1,0 +1,184 @@
+package dev.rondo.etcd.balancer.monitor;
+
+import dev.rondo.etcd.balancer.health.Freshness;
+import dev.rondo.etcd.balancer.health.HealthContext;
+import dev.rondo.etcd.balancer.health.LivenessSettings;
+import dev.rondo.etcd.balancer.transport.AttemptStream;
+import dev.rondo.etcd.balancer.transport.RequiredMember;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds members that respond, but are not current: they have lost their peers, apply changes late,
+ * or wait for their disk.
+ *
+ * <p>A heartbeat or a request that is late raises the doubt, and a quorum probe asks the member. If
+ * that is late too, all members are probed in rounds. A round ends when one of them answers, and
+ * has then overtaken those that have not. So a member is measured by the responses of others, and
+ * not by the clock: if all are slow, or this client is, none falls behind.
+ *
+ * <p>Runs in gRPC's synchronization context.
+ */
+final class LagDetector {
+  /** However slow the cluster is, a doubt waits no longer than this. */
+  private static final Duration MAX_USUAL = Duration.ofMillis(500);
+
+  private static final Duration MAX_RECHECK_PAUSE = Duration.ofSeconds(1);
+
+  /** After a stall of all members, those that are not the first to answer get this much time. */
+  private static final int MAX_GRACE_TICKS = LivenessSettings.ticks(Duration.ofMillis(200));
+
+  private record Round(int tick, long nanoTime) {}
+
+  private final HealthContext context;
+  private final Collection<MonitoredConnection> members; // a live view
+  private @Nullable Round round; // null between two
+  private long unansweredAt; // when a round last ended without an answer
+  private int settledAt; // the tick from which streams may act on the latest round
+  private Duration usual = Duration.ZERO; // how long a confirmation may take without being late
+
+  LagDetector(HealthContext context, Collection<MonitoredConnection> members) {
+    this.context = context;
+    this.members = members;
+    this.unansweredAt = context.clock().nanoTime();
+  }
+
+  void check(int tick) {
+    List<MonitoredConnection> voters =
+        members.stream().filter(member -> member.prober().canConfirmQuorum()).toList();
+    usual = usual(voters);
+    if (round != null) {
+      continueRound(round, voters, tick);
+    }
+    for (MonitoredConnection member : voters) {
+      if (member.freshness().isBehind() && isPrompt(member)) {
+        member.freshness().caughtUp();
+      }
+      if (isRecheckDue(member) || (voters.size() > 1 && hasLateRequest(member, tick))) {
+        member.prober().quorum();
+      }
+    }
+    if (round == null
+        && voters.size() > 1
+        && voters.stream().anyMatch(member -> needsRound(member, tick))) {
+      round = new Round(tick, context.clock().nanoTime());
+      voters.forEach(member -> member.prober().quorum());
+    }
+  }
+
+  /** Returns twice the time of the quickest member, so that a slow cluster gets no more probes. */
+  private Duration usual(List<MonitoredConnection> voters) {
+    Duration quickest = MAX_USUAL;
+    for (MonitoredConnection member : voters) {
+      quickest = Collections.min(List.of(quickest, member.freshness().took()));
+    }
+    Duration atLeast =
+        Collections.max(List.of(quickest.multipliedBy(2), context.limits().quietThreshold()));
+    return Collections.min(List.of(atLeast, MAX_USUAL));
+  }
+
+  /** Returns the ticks after which a confirmation by this member is late. */
+  private int lateTicks(MonitoredConnection member) {
+    return member.health().liveness().within(usual, 2) + context.throughput().ticksInFlight();
+  }
+
+  /** Returns whether a probe waits for too long, and not behind a large message of this client. */
+  boolean isLate(MonitoredConnection member) {
+    return member.freshness().awaitedTicks() >= lateTicks(member)
+        && !member.connection().isTransferring();
+  }
+
+  /** Returns whether the members have had time to recover from a stall that all of them shared. */
+  boolean isSettled(int tick) {
+    return tick >= settledAt;
+  }
+
+  private boolean isPrompt(MonitoredConnection member) {
+    Duration late = LivenessSettings.TICK.multipliedBy(lateTicks(member));
+    return member.freshness().took().compareTo(late) <= 0;
+  }
+
+  /** A verdict is checked after a quarter of its age, so that a short stall ends it soon. */
+  private boolean isRecheckDue(MonitoredConnection member) {
+    Freshness freshness = member.freshness();
+    long now = context.clock().nanoTime();
+    long pause = Math.min((now - freshness.behindSince()) / 4, MAX_RECHECK_PAUSE.toNanos());
+    return freshness.isBehind() && now - freshness.probeEndedAt() >= pause;
+  }
+
+  private boolean hasLateRequest(MonitoredConnection member, int tick) {
+    if (member.connection().isTransferring()) {
+      return false;
+    }
+    int late = lateTicks(member);
+    for (AttemptStream attempt : member.connection().attempts()) {
+      if (isLateCall(attempt, member.freshness(), late, tick)
+          || isLateOnStream(attempt, member.freshness(), late, tick)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Only a linearizable read moves before it is stuck. Reads may all be large, and take long. */
+  private boolean isLateCall(AttemptStream call, Freshness freshness, int late, int tick) {
+    if (call.age(tick) < late || !call.mayMove(tick) || freshness.isCurrentAt(call.startNanos())) {
+      return false;
+    }
+    boolean isLinearizable = call.attempt().request().requiredMember() == RequiredMember.QUORUM;
+    return call.age(tick) >= LivenessSettings.ticks(MAX_USUAL)
+        || (isLinearizable && call.age(tick) >= (int) (2 * context.slowReads().average()));
+  }
+
+  /** etcd never answers some requests of a stream, so each is worth only one probe. */
+  private static boolean isLateOnStream(
+      AttemptStream stream, Freshness freshness, int late, int tick) {
+    AttemptStream.OpenRequest open = stream.openRequest();
+    return open != null
+        && tick - open.tick() >= late
+        && open.nanoTime() - freshness.probedAt() > 0
+        && !freshness.isCurrentAt(open.nanoTime());
+  }
+
+  /** A request that has waited already stands for most of the time that the probe would get. */
+  private boolean needsRound(MonitoredConnection member, int tick) {
+    Freshness freshness = member.freshness();
+    return !freshness.isBehind()
+        && freshness.probedAt() - unansweredAt > 0
+        && (isLate(member) || (freshness.awaitedTicks() > 0 && hasLateRequest(member, tick)));
+  }
+
+  private void continueRound(Round open, List<MonitoredConnection> voters, int tick) {
+    List<MonitoredConnection> answered =
+        voters.stream().filter(member -> member.freshness().isCurrentAt(open.nanoTime())).toList();
+    if (!answered.isEmpty()) {
+      round = null;
+      settledAt = Math.max(settledAt, tick + Math.min(tick - open.tick() - 1, MAX_GRACE_TICKS));
+      conclude(voters, answered);
+    } else if (voters.stream().noneMatch(member -> member.health().quorum().isProbeInFlight())) {
+      round = null;
+      unansweredAt = context.clock().nanoTime();
+    } else if ((tick - open.tick()) % 2 == 0) {
+      // those that saw no leader may see one now
+      voters.forEach(member -> member.prober().quorum());
+    }
+  }
+
+  private void conclude(List<MonitoredConnection> voters, List<MonitoredConnection> answered) {
+    boolean hasNewVerdict = false;
+    for (MonitoredConnection member : voters) {
+      if (member.freshness().isAwaited() && !answered.contains(member)) {
+        hasNewVerdict |= member.freshness().overtaken(isLate(member));
+      }
+    }
+    if (hasNewVerdict) {
+      if (voters.stream().allMatch(member -> member.freshness().isBehind())) {
+        answered.forEach(best -> best.freshness().caughtUp());
+      }
+      voters.forEach(member -> member.prober().status()); // there may be a new leader
+    }
+  }
+}

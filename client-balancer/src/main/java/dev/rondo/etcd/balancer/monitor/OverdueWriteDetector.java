@@ -1,0 +1,48 @@
+package dev.rondo.etcd.balancer.monitor;
+
+import dev.rondo.etcd.balancer.health.HealthContext;
+import dev.rondo.etcd.balancer.health.QuorumState;
+import dev.rondo.etcd.balancer.transport.AttemptStream;
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import java.util.Collection;
+
+/**
+ * Puts the quorum of a member in doubt when a write is overdue there, until a probe is answered.
+ * The balancer holds new writes back from such a leader.
+ *
+ * <p>Runs in gRPC's synchronization context.
+ */
+final class OverdueWriteDetector {
+  /** A write is overdue after this fraction of the time after which it is stuck. */
+  private static final int OVERDUE_DIVISOR = 4;
+
+  private final HealthContext context;
+  private final Collection<EndpointConnection> connections; // a live view
+
+  OverdueWriteDetector(HealthContext context, Collection<EndpointConnection> connections) {
+    this.context = context;
+    this.connections = connections;
+  }
+
+  void check(MonitoredConnection member, int tick) {
+    EndpointConnection connection = member.connection();
+    if (!connection.isFree() || connection.isSaturated(tick)) {
+      return;
+    }
+    QuorumState quorum = member.health().quorum();
+    int limit =
+        context.slowWrites().ticks() / OVERDUE_DIVISOR + context.throughput().ticksInFlight();
+    // a busy leader confirms its quorum with each write
+    if (tick - quorum.confirmedAt() >= limit
+        && connections.stream().filter(EndpointConnection::isReady).count() > 1) {
+      for (AttemptStream stream : connection.attempts()) {
+        if (stream.isWrite() && stream.age(tick) >= limit) {
+          quorum.doubt();
+        }
+      }
+    }
+    if (quorum.isInDoubt()) {
+      member.prober().quorum();
+    }
+  }
+}

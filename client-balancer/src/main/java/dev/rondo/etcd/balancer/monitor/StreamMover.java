@@ -1,0 +1,148 @@
+package dev.rondo.etcd.balancer.monitor;
+
+import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
+import dev.rondo.etcd.balancer.health.LivenessSettings;
+import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.routing.RoutingRules;
+import dev.rondo.etcd.balancer.routing.RoutingRules.Traffic;
+import dev.rondo.etcd.balancer.transport.AttemptStream;
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import dev.rondo.etcd.balancer.transport.MonitoredStream;
+import dev.rondo.etcd.balancer.transport.RequiredMember;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Takes long-lived streams away from a member, as the {@link RoutingRules} say. They never move
+ * back by themselves.
+ *
+ * <p>Streams wait before they move. That patience is zero at first. It doubles with each move, and
+ * with each stall that has almost caused one, and halves in each calm minute. So streams do not
+ * wander on a busy machine, or if it is they that stall each member, as a watch with a long past
+ * does.
+ *
+ * <p>Runs in gRPC's synchronization context.
+ */
+final class StreamMover {
+  private static final int CALM_TICKS = LivenessSettings.ticks(Duration.ofMinutes(1));
+
+  /** The time in which a member that has had streams is overtaken. */
+  private static final class Episode {
+    final int start;
+    final int patience;
+    final Set<AttemptStream> advised = new HashSet<>();
+
+    Episode(int start, int patience) {
+      this.start = start;
+      this.patience = patience;
+    }
+  }
+
+  private final LagDetector lag;
+  private final MonitorListener balancer;
+  private final Map<EndpointConnection, Episode> episodes = new HashMap<>();
+  private int patience; // in ticks
+  private int patienceSince;
+
+  StreamMover(LagDetector lag, MonitorListener balancer) {
+    this.lag = lag;
+    this.balancer = balancer;
+  }
+
+  void check(MonitoredConnection member, int tick) {
+    EndpointConnection connection = member.connection();
+    if (tick - patienceSince >= CALM_TICKS) {
+      setPatience(patience / 2, tick);
+    }
+    if (!connection.isReady()) {
+      return;
+    }
+    boolean isOvertaken = RoutingRules.isOvertaken(member.health().verdict());
+    if (!isOvertaken) {
+      recovered(connection, tick);
+    }
+    for (AttemptStream attempt : connection.attempts()) {
+      MonitoredStream stream = attempt.attempt().monitoredStream();
+      if (stream != null) {
+        stream.setStale(member.freshness().isStale());
+        if (isOvertaken) {
+          move(member, attempt, stream, tick);
+        }
+      }
+    }
+  }
+
+  private void move(
+      MonitoredConnection member, AttemptStream attempt, MonitoredStream stream, int tick) {
+    Episode episode =
+        episodes.computeIfAbsent(member.connection(), absent -> new Episode(tick, patience));
+    if (tick - episode.start < episode.patience
+        || !isStillLate(member, tick)
+        || !mustLeave(member, stream)) {
+      return;
+    }
+    MemberHealth health = member.health();
+    Status why =
+        Status.UNAVAILABLE.withDescription(
+            "moved away from the member: " + health.reason(health.verdict()));
+    if (episode.advised.isEmpty()) {
+      growPatience(tick);
+    }
+    if (episode.advised.add(attempt)) {
+      stream.adviseMove(
+          () -> {
+            if (RoutingRules.isOvertaken(health.verdict())) { // the owner may have taken its time
+              attempt.attempt().evict(why);
+            }
+          });
+    }
+    if (member.freshness().isStale()) {
+      attempt.evict(why);
+    }
+  }
+
+  /** A verdict outlasts the stall that has caused it, and this client may have caused the stall. */
+  private boolean isStillLate(MonitoredConnection member, int tick) {
+    MemberHealth health = member.health();
+    return (health.verdict() == MemberVerdict.SILENT || lag.isLate(member))
+        && lag.isSettled(tick)
+        && !health.liveness().isEventLoopStalled();
+  }
+
+  /** Another member would only forward renewals to the leader, and one at a time. */
+  private boolean mustLeave(MonitoredConnection member, MonitoredStream stream) {
+    long leader = balancer.leaderId();
+    boolean isLeader = leader != 0 && leader == member.connection().member().memberId();
+    return !(stream.isRenewal() && isLeader)
+        && RoutingRules.mustLeave(
+            Traffic.STREAM,
+            member.health().verdict(),
+            balancer.targets().verdicts(RequiredMember.VOTERS));
+  }
+
+  /** An episode that was much shorter than the patience shows that the patience is enough. */
+  private void recovered(EndpointConnection connection, int tick) {
+    Episode over = episodes.remove(connection);
+    if (over != null && over.advised.isEmpty() && 2 * (tick - over.start) >= patience) {
+      growPatience(tick);
+    }
+  }
+
+  private void growPatience(int tick) {
+    setPatience(Math.min(2 * patience + 2, CALM_TICKS), tick);
+  }
+
+  /** Forgets all other connections. */
+  void retain(Set<EndpointConnection> connections) {
+    episodes.keySet().retainAll(connections);
+  }
+
+  private void setPatience(int ticks, int now) {
+    patience = ticks;
+    patienceSince = now;
+  }
+}

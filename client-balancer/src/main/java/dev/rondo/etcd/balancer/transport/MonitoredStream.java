@@ -1,0 +1,19 @@
+package dev.rondo.etcd.balancer.transport;
+
+import dev.rondo.etcd.balancer.internal.ReadableKey;
+import org.jspecify.annotations.Nullable;
+
+/** A long-lived stream, as the balancer sees it. Called in gRPC's synchronization context. */
+public interface MonitoredStream {
+  /** Returns whether the stream renews leases. Only the leader can, whichever member is asked. */
+  boolean isRenewal();
+
+  /** Returns what a heartbeat may read for this stream; null if its owner has named nothing. */
+  @Nullable ReadableKey readableKey();
+
+  /** Tells the owner that another member would serve it better. {@code move} ends the stream. */
+  void adviseMove(Runnable move);
+
+  /** Called at each tick with whether the member is stale. */
+  void setStale(boolean isStale);
+}

@@ -1,0 +1,215 @@
+package dev.rondo.etcd.balancing;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
+import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.kv.cache.CacheState;
+import dev.rondo.etcd.kv.cache.KeyCache;
+import dev.rondo.etcd.kv.watch.Watch;
+import dev.rondo.etcd.kv.watch.WatchIterator;
+import dev.rondo.etcd.kv.watch.WatchState;
+import dev.rondo.etcd.lease.LeaseClient;
+import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.SimulatedProcess;
+import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.simulation.member.ClusterSetup;
+import dev.rondo.etcd.simulation.member.LoginSetup;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.wire.AuthenticateRequest;
+import dev.rondo.etcd.wire.RangeRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests on simulated time what the heartbeat costs, and what a watch says about its freshness. */
+class HeartbeatTest {
+  @AutoClose private final SimulatedCluster cluster = new SimulatedCluster(1);
+  private final SimulatedMember follower = cluster.followers().get(0);
+
+  private int probesDuring(Duration time) {
+    int before = probes();
+    cluster.advance(time);
+    return probes() - before;
+  }
+
+  private int probes() {
+    return cluster.members().stream()
+        .mapToInt(member -> member.load().probes() + member.load().reads())
+        .sum();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 1_000})
+  void anyNumberOfWatchesCostOneRequestASecond(int watches) {
+    KvClient kv = KvClient.over(cluster.connect());
+    for (int i = 0; i < watches; i++) {
+      kv.watch(KeyRange.key("key" + i), batch -> {});
+    }
+    cluster.advance(ofSeconds(70)); // a stream asks for the version once
+
+    assertThat(probesDuring(ofMinutes(5))).isBetween(280, 300);
+  }
+
+  @Test
+  void withoutStreamsEachMemberIsProbedOnceAMinute() {
+    KvClient.over(cluster.connect()).watch(TimedWatcher.RANGE, batch -> {}).close();
+    cluster.advance(ofSeconds(5));
+
+    assertThat(probesDuring(ofMinutes(5))).isEqualTo(3 * 5);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3.4.30, true", "3.4.31, false", "3.5.12, true", "3.5.13, false", "3.6.0, false"})
+  void renewalsNeedAHeartbeatOnlyWhereADeposedLeaderConfirmsThem(String version, boolean isNeeded) {
+    try (var other = new SimulatedCluster(new EventLoop(1), version)) {
+      LeaseClient.over(other.connect()).keep(ofSeconds(10));
+      int before = other.leader().load().probes();
+
+      other.advance(ofSeconds(30));
+
+      assertThat(other.leader().load().probes() - before > 20).isEqualTo(isNeeded);
+    }
+  }
+
+  @Test
+  void readsTakeThePlaceOfTheHeartbeat() {
+    TimedWatcher watcher = new TimedWatcher(cluster, Connection.builder());
+    cluster.advance(ofMillis(500));
+    int before = probes();
+
+    for (int i = 0; i < 100; i++) {
+      watcher.kv.get("key");
+      cluster.advance(ofMillis(200));
+    }
+
+    assertThat(probes() - before).isEqualTo(100);
+    assertThat(watcher.watch.staleness()).isLessThan(ofMillis(700));
+  }
+
+  @Test
+  void aSlowClusterGetsNoMoreProbesAndMovesNothing() {
+    TimedWatcher watcher = new TimedWatcher(cluster, Connection.builder());
+    cluster.members().forEach(member -> member.delayPeers(ofMillis(200)));
+    cluster.advance(ofSeconds(5));
+
+    int quorumProbes = countRanges(ofSeconds(30));
+
+    assertThat(quorumProbes).isLessThanOrEqualTo(30);
+    assertThat(watcher.moves()).isZero();
+    assertThat(watcher.watch.state()).isEqualTo(WatchState.ACTIVE);
+  }
+
+  private int countRanges(Duration time) {
+    List<Object> requests = new ArrayList<>();
+    cluster.members().forEach(member -> member.load().onRequest(requests::add));
+    cluster.advance(time);
+    return (int) requests.stream().filter(RangeRequest.class::isInstance).count();
+  }
+
+  @Test
+  void aHealthyWatchIsNeverStalerThanOneHeartbeat() {
+    TimedWatcher watcher = new TimedWatcher(cluster, Connection.builder());
+
+    for (int i = 0; i < 500; i++) {
+      cluster.advance(ofMillis(20));
+      assertThat(watcher.watch.staleness()).isLessThan(ofMillis(1_200));
+    }
+  }
+
+  @Test
+  void aWatchAndACacheShowThatTheirOnlyMemberHasAHungDisk() {
+    KvClient writer = KvClient.over(cluster.connect());
+    SimulatedProcess process = cluster.newProcess();
+    Connection connection = cluster.connect(process, Connection.builder());
+    connection.replaceEndpoints(List.of(follower.endpoint()));
+    KvClient kv = KvClient.over(connection);
+    Watch watch = kv.watch(TimedWatcher.RANGE, batch -> {});
+    KeyCache cache = kv.cache(TimedWatcher.RANGE);
+    List<Object> states = new ArrayList<>();
+    watch.onStateChange(states::add);
+    cache.onStateChange(states::add);
+
+    follower.lag(ofSeconds(30));
+    TimedWatcher.change(cluster, writer);
+    cluster.advance(ofSeconds(20));
+
+    assertThat(states).containsExactlyInAnyOrder(WatchState.STALE, CacheState.STALE);
+    assertThat(List.of(watch.staleness(), cache.staleness(), kv.caches().get(0).staleness()))
+        .allSatisfy(staleness -> assertThat(staleness).isBetween(ofSeconds(20), ofMillis(21_200)));
+    assertThat(kv.watches()).allMatch(status -> status.lag().toSeconds() >= 16);
+    assertThat(connection.endpoints().get(0).verdict()).isEqualTo(MemberVerdict.STALE);
+
+    states.clear();
+    follower.heal();
+    cluster.advance(ofSeconds(10));
+
+    assertThat(states).containsExactlyInAnyOrder(WatchState.ACTIVE, CacheState.ACTIVE);
+    assertThat(cache.staleness()).isLessThan(ofMillis(1_200));
+    assertThat(cache.get("config/key")).isPresent();
+  }
+
+  @Test
+  void changesThatWaitForTheApplicationCountAsStaleness() {
+    KvClient kv = KvClient.over(cluster.connect());
+    WatchIterator changes = kv.watchIterator(TimedWatcher.RANGE);
+    TimedWatcher.change(cluster, kv);
+
+    cluster.advance(ofSeconds(10));
+
+    assertThat(changes.watch().staleness()).isCloseTo(ofSeconds(10), ofMillis(100));
+    assertThat(changes.watch().state()).isEqualTo(WatchState.ACTIVE);
+  }
+
+  @Test
+  void aListenerHearsOfTheEndUnlessItHasLeft() {
+    KeyCache cache = KvClient.over(cluster.connect()).cache(TimedWatcher.RANGE);
+    List<CacheState> staying = new ArrayList<>();
+    List<CacheState> leaving = new ArrayList<>();
+    cache.onStateChange(staying::add);
+    cache.onStateChange(leaving::add).close();
+
+    cache.close();
+    cluster.advance(ofMillis(10));
+
+    assertThat(staying).containsExactly(CacheState.CLOSED);
+    assertThat(leaving).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anIdleClientNeverLogsInForAHeartbeat(boolean isJwt) {
+    var setup =
+        new ClusterSetup(
+            "3.6.5", 3, Integer.MAX_VALUE, Optional.of(new LoginSetup(ofSeconds(5), isJwt, true)));
+    try (var guarded = new SimulatedCluster(new EventLoop(1), setup)) {
+      SimulatedMember member = guarded.followers().get(0);
+      TimedWatcher watcher =
+          TimedWatcher.at(member, guarded, () -> Connection.builder().user("user", "password"));
+      guarded.advance(ofSeconds(70)); // a stream asks for the version once
+      List<Object> requests = new ArrayList<>();
+      guarded.members().forEach(each -> each.load().onRequest(requests::add));
+
+      guarded.advance(ofMinutes(1));
+
+      assertThat(requests).noneMatch(AuthenticateRequest.class::isInstance).hasSizeLessThan(70);
+      assertThat(watcher.watch.staleness()).isLessThan(ofMillis(1_200));
+
+      member.isolate();
+
+      assertThat(guarded.runUntil("the watch has moved", () -> watcher.moves() == 1))
+          .isLessThan(ofMillis(3_500));
+    }
+  }
+}
