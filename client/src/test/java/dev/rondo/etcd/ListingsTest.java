@@ -97,7 +97,7 @@ class ListingsTest {
     cluster.advance(Duration.ofMinutes(3));
 
     Duration staleness = watch().staleness();
-    assertThat(staleness).isLessThan(Duration.ofMillis(1_200));
+    assertThat(staleness).isLessThan(Duration.ofMillis(1_300));
     assertThat(watch())
         .isEqualTo(
             new WatchStatus(

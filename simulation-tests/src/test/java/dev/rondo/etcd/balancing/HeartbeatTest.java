@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.kv.KvClient;
@@ -95,7 +96,7 @@ class HeartbeatTest {
     }
 
     assertThat(probes() - before).isEqualTo(100);
-    assertThat(watcher.watch.staleness()).isLessThan(ofMillis(700));
+    assertThat(watcher.watch.staleness()).isLessThan(ofMillis(800));
   }
 
   @Test
@@ -124,7 +125,7 @@ class HeartbeatTest {
 
     for (int i = 0; i < 500; i++) {
       cluster.advance(ofMillis(20));
-      assertThat(watcher.watch.staleness()).isLessThan(ofMillis(1_200));
+      assertThat(watcher.watch.staleness()).isLessThan(ofMillis(1_300));
     }
   }
 
@@ -147,7 +148,7 @@ class HeartbeatTest {
 
     assertThat(states).containsExactlyInAnyOrder(WatchState.STALE, CacheState.STALE);
     assertThat(List.of(watch.staleness(), cache.staleness(), kv.caches().get(0).staleness()))
-        .allSatisfy(staleness -> assertThat(staleness).isBetween(ofSeconds(20), ofMillis(21_200)));
+        .allSatisfy(staleness -> assertThat(staleness).isBetween(ofSeconds(20), ofMillis(21_300)));
     assertThat(kv.watches()).allMatch(status -> status.lag().toSeconds() >= 16);
     assertThat(connection.endpoints().get(0).verdict()).isEqualTo(MemberVerdict.STALE);
 
@@ -156,8 +157,30 @@ class HeartbeatTest {
     cluster.advance(ofSeconds(10));
 
     assertThat(states).containsExactlyInAnyOrder(WatchState.ACTIVE, CacheState.ACTIVE);
-    assertThat(cache.staleness()).isLessThan(ofMillis(1_200));
+    assertThat(cache.staleness()).isLessThan(ofMillis(1_300));
     assertThat(cache.get("config/key")).isPresent();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3.4.23, 5, 7", "3.6.5, 1, 3"})
+  void aWatchWithALongPastIsNotFreshBeforeItCanHaveCaughtUp(String version, int least, int most) {
+    try (var other = new SimulatedCluster(new EventLoop(1), version)) {
+      KvClient kv = KvClient.over(other.connect());
+      for (int i = 0; i < 1_000; i++) {
+        kv.put("other", "value");
+      }
+      Watch watch =
+          kv.watch(
+              TimedWatcher.RANGE, options -> options.startRevision(Revision.of(2)), batch -> {});
+      kv.put("other", "value");
+      other.advance(ofMillis(900));
+      Duration before = watch.staleness();
+
+      Duration took = other.runUntil("it is fresh", () -> watch.staleness().compareTo(before) < 0);
+
+      assertThat(before).isGreaterThanOrEqualTo(ofMillis(900));
+      assertThat(took.plus(before)).isBetween(ofSeconds(least), ofSeconds(most));
+    }
   }
 
   @Test
@@ -168,7 +191,7 @@ class HeartbeatTest {
 
     cluster.advance(ofSeconds(10));
 
-    assertThat(changes.watch().staleness()).isCloseTo(ofSeconds(10), ofMillis(100));
+    assertThat(changes.watch().staleness()).isBetween(ofMillis(9_900), ofMillis(11_300));
     assertThat(changes.watch().state()).isEqualTo(WatchState.ACTIVE);
   }
 
@@ -204,7 +227,7 @@ class HeartbeatTest {
       guarded.advance(ofMinutes(1));
 
       assertThat(requests).noneMatch(AuthenticateRequest.class::isInstance).hasSizeLessThan(70);
-      assertThat(watcher.watch.staleness()).isLessThan(ofMillis(1_200));
+      assertThat(watcher.watch.staleness()).isLessThan(ofMillis(1_300));
 
       member.isolate();
 

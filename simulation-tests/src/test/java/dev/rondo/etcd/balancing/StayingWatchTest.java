@@ -5,9 +5,12 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.kv.cache.KeyCache;
+import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchState;
 import dev.rondo.etcd.lease.LeaseClient;
@@ -107,6 +110,17 @@ class StayingWatchTest {
   }
 
   @Test
+  void whileTheOthersAreFrozenWhichDoNotStayHealthy() {
+    List<SimulatedMember> others = List.of(cluster.leader(), cluster.followers().get(1));
+
+    others.forEach(SimulatedMember::freeze);
+    cluster.advance(ofSeconds(3));
+
+    assertThat(watcher.moves()).isZero();
+    assertThat(others).map(watcher::verdict).containsOnly(MemberVerdict.NOT_CONNECTED);
+  }
+
+  @Test
   void whileItsOwnProcessStalls() {
     for (int i = 0; i < 100; i++) {
       watcher.process.pause();
@@ -144,12 +158,12 @@ class StayingWatchTest {
   }
 
   @Test
-  void throughAShortStallIfItsRevisionWasCompacted() {
+  void throughAStallIfItsRevisionWasCompacted() {
     writer.put("other", "first");
     cluster.consensus().compact(writer.put("other", "second").header().revision().value());
 
-    follower.lag(ofMillis(1_000));
-    writeFor(ofMillis(1_500));
+    follower.lag(ofSeconds(8));
+    writeFor(ofSeconds(8));
     assertThat(watcher.verdict(follower)).isEqualTo(MemberVerdict.BEHIND);
     follower.heal();
     long change = TimedWatcher.change(cluster, writer);
@@ -165,9 +179,42 @@ class StayingWatchTest {
     cluster.consensus().compact(writer.put("other", "second").header().revision().value());
 
     follower.lag(ofHours(1));
-    writeFor(ofSeconds(4));
+    writeFor(ofSeconds(12));
 
     assertThat(watcher.watch.end()).containsInstanceOf(WatchEnd.Compacted.class);
+  }
+
+  @Test
+  void butACacheReadsItsRangeAgainOnceItsMemberIsStale() {
+    KeyCache cache = watcher.kv.cache(TimedWatcher.RANGE);
+    watcher.watch.close();
+    writer.put("other", "first");
+    cluster.consensus().compact(writer.put("other", "second").header().revision().value());
+    cluster.advance(ofSeconds(1));
+
+    follower.lag(ofHours(1));
+    TimedWatcher.change(cluster, writer);
+
+    assertThat(cluster.runUntil("it has the change", () -> cache.get("config/key").isPresent()))
+        .isBetween(ofSeconds(2), ofMillis(4_500));
+  }
+
+  @Test
+  void whileItCatchesUpOnALongPast() {
+    for (int i = 0; i < 1_000; i++) {
+      writer.put("other", "value");
+    }
+    follower.lag(ofHours(1)); // so no progress shows that the watch has caught up
+    Watch resumed =
+        watcher.kv.watch(
+            TimedWatcher.RANGE, options -> options.startRevision(Revision.of(2)), batch -> {});
+
+    writeFor(ofSeconds(4));
+    assertThat(watcher.moves()).isZero();
+    writeFor(ofSeconds(4));
+
+    assertThat(watcher.moves()).isOne();
+    assertThat(resumed.end()).isEmpty();
   }
 
   @Test

@@ -13,6 +13,7 @@ import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.wire.TxnRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +61,26 @@ class StuckReadTest {
 
       assertThat(reads).noneMatch(CompletableFuture::isDone);
       assertThat(events).noneMatch(ConnectionEvent.Rotated.class::isInstance);
+    }
+  }
+
+  /** A probe then times out just when the others refuse theirs, because the leader has changed. */
+  @ParameterizedTest
+  @ValueSource(ints = {1_000, 1_025, 1_050, 1_075, 1_100, 1_150})
+  void leavesAnIsolatedLeaderSoonAfterTheElection(int electionMillis) {
+    try (SimulatedCluster cluster = new SimulatedCluster(1)) {
+      var inTurn = Connection.builder().policy(PickPolicy.ROUND_ROBIN);
+      AsyncKvClient kv = KvClient.over(cluster.connect(cluster.newProcess(), inTurn)).async();
+      SimulatedMember next = cluster.followers().get(0);
+      cluster.members().forEach(member -> member.fixElectionTimeout(100));
+      cluster.leader().isolate();
+      var reads = Stream.generate(() -> kv.get("key")).limit(3).toList();
+      cluster.advance(ofMillis(electionMillis));
+
+      cluster.consensus().elect(next);
+      cluster.advance(ofMillis(300));
+
+      assertThat(reads).allSatisfy(read -> assertThat(read).isCompleted());
     }
   }
 

@@ -29,6 +29,7 @@ final class TimedWatcher {
   final List<ConnectionEvent> events = new ArrayList<>();
   final List<Long> revisions = new ArrayList<>();
   private final SimulatedCluster cluster;
+  private long moves;
   private Duration latest = Duration.ZERO;
 
   TimedWatcher(SimulatedCluster cluster, ConnectionBuilder<Connection> builder) {
@@ -60,7 +61,9 @@ final class TimedWatcher {
   }
 
   private void received(WatchEvent event) {
-    if (event instanceof WatchEvent.Put put) {
+    if (event instanceof WatchEvent.Reconnected) {
+      moves++;
+    } else if (event instanceof WatchEvent.Put put) {
       revisions.add(put.revision().value());
       Duration late = cluster.now().minus(Duration.parse(put.kv().value().utf8()));
       latest = Collections.max(List.of(latest, late));
@@ -73,11 +76,7 @@ final class TimedWatcher {
   }
 
   long moves() {
-    return events.stream()
-        .filter(
-            event ->
-                event instanceof ConnectionEvent.Rotated moved && moved.operation().equals("watch"))
-        .count();
+    return moves;
   }
 
   MemberVerdict verdict(SimulatedMember member) {

@@ -5,8 +5,11 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
+import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.HeldLock;
@@ -85,6 +88,10 @@ class WatchFailoverTest {
 
         assertThat(watcher.revisions).isEqualTo(written);
         assertThat(watcher.moves()).isOne();
+        assertThat(watcher.events)
+            .contains(
+                new ConnectionEvent.Rotated(
+                    "watch", Endpoint.parse(follower.endpoint()), Code.UNAVAILABLE));
         assertThat(follower.watchedKeys()).isEmpty();
         delays.add(watcher.longestDelay());
       }

@@ -219,7 +219,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   @Override
   public OptionalLong currentAt() {
     Freshness freshness = attempt.freshness();
-    return freshness == null ? OptionalLong.empty() : freshness.currentAt();
+    return freshness == null ? OptionalLong.empty() : freshness.settledAt();
   }
 
   @Override
@@ -292,6 +292,13 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
     listener.onEnd(failure == null ? null : exception(failure));
   }
 
+  /** After a refused token the stream is opened again too, but its member has not failed. */
+  private boolean isRotation(Code code) {
+    return !isDownload()
+        && code.category() == Code.Category.RETRY_LATER
+        && !TokenRefusal.isTokenRefused(code);
+  }
+
   private EtcdException exception(AttemptFailure failure) {
     if (TokenRefusal.isTokenRefused(failure.code())) {
       // Before the listener is notified, because it may open another stream.
@@ -305,7 +312,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
     if (calls.context().inFlight().isClosed()) {
       return failed.exception(failure, Code.CLOSED, failure.detail());
     }
-    if (member != null && !isDownload() && failure.code().category() == Code.Category.RETRY_LATER) {
+    if (member != null && isRotation(failure.code())) {
       calls
           .context()
           .events()

@@ -28,6 +28,8 @@ public final class Freshness {
   private final TickClock clock;
   private final long createdAt;
   private final AtomicLong currentAt; // createdAt until the first confirmation
+  private volatile long settledAt; // currentAt as it was one to two ticks ago
+  private long currentAtLastTick;
   private volatile long took; // by the latest probe, or by a quicker call since
   private volatile long awaitedSince; // the start of the oldest probe that is not made up for
   private volatile boolean isRefusing; // the latest probe has failed at once
@@ -44,6 +46,8 @@ public final class Freshness {
     this.clock = clock;
     this.createdAt = clock.nanoTime() - 1;
     this.currentAt = new AtomicLong(createdAt);
+    this.settledAt = createdAt;
+    this.currentAtLastTick = createdAt;
     this.awaitedSince = createdAt;
     this.probedAt = createdAt;
     this.probeEndedAt = createdAt;
@@ -89,9 +93,12 @@ public final class Freshness {
     return probeEndedAt;
   }
 
-  /** Returns the latest time at which the member is known to have been current. */
-  public OptionalLong currentAt() {
-    long known = currentAt.get();
+  /**
+   * Returns the latest time at which the member is known to have been current, as it was known a
+   * moment ago. A confirmation may overtake the events that it covers, and those may never arrive.
+   */
+  public OptionalLong settledAt() {
+    long known = settledAt;
     return known == createdAt ? OptionalLong.empty() : OptionalLong.of(known);
   }
 
@@ -148,11 +155,13 @@ public final class Freshness {
   }
 
   /**
-   * Decides at each tick whether the member is stale.
+   * Counts a tick, and decides whether the member is stale.
    *
    * @param heartbeatTicks for how long streams have needed its heartbeat; -1 if none does
    */
-  public void updateStale(int heartbeatTicks) {
+  public void tick(int heartbeatTicks) {
+    settledAt = currentAtLastTick;
+    currentAtLastTick = currentAt.get();
     boolean isOverdue =
         Math.min(awaitedTicks(), heartbeatTicks) >= LivenessSettings.ticks(STALE_AFTER);
     boolean isStillSlow =

@@ -18,7 +18,8 @@ public interface StreamListener<R> {
 
   /**
    * Called when another member would serve the stream better. {@code move} ends the stream with a
-   * failure. An owner for whom that is costly may wait: the stream also ends once it is stale.
+   * failure. An owner for whom that is costly may wait. It is called again each second, and the
+   * stream ends anyway once its member has confirmed nothing for ten.
    */
   default void onMoveAdvised(Runnable move) {
     move.run();

@@ -58,11 +58,8 @@ final class Heartbeat {
         key = key == null ? stream.readableKey() : key;
       }
     }
-    member
-        .freshness()
-        .updateStale(oldest == null ? -1 : oldest.age(tick)); // before the next one waits
+    member.freshness().tick(oldest == null ? -1 : oldest.age(tick)); // before the next one waits
     if (oldest != null && isDue(member, oldest)) {
-      member.health().expectResponse();
       member.prober().heartbeat(key);
       pause = nextPause();
     }
@@ -77,8 +74,7 @@ final class Heartbeat {
     if (freshness.isAwaited()) {
       return now - freshness.probedAt() >= Math.min(pause, RETRY.toNanos());
     }
-    return now - oldest.startNanos() >= pause
-        && now - freshness.currentAt().orElse(oldest.startNanos()) >= pause;
+    return now - oldest.startNanos() >= pause && !freshness.isCurrentAt(now - pause + 1);
   }
 
   /**

@@ -31,6 +31,14 @@ final class LagDetector {
   /** After a stall of all members, those that are not the first to answer get this much time. */
   private static final int MAX_GRACE_TICKS = LivenessSettings.ticks(Duration.ofMillis(200));
 
+  /**
+   * A member that lets a probe wait for this long may be silent, which is then checked at
+   * intervals. A disconnect ends streams that could have stayed, so it should not come any sooner.
+   */
+  private static final int SILENCE_TICKS = LivenessSettings.ticks(Duration.ofMillis(800));
+
+  private static final int SILENCE_PERIOD_TICKS = LivenessSettings.ticks(Duration.ofSeconds(2));
+
   private record Round(int tick, long nanoTime) {}
 
   private final HealthContext context;
@@ -56,6 +64,9 @@ final class LagDetector {
     for (MonitoredConnection member : voters) {
       if (member.freshness().isBehind() && isPrompt(member)) {
         member.freshness().caughtUp();
+      }
+      if (member.freshness().awaitedTicks() % SILENCE_PERIOD_TICKS == SILENCE_TICKS) {
+        member.health().expectResponse();
       }
       if (isRecheckDue(member) || (voters.size() > 1 && hasLateRequest(member, tick))) {
         member.prober().quorum();
@@ -147,7 +158,7 @@ final class LagDetector {
   private boolean needsRound(MonitoredConnection member, int tick) {
     Freshness freshness = member.freshness();
     return !freshness.isBehind()
-        && freshness.probedAt() - unansweredAt > 0
+        && freshness.probedAt() - unansweredAt >= 0
         && (isLate(member) || (freshness.awaitedTicks() > 0 && hasLateRequest(member, tick)));
   }
 

@@ -12,7 +12,6 @@ import dev.rondo.etcd.balancer.transport.RequiredMember;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
@@ -30,11 +29,16 @@ import java.util.Set;
 final class StreamMover {
   private static final int CALM_TICKS = LivenessSettings.ticks(Duration.ofMinutes(1));
 
+  private static final int ADVICE_TICKS = LivenessSettings.ticks(Duration.ofSeconds(1));
+
+  /** A stream whose owner would rather stay leaves a member that confirms nothing for this long. */
+  private static final int HUNG_TICKS = LivenessSettings.ticks(Duration.ofSeconds(10));
+
   /** The time in which a member that has had streams is overtaken. */
   private static final class Episode {
     final int start;
     final int patience;
-    final Set<AttemptStream> advised = new HashSet<>();
+    final Map<AttemptStream, Integer> advisedAt = new HashMap<>();
 
     Episode(int start, int patience) {
       this.start = start;
@@ -89,10 +93,12 @@ final class StreamMover {
     Status why =
         Status.UNAVAILABLE.withDescription(
             "moved away from the member: " + health.reason(health.verdict()));
-    if (episode.advised.isEmpty()) {
+    if (episode.advisedAt.isEmpty()) {
       growPatience(tick);
     }
-    if (episode.advised.add(attempt)) {
+    Integer last = episode.advisedAt.get(attempt);
+    if (last == null || tick - last >= ADVICE_TICKS) {
+      episode.advisedAt.put(attempt, tick);
       stream.adviseMove(
           () -> {
             if (RoutingRules.isOvertaken(health.verdict())) { // the owner may have taken its time
@@ -100,7 +106,7 @@ final class StreamMover {
             }
           });
     }
-    if (member.freshness().isStale()) {
+    if (member.freshness().awaitedTicks() >= HUNG_TICKS) {
       attempt.evict(why);
     }
   }
@@ -127,7 +133,7 @@ final class StreamMover {
   /** An episode that was much shorter than the patience shows that the patience is enough. */
   private void recovered(EndpointConnection connection, int tick) {
     Episode over = episodes.remove(connection);
-    if (over != null && over.advised.isEmpty() && 2 * (tick - over.start) >= patience) {
+    if (over != null && over.advisedAt.isEmpty() && 2 * (tick - over.start) >= patience) {
       growPatience(tick);
     }
   }

@@ -1,6 +1,10 @@
 package dev.rondo.etcd.balancer.probe;
 
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.MemberKey;
+import dev.rondo.etcd.balancer.login.Login;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.login.TokenSource;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,6 +21,7 @@ public final class ProbeCredentials {
   private final Supplier<@Nullable TokenSource> tokens;
   private final BooleanSupplier mayShowCertificate;
   private final AtomicBoolean isLoggingIn = new AtomicBoolean();
+  private volatile boolean isRefusalLogged;
 
   /**
    * Creates the credentials.
@@ -57,8 +62,24 @@ public final class ProbeCredentials {
   void logInUnlessLoggedIn() {
     TokenSource source = tokens.get();
     if (source != null && source.current() == null && isLoggingIn.compareAndSet(false, true)) {
-      var unused = source.next().whenComplete((token, failure) -> isLoggingIn.set(false));
+      var unused = source.next().whenComplete((token, failure) -> loginEnded(failure));
     }
+  }
+
+  /** No caller sees this failure, so a refusal is logged, once until a login succeeds. */
+  private void loginEnded(@Nullable Throwable failure) {
+    EtcdException refusal =
+        failure == null
+            ? null
+            : Login.failure(failure).filter(known -> known.code() == Code.AUTH_FAILED).orElse(null);
+    if (refusal != null && !isRefusalLogged) {
+      ConnectionLog.get()
+          .warn(
+              "heartbeats need a login, so watches cannot show that they are current: {}",
+              refusal.getMessage());
+    }
+    isRefusalLogged = refusal != null || (failure != null && isRefusalLogged);
+    isLoggingIn.set(false);
   }
 
   /** Handles a refusal. If the token has ended, the next call logs in without trying it. */

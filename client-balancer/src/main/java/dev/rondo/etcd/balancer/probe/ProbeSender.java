@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.probe;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.MemberProbe;
@@ -74,7 +75,7 @@ public final class ProbeSender {
           var response = new ProbeResponse<R>(message, status, scheduler.since(start));
           if (token != null && TokenRefusal.isTokenRefused(response.code())) {
             credentials.refused(token, connection.member());
-          } else if (token != null && message != null) {
+          } else if (token != null && response.result() == ProbeResult.ANSWERED) {
             token.acceptedBy(connection.member());
           }
           then.accept(response);

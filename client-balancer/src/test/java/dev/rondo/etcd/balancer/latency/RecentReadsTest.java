@@ -39,6 +39,6 @@ class RecentReadsTest {
     lateAfter(100, 1);
 
     assertThat(lateAfter(20, 2_000)).isEqualTo(ofMillis(500));
-    assertThat(lateAfter(100, 2_000)).isEqualTo(ofMillis(4_000));
+    assertThat(lateAfter(100, 2_000)).isEqualTo(Duration.ofSeconds(4));
   }
 }

@@ -4,6 +4,7 @@ import static dev.rondo.etcd.integration.Guarded.ALICE;
 import static dev.rondo.etcd.integration.Guarded.ALICE_PASSWORD;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
@@ -11,6 +12,9 @@ import dev.rondo.etcd.balancer.Tls;
 import dev.rondo.etcd.integration.BackgroundLoad;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.integration.Sleep;
+import dev.rondo.etcd.kv.watch.Watch;
+import dev.rondo.etcd.kv.watch.WatchState;
+import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -33,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -54,6 +59,7 @@ class QuietFleetTest {
   private final Guarded.Logins logins = new Guarded.Logins();
   private final List<Etcd> fleet = new ArrayList<>();
   @AutoClose private final Certificates certificates = Certificates.create();
+  @RegisterExtension final CapturedLog log = new CapturedLog();
   @TempDir private Path folder;
 
   static Stream<Arguments> setups() {
@@ -95,8 +101,12 @@ class QuietFleetTest {
         etcd.kv().watch(KeyRange.prefix("a/"), batch -> {});
       }
       Sleep.of(TTL.multipliedBy(3));
-      assertThat(logins.count()).as("logins of idle clients").isEqualTo(CLIENTS);
-      assertOnlyRefusals(views, isJwt ? CLIENTS : 0);
+      // Without a token, etcd would take a heartbeat for a read by the name in the certificate.
+      int expiries = isJwt && isTls ? 4 : 0;
+      assertThat(logins.count())
+          .as("logins of idle clients")
+          .isBetween(CLIENTS, CLIENTS * (1 + expiries));
+      assertOnlyRefusals(views, isJwt ? logins.count() : 0);
       workFor(Lengths.of(Duration.ofSeconds(2), TTL.multipliedBy(2)));
 
       System.out.printf(
@@ -111,6 +121,31 @@ class QuietFleetTest {
       assertThat(views)
           .flatMap(view -> view.failedShares().values())
           .allMatch(share -> share < ALERT);
+    }
+  }
+
+  @Test
+  void aWatchSaysWhyItIsStaleIfItsHeartbeatNeedsALoginThatIsRefused() throws IOException {
+    EtcdClusterBuilder builder =
+        EtcdBackend.ofVersion("3.7")
+            .cluster()
+            .flag(JwtKey.in(folder).flag(TTL))
+            .tls(certificates)
+            .clientAuth();
+    try (Guarded guarded = Guarded.guard(Guarded.unguarded(builder), tls());
+        Etcd root = guarded.root();
+        Etcd alice = guarded.alice()) {
+      Watch watch = alice.kv().watch(KeyRange.prefix("a/"), batch -> {});
+
+      root.auth().changePassword(ALICE, "another".toCharArray());
+      await().until(() -> watch.state() == WatchState.STALE);
+
+      assertThat(log.text())
+          .containsOnlyOnce("heartbeats need a login")
+          .containsOnlyOnce("watches and caches may be out of date");
+
+      root.auth().changePassword(ALICE, ALICE_PASSWORD.toCharArray());
+      await().until(() -> watch.state() == WatchState.ACTIVE);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.seeds.progress;
 
+import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.seeds.fault.FaultEffect;
@@ -41,7 +42,9 @@ public final class HarmChecks {
 
   /** Fails the run if a stream has left a member that has had no fault. */
   public void checkMoved(ConnectionEvent.Rotated event) {
-    if (!STREAMS.contains(event.operation())) {
+    // The reads that a watch makes have its name, and leave a member that does not know their
+    // token.
+    if (!STREAMS.contains(event.operation()) || event.code() == Code.INVALID_AUTH_TOKEN) {
       return;
     }
     List<LoggedFault> met = faultsAt(event.from().toString(), cluster.loop().now());

@@ -36,10 +36,8 @@ final class ManualTimes {
    */
   private static final long OVERTAKEN = 250 + TICK;
 
-  /**
-   * watches.md, When a member fails: a watch that cannot resume stays until its member is stale.
-   */
-  private static final long STALE = 2_000;
+  /** watches.md, When a member fails: a watch that cannot resume stays for this long. */
+  private static final long CANNOT_RESUME = 10_000;
 
   /** endpoints-tls-login.md, Connections: the longest pause between two attempts to connect. */
   static final long RECONNECT = 500;
@@ -124,8 +122,7 @@ final class ManualTimes {
 
   /**
    * Returns how much longer a watch may stay at a member that has failed. watches.md, When a member
-   * fails: it waits twice as long after each stall, and for its member to be stale if it cannot
-   * resume.
+   * fails: it waits twice as long after each stall, and longer if it cannot resume.
    */
   long ofPatience(Promise promise, List<LoggedFault> met) {
     if (promise != Promise.EVENT || met.stream().noneMatch(ManualTimes::mayCauseMoves)) {
@@ -133,7 +130,7 @@ final class ManualTimes {
     }
     long stalls = faults.since(0).filter(ManualTimes::mayCauseMoves).count() - 1;
     return ((2L << Math.min(stalls, 10)) - 2) * TICK
-        + (faults.hasAny(FaultEffect.COMPACTED) ? STALE : 0);
+        + (faults.hasAny(FaultEffect.COMPACTED) ? CANNOT_RESUME : 0);
   }
 
   private static boolean mayCauseMoves(LoggedFault fault) {

@@ -8,7 +8,6 @@ import dev.rondo.etcd.seeds.fault.FaultEffect;
 import dev.rondo.etcd.seeds.progress.Promise;
 import dev.rondo.etcd.seeds.run.Application;
 import dev.rondo.etcd.seeds.run.RunContext;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -19,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * and does not claim to be fresher than it is.
  */
 final class TimedWatch implements WatchListener {
-  /** A member may confirm a heartbeat just before it sends an event. */
-  private static final Duration IN_TRANSIT = Duration.ofMillis(100);
-
   private final RunContext run;
   private final Application application;
   private final WatchedHistory seen;
@@ -67,7 +63,7 @@ final class TimedWatch implements WatchListener {
     application.progress.check(Promise.EVENT, since);
     long currentAt = run.loop.now() - Objects.requireNonNull(watch).staleness().toNanos();
     run.check(
-        currentAt - since <= IN_TRANSIT.toNanos(),
+        currentAt <= since,
         "%s lacks a change of %s ns, but says that it was current at %s ns",
         this,
         since,

@@ -52,6 +52,7 @@ final class CatchingUp {
 
   void add(WatchPlacement placement) {
     unchecked.add(placement);
+    watches(List.of(placement)).forEach(watch -> watch.freshness().setHeldBack(true));
     checkSoon();
   }
 
@@ -148,6 +149,7 @@ final class CatchingUp {
     placements.forEach(unchecked::remove);
     isChecking = false;
     takeHeld().forEach(stream::receive);
+    watches(placements).forEach(watch -> watch.freshness().setHeldBack(false));
     stream.requestMessages();
     if (heldEnd != null) {
       stream.onEnd(heldEnd);

@@ -1,31 +1,48 @@
 package dev.rondo.etcd.kv.watch.stream;
 
 import java.util.Comparator;
-import java.util.stream.Stream;
+import java.util.List;
+import java.util.Optional;
 
 /**
- * Finds out whether the watches of a stream can resume elsewhere. A quiet watch may be at a
- * revision that was compacted, which does no harm until it moves. Then it ends, or reads its whole
- * range again. A short stall of its member is not worth that, and a defragmentation after a
- * compaction is one.
+ * Decides whether the watches of a stream follow the balancer's advice to move. They stay for now
+ * in three cases:
+ *
+ * <ul>
+ *   <li>One of them is catching up. That is work for its member, and would stall the next one too.
+ *   <li>A quiet one is at a revision that was compacted. It would end, or read its whole range
+ *       again. A stall is not worth that, and operators defragment right after they compact.
+ *   <li>A read is refused, for example because the password has changed. So would the watches be.
+ * </ul>
  */
 final class MoveCheck {
   private MoveCheck() {}
 
-  /** Runs {@code move} in a task, unless a watch could not resume or the read fails. */
-  static void thenMove(WatchManager manager, Stream<ResumableWatch> watches, Runnable move) {
-    ResumableWatch oldest =
-        watches.min(Comparator.comparingLong(ResumableWatch::next)).orElse(null);
-    if (oldest == null) {
+  /**
+   * Runs {@code move} now or in a later task, unless the watches should stay.
+   *
+   * @param isStale whether the member is so late that it is worth reading a range again
+   */
+  static void thenMove(
+      WatchManager manager, List<ResumableWatch> watches, boolean isStale, Runnable move) {
+    if (watches.isEmpty()) {
       move.run();
       return;
     }
+    if (watches.stream().anyMatch(watch -> watch.freshness().isCatchingUp(manager.now()))) {
+      return;
+    }
+    Optional<ResumableWatch> oldest =
+        watches.stream()
+            .filter(watch -> !(isStale && watch.options().resyncsWhenCompacted()))
+            .min(Comparator.comparingLong(ResumableWatch::next));
+    ResumableWatch checked = oldest.orElse(watches.get(0));
     var unused =
-        new HistoryCheck(manager.calls(), oldest.firstKey())
-            .isCompacted(Math.max(1, oldest.next() - 1))
+        new HistoryCheck(manager.calls(), checked.firstKey())
+            .isCompacted(Math.max(1, checked.next() - 1))
             .thenAcceptAsync(
                 isCompacted -> {
-                  if (!isCompacted) {
+                  if (!isCompacted || oldest.isEmpty()) {
                     move.run();
                   }
                 },

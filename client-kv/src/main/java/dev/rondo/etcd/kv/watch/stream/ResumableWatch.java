@@ -28,7 +28,6 @@ import dev.rondo.etcd.kv.watch.stream.WatchPhase.Unassigned;
 import dev.rondo.etcd.wire.Event;
 import dev.rondo.etcd.wire.WatchRequest;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -97,11 +96,12 @@ final class ResumableWatch {
     this.range = range;
     this.options = options;
     Runnable roomAvailable = () -> manager.tasks().execute(this::roomAvailable);
-    this.delivery = new WatchDelivery(options, listener, calls, roomAvailable);
+    this.freshness = new WatchFreshness(manager.now());
+    this.delivery =
+        new WatchDelivery(options, listener, calls, freshness::currentAt, roomAvailable);
     this.attempts = attempts;
     this.isDropIn = calls.settings().isDropIn();
     this.stateSince = new StateSince(WatchState.STARTING, manager.now(), manager.now());
-    this.freshness = new WatchFreshness(manager.now());
     this.next = options.startRevision().value();
     this.epoch = calls.history().latest().epoch();
     if (next > 0) {
@@ -145,17 +145,17 @@ final class ResumableWatch {
             backlog.bytes(),
             backlog.age(),
             known.inactiveFor(manager.now()),
-            staleness(backlog)));
+            staleness()));
   }
 
   /** Returns the staleness, to any thread. */
   Duration staleness() {
-    return staleness(delivery.buffer().backlog());
+    long currentAt = delivery.buffer().currentAt();
+    return Duration.ofNanos(manager.now() - currentAt);
   }
 
-  private Duration staleness(WatchBuffer.Backlog backlog) {
-    long currentAt = freshness.currentAt();
-    return Collections.max(List.of(backlog.age(), Duration.ofNanos(manager.now() - currentAt)));
+  WatchFreshness freshness() {
+    return freshness;
   }
 
   StateListeners stateListeners() {

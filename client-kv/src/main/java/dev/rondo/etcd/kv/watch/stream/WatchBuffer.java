@@ -32,9 +32,12 @@ final class WatchBuffer {
     private final int events; // 0 for a notification, which does not count towards the limits
     private final long bytes;
     private final long addedAt;
+    private final long currentAt; // of the watch before this batch
     private Revision upTo; // all changes up to here are consumed with this batch
 
-    BufferedBatch(WatchBatch batch, int events, long bytes, long addedAt, Revision upTo) {
+    BufferedBatch(
+        WatchBatch batch, int events, long bytes, long addedAt, long currentAt, Revision upTo) {
+      this.currentAt = currentAt;
       this.batch = batch;
       this.events = events;
       this.bytes = bytes;
@@ -50,6 +53,7 @@ final class WatchBuffer {
   private final int maxEvents;
   private final long maxBytes;
   private final LongSupplier nanoTime;
+  private final LongSupplier received;
   private final Runnable batchAvailable;
   private final Runnable roomAvailable;
   private final ReentrantLock lock = new ReentrantLock();
@@ -70,6 +74,7 @@ final class WatchBuffer {
   /**
    * Creates a buffer. It calls both listeners without its lock.
    *
+   * @param received returns the time up to which all changes are known to have been offered
    * @param batchAvailable called when another batch is available
    * @param roomAvailable called when half of the buffer is free after something did not fit, or
    *     when all of it is free after a page was offered
@@ -77,11 +82,13 @@ final class WatchBuffer {
   WatchBuffer(
       WatchOptions options,
       LongSupplier nanoTime,
+      LongSupplier received,
       Runnable batchAvailable,
       Runnable roomAvailable) {
     this.maxEvents = options.bufferEvents();
     this.maxBytes = options.bufferBytes();
     this.nanoTime = nanoTime;
+    this.received = received;
     this.batchAvailable = batchAvailable;
     this.roomAvailable = roomAvailable;
   }
@@ -97,6 +104,17 @@ final class WatchBuffer {
       BufferedBatch oldest = entries.peekFirst();
       long age = oldest == null ? 0 : nanoTime.getAsLong() - oldest.addedAt;
       return new Backlog(events, bytes, Duration.ofNanos(age));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Returns the time up to which all changes are known to have been consumed. */
+  long currentAt() {
+    lock.lock();
+    try {
+      BufferedBatch oldest = entries.peekFirst();
+      return oldest == null ? received.getAsLong() : oldest.currentAt;
     } finally {
       lock.unlock();
     }
@@ -234,7 +252,8 @@ final class WatchBuffer {
   }
 
   private void put(WatchBatch batch, int count, long size, Revision upTo) {
-    entries.add(new BufferedBatch(batch, count, size, nanoTime.getAsLong(), upTo));
+    entries.add(
+        new BufferedBatch(batch, count, size, nanoTime.getAsLong(), received.getAsLong(), upTo));
     events += count;
     bytes += size;
     changed.signalAll();

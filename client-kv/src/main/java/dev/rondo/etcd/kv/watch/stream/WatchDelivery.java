@@ -10,6 +10,7 @@ import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,10 +29,15 @@ final class WatchDelivery {
   private volatile Runnable available = () -> {};
 
   WatchDelivery(
-      WatchOptions options, @Nullable WatchListener listener, Calls calls, Runnable roomAvailable) {
+      WatchOptions options,
+      @Nullable WatchListener listener,
+      Calls calls,
+      LongSupplier currentAt,
+      Runnable roomAvailable) {
     this.listener = listener;
     this.buffer =
-        new WatchBuffer(options, calls.scheduler()::nanoTime, this::batchAvailable, roomAvailable);
+        new WatchBuffer(
+            options, calls.scheduler()::nanoTime, currentAt, this::batchAvailable, roomAvailable);
     this.callbacks = new SerialExecutor(calls.executor(), "the listener of a watch");
   }
 

@@ -12,21 +12,28 @@ import org.jspecify.annotations.Nullable;
  */
 final class WatchFreshness {
   /**
-   * etcd does not say when a watch has caught up, if the latest changes were to other keys. It
-   * sends the next part of the past every 100 ms, unless that takes it longer.
+   * etcd may never say that a watch has caught up, if the latest changes were to other keys. So
+   * silence counts as that: half a second, and more for each revision that the member has to go
+   * through.
    */
-  private static final long CATCH_UP_NANOS = Duration.ofMillis(500).toNanos();
+  private static final Duration MIN_SILENCE = Duration.ofMillis(500);
+
+  private static final Duration SILENCE_PER_REVISION = Duration.ofMillis(5);
+  private static final long FEW_REVISIONS = 100;
+  private static final long MAX_REVISIONS = 12_000;
 
   /**
    * The stream that serves the watch.
    *
    * @param createdAt the revision of the member when it created the watch
    * @param validFrom earlier confirmations of the member do not count
+   * @param isPastLong whether sending the past may be much work for the member
    */
-  private record Source(RpcStream<?> stream, long createdAt, long validFrom) {}
+  private record Source(RpcStream<?> stream, long createdAt, long validFrom, boolean isPastLong) {}
 
   private volatile long known; // from earlier streams, or the start of the watch
   private volatile @Nullable Source source;
+  private volatile boolean isHeldBack;
 
   WatchFreshness(long now) {
     this.known = now;
@@ -36,7 +43,7 @@ final class WatchFreshness {
   long currentAt() {
     Source from = source;
     long before = known;
-    if (from == null) {
+    if (from == null || isHeldBack) {
       return before;
     }
     long confirmed = from.stream().currentAt().orElse(before);
@@ -45,7 +52,18 @@ final class WatchFreshness {
 
   /** Called when a member at this revision has created the watch, which needs {@code next}. */
   void created(RpcStream<?> stream, long revision, long next, long now) {
-    source = new Source(stream, revision, next > revision ? known : now + CATCH_UP_NANOS);
+    long missing = Math.min(revision - next + 1, MAX_REVISIONS);
+    long validFrom =
+        missing <= 0
+            ? known
+            : now + MIN_SILENCE.plus(SILENCE_PER_REVISION.multipliedBy(missing)).toNanos();
+    source = new Source(stream, revision, validFrom, missing > FEW_REVISIONS);
+  }
+
+  /** Returns whether the member may still be sending the watch a long past. */
+  boolean isCatchingUp(long now) {
+    Source at = source;
+    return at != null && at.isPastLong() && now - at.validFrom() < 0;
   }
 
   /** Returns whether the member had this revision before it created the watch. */
@@ -60,9 +78,15 @@ final class WatchFreshness {
     created(at.stream(), at.createdAt(), next, now);
   }
 
+  /** Sets whether the stream keeps the messages of the watch until a check has ended. */
+  void setHeldBack(boolean given) {
+    isHeldBack = given;
+  }
+
   /** Called when the watch has left its stream. */
   void detached() {
     known = currentAt();
     source = null;
+    isHeldBack = false;
   }
 }

@@ -266,7 +266,7 @@ final class WatchManager implements AutoCloseable {
     RestoreDetector.StorePosition now = calls.history().latest();
     log.warn(
         "the store was replaced, for example by a restore from a backup, and is at revision {};"
-            + " watches and caches resync",
+            + " watches end or resync, and caches reload",
         now.revision());
     List.copyOf(watches).forEach(watch -> watch.storeReplaced(now));
   }

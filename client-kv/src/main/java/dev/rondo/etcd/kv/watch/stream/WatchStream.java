@@ -50,6 +50,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   private static final int MAX_UNFRAGMENTED_BYTES = 128 << 20;
 
   private static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(1);
+  private static final Duration CATCH_UP_INTERVAL = Duration.ofSeconds(1);
 
   private enum State {
     /** Accepts watches. */
@@ -76,6 +77,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   private long highestId = Long.MIN_VALUE;
   private OversizedMessageSearch.@Nullable Half half; // null if others may join
   private @Nullable Timer refreshProgress; // null until a watch was created
+  private @Nullable Timer catchUpProgress; // null unless a watch is catching up
   private long memberId; // valid once a watch was created
 
   /**
@@ -247,6 +249,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     catchingUp.stop();
     creationTimers.stop();
     Timer.stop(refreshProgress);
+    Timer.stop(catchUpProgress);
   }
 
   @Override
@@ -274,7 +277,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
 
   @Override
   public void onMoveAdvised(Runnable move) {
-    MoveCheck.thenMove(manager, createdWatches(), move);
+    MoveCheck.thenMove(manager, createdWatches().toList(), rpc.isStale(), move);
   }
 
   @Override
@@ -414,6 +417,18 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     if (!placement.hasLeft()
         && (watch.next() <= at.value() || manager.restoreCheck().doubts(watch))) {
       catchingUp.add(placement);
+      if (catchUpProgress == null) {
+        catchUpProgress = manager.tasks().after(CATCH_UP_INTERVAL, this::askWhetherCaughtUp);
+      }
+    }
+  }
+
+  /** etcd responds to a progress request only once it has sent all watches their past. */
+  private void askWhetherCaughtUp() {
+    catchUpProgress = null;
+    if (createdWatches().anyMatch(watch -> watch.freshness().isCatchingUp(manager.now()))) {
+      requestProgressIfOrdered();
+      catchUpProgress = manager.tasks().after(CATCH_UP_INTERVAL, this::askWhetherCaughtUp);
     }
   }
 

@@ -30,6 +30,7 @@ public class WatchBufferRacesTest {
       new WatchBuffer(
           WatchOptions.of(watch -> watch.bufferEvents(1)),
           () -> 0,
+          () -> 0,
           () -> {},
           roomNotifications::incrementAndGet);
   private final List<WatchEvent> accepted = new ArrayList<>();
