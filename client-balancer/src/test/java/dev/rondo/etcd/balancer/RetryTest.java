@@ -245,7 +245,7 @@ class RetryTest {
   @ValueSource(ints = {2, 5})
   void aCallBeginsAtTheNextEndpointHoweverOftenTheOneBeforeWasRepeated(int failures) {
     for (int i = 0; i < 3; i++) {
-      fail(failures, Status.UNAVAILABLE.withDescription("etcdserver: no leader"));
+      fail(failures, Status.UNAVAILABLE.withDescription("etcdserver: leader changed"));
       get();
     }
 

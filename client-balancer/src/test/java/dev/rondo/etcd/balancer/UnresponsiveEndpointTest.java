@@ -411,7 +411,7 @@ class UnresponsiveEndpointTest {
         .satisfies(
             failure -> {
               assertThat(failure.code()).isEqualTo(Code.UNAVAILABLE);
-              assertThat(failure).hasMessageContaining("unresponsive: ");
+              assertThat(failure.getMessage()).containsAnyOf("moved away", "unresponsive: ");
             });
   }
 
@@ -428,6 +428,7 @@ class UnresponsiveEndpointTest {
     CompletableFuture<PutResponse> waiting = put(pinned);
     first.awaitReceived(KVGrpc.getPutMethod(), 2);
     first.on(MaintenanceGrpc.getStatusMethod(), (request, call) -> {});
+    first.on(KVGrpc.getRangeMethod(), (request, call) -> {});
 
     assertThat(end).succeedsWithin(PATIENCE);
     assertThat(waiting).isNotDone();
@@ -480,6 +481,7 @@ class UnresponsiveEndpointTest {
     connection = made;
     await().until(() -> connected(made) == 1);
     first.on(MaintenanceGrpc.getStatusMethod(), (request, call) -> {});
+    first.on(KVGrpc.getRangeMethod(), (request, call) -> {});
     int before = first.received(MaintenanceGrpc.getStatusMethod()).size();
     CompletableFuture<@Nullable EtcdException> end = new CompletableFuture<>();
     openQuietStream(Calls.over(made), end);

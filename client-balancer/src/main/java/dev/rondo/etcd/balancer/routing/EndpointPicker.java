@@ -75,7 +75,7 @@ public final class EndpointPicker extends SubchannelPicker {
     if (outageStatus != null && !request.waitsForReady()) {
       return PickResult.withDrop(outageStatus);
     }
-    List<EndpointConnection> suitable = sound(request.requiredMember());
+    List<EndpointConnection> suitable = preferred(request.requiredMember(), request);
     for (EndpointConnection connection : suitable) {
       if (!request.knowsToken().test(connection.member())) {
         return pick(attempt, knowingToken(suitable, request));
@@ -91,7 +91,7 @@ public final class EndpointPicker extends SubchannelPicker {
         connection ->
             request.knowsToken().test(connection.member())
                 && !request.avoided().contains(connection.member());
-    return Stream.of(suitable, sound(RequiredMember.VOTERS))
+    return Stream.of(suitable, preferred(RequiredMember.VOTERS, request))
         .map(connections -> connections.stream().filter(isPreferred).toList())
         .filter(preferred -> !preferred.isEmpty())
         .findFirst()
@@ -100,7 +100,7 @@ public final class EndpointPicker extends SubchannelPicker {
 
   /** Picks for a call that an interceptor has made, or a probe whose options it has dropped. */
   private PickResult pickForUnknown() {
-    List<EndpointConnection> connections = sound(RequiredMember.VOTERS);
+    List<EndpointConnection> connections = sound(targets.voters());
     return connections.isEmpty()
         ? PickResult.withNoResult()
         : strategy(RequiredMember.VOTERS).choose(connections).pick();
@@ -124,25 +124,20 @@ public final class EndpointPicker extends SubchannelPicker {
     if (watched != null) {
       return watched;
     }
-    if (request.previousAttempts() == 0 && request.avoided().isEmpty()) {
-      List<EndpointConnection> suitable = inTurn(withFreeStream(connections, attempt), request);
-      return suitable.size() == 1
-          ? suitable.get(0)
-          : strategy(request.requiredMember()).choose(suitable);
+    List<EndpointConnection> suitable = inTurn(withFreeStream(connections, attempt), request);
+    if (request.previousAttempts() > 0 || !request.avoided().isEmpty()) {
+      return suitable.get(scheduler.random().nextInt(suitable.size()));
     }
-    List<EndpointConnection> others =
-        prefer(connections, connection -> !request.avoided().contains(connection.member()));
-    List<EndpointConnection> suitable = inTurn(withFreeStream(others, attempt), request);
-    return suitable.get(scheduler.random().nextInt(suitable.size()));
+    return suitable.size() == 1
+        ? suitable.get(0)
+        : strategy(request.requiredMember()).choose(suitable);
   }
 
   /** Streams stay together, so that one heartbeat serves them all. */
   private static @Nullable EndpointConnection withWatches(
       List<EndpointConnection> connections, CallAttempt stream) {
     for (EndpointConnection connection : connections) {
-      if (connection.hasWatches()
-          && !connection.isFullFor(stream)
-          && !stream.request().avoided().contains(connection.member())) {
+      if (connection.hasWatches() && !connection.isFullFor(stream)) {
         return connection;
       }
     }
@@ -174,11 +169,20 @@ public final class EndpointPicker extends SubchannelPicker {
     return Objects.requireNonNull(strategies.get(requiredMember));
   }
 
+  /**
+   * A call tries all members before it returns to one that has failed it, even if that is sound.
+   */
+  private List<EndpointConnection> preferred(RequiredMember requiredMember, PickRequest request) {
+    List<EndpointConnection> connections = targets.of(requiredMember);
+    return sound(
+        request.avoided().isEmpty()
+            ? connections
+            : prefer(connections, connection -> !request.avoided().contains(connection.member())));
+  }
+
   /** Returns the connections to sound members, or all if none is. */
-  private List<EndpointConnection> sound(RequiredMember requiredMember) {
-    return prefer(
-        targets.of(requiredMember),
-        connection -> RoutingRules.isSound(connection.health().verdict()));
+  private static List<EndpointConnection> sound(List<EndpointConnection> connections) {
+    return prefer(connections, connection -> RoutingRules.isSound(connection.health().verdict()));
   }
 
   /** Returns the connections that match, or all if none does. */

@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests that the benchmark still works, and counts correctly. It checks no times. */
+@Slow
+@FullRun.Programs
 @Timeout(120)
 class LateEventsBenchmarkTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final List<Long> WRITES = List.of(0L, SECOND, 2 * SECOND);
 
   @Test
-  @Slow
-  @FullRun.Programs
   void measuresAFrozenFollower() throws Exception {
     var rondo =
         Contestant.java(

@@ -34,6 +34,8 @@ class EtcdPropertiesTest {
       Map.of(
           "discover",
           "discovery",
+          "heartbeat",
+          "liveness.heartbeat",
           "tls",
           "ssl",
           "user",
