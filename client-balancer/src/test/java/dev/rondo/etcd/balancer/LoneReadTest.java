@@ -63,6 +63,7 @@ class LoneReadTest {
 
   /** Does not respond to reads, and responds to quorum probes only if {@code hasQuorum}. */
   private void hold(boolean hasQuorum) {
+    slow.scriptQuorumProbes();
     slow.on(
         KVGrpc.getRangeMethod(),
         (request, call) -> {

@@ -415,6 +415,7 @@ class MemberIdentificationTest {
   @Measured
   void leaderFirstKeepsWritesBackUntilAnotherLeaderIsNamed() {
     for (ScriptedServer server : servers) {
+      server.scriptQuorumProbes();
       server.on(KVGrpc.getRangeMethod(), (request, call) -> {}); // no quorum
     }
     Calls calls = connect(PickPolicy.LEADER_FIRST);
@@ -442,6 +443,7 @@ class MemberIdentificationTest {
   void aMemberThatRefusesReadsDoesNotProveThatTheLeaderIsAlive(boolean isLearner, String refusal) {
     member(2, CLUSTER, 7, 1, isLearner);
     Calls calls = connect(PickPolicy.LEADER_FOR_WRITES);
+    servers.forEach(ScriptedServer::scriptQuorumProbes);
     servers.get(1).on(KVGrpc.getRangeMethod(), (request, call) -> {}); // no quorum
     servers
         .get(2)

@@ -79,6 +79,7 @@ class UnresponsiveEndpointTest {
   @BeforeEach
   void answer() {
     for (ScriptedServer server : servers) {
+      server.scriptQuorumProbes();
       server.on(
           KVGrpc.getRangeMethod(),
           (request, call) -> call.reply(RangeResponse.getDefaultInstance()));

@@ -2,7 +2,11 @@ package dev.rondo.etcd.testing;
 
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 
+import com.google.protobuf.ByteString;
+import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
+import dev.rondo.etcd.wire.RangeRequest;
+import dev.rondo.etcd.wire.RangeResponse;
 import io.grpc.HandlerRegistry;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Metadata;
@@ -52,6 +56,10 @@ import org.jspecify.annotations.Nullable;
  * clients send by themselves, are only recorded if they have a script. A script that does nothing
  * leaves its call open. Scripts can be replaced at any time. For each call, they run one at a time.
  * A restart keeps the recorded calls.
+ *
+ * <p>A client probes the quorum with a read whenever a call is late, which may happen in any test
+ * on a busy machine. The server confirms these probes and does not record them, unless {@link
+ * #scriptQuorumProbes} was called.
  */
 public final class ScriptedServer implements AutoCloseable {
   /** Responds to a message of a call. A streaming call runs it once for each message. */
@@ -140,6 +148,10 @@ public final class ScriptedServer implements AutoCloseable {
 
   private static final String STATUS = MaintenanceGrpc.getStatusMethod().getFullMethodName();
 
+  private static final String RANGE = KVGrpc.getRangeMethod().getFullMethodName();
+  private static final RangeRequest QUORUM_PROBE =
+      RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[1])).setCountOnly(true).build();
+
   private final String scheme;
   private final ServerCredentials credentials;
   private final int maxStreams;
@@ -159,6 +171,7 @@ public final class ScriptedServer implements AutoCloseable {
           ScriptedServer::daemon,
           new ThreadPoolExecutor.DiscardPolicy());
   private final TcpProxy proxy; // keeps the port over all restarts
+  private volatile boolean scriptsQuorumProbes;
   private Server server; // guarded by this; may have ended
 
   private ScriptedServer(Builder builder) {
@@ -193,6 +206,11 @@ public final class ScriptedServer implements AutoCloseable {
   public <RequestT, ResponseT> void on(
       MethodDescriptor<RequestT, ResponseT> method, Script<RequestT, ResponseT> script) {
     scripts.put(method.getFullMethodName(), definition(method, script));
+  }
+
+  /** Treats quorum probes like other reads from now on. */
+  public void scriptQuorumProbes() {
+    scriptsQuorumProbes = true;
   }
 
   /**
@@ -331,7 +349,8 @@ public final class ScriptedServer implements AutoCloseable {
       Metadata headers,
       Script<RequestT, ResponseT> script) {
     var call = new ScriptedCall<>(serverCall, headers);
-    if (!call.method().equals(STATUS) || scripts.containsKey(STATUS)) {
+    boolean isRead = call.method().equals(RANGE); // only its request shows whether it is a probe
+    if (!isRead && (!call.method().equals(STATUS) || scripts.containsKey(STATUS))) {
       calls.add(call);
     }
     serverCall.request(Integer.MAX_VALUE);
@@ -339,7 +358,14 @@ public final class ScriptedServer implements AutoCloseable {
     return new ServerCall.Listener<>() {
       @Override
       public void onMessage(RequestT request) {
+        if (QUORUM_PROBE.equals(request) && !scriptsQuorumProbes) {
+          confirm(call);
+          return;
+        }
         call.add(request);
+        if (isRead) {
+          calls.add(call);
+        }
         script.received(request, call);
       }
 
@@ -353,6 +379,11 @@ public final class ScriptedServer implements AutoCloseable {
         call.cancelled();
       }
     };
+  }
+
+  @SuppressWarnings("unchecked") // a call with a RangeRequest has a RangeResponse
+  private static void confirm(ScriptedCall<?, ?> probe) {
+    ((ScriptedCall<?, RangeResponse>) probe).reply(RangeResponse.getDefaultInstance());
   }
 
   private <RequestT, ResponseT> ServerMethodDefinition<RequestT, ResponseT> definition(

@@ -67,6 +67,21 @@ class ScriptedServerTest {
   }
 
   @Test
+  void quorumProbesReachTheScriptOnlyOnRequest() {
+    server.on(KVGrpc.getRangeMethod(), (request, call) -> call.fail(Status.UNAVAILABLE));
+    RangeRequest probe =
+        RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("\0")).setCountOnly(true).build();
+
+    assertThat(KVGrpc.newBlockingStub(channel).range(probe).getCount()).isZero();
+    assertThat(server.calls()).isEmpty();
+
+    server.scriptQuorumProbes();
+    assertThatThrownBy(() -> KVGrpc.newBlockingStub(channel).range(probe))
+        .hasMessage("UNAVAILABLE");
+    assertThat(server.received(KVGrpc.getRangeMethod())).containsExactly(probe);
+  }
+
+  @Test
   void failsAsTold() {
     server.on(
         KVGrpc.getRangeMethod(),

@@ -95,14 +95,18 @@ class SlowMemberTimingTest {
     cluster.members().forEach(SimulatedMember::heal);
     follower.throttle(ofMillis(40), ofMillis(400));
 
+    int stalled = 0; // few, because a member that is behind gets no reads either
     for (int i = 0;
-        i < 300 && events.stream().noneMatch(ConnectionEvent.Slow.class::isInstance);
+        i < 2000 && events.stream().noneMatch(ConnectionEvent.Slow.class::isInstance);
         i++) {
+      long start = cluster.loop().now();
       reader.get("key");
+      stalled += cluster.loop().now() - start > ofMillis(100).toNanos() ? 1 : 0;
       cluster.advance(ofMillis(2));
     }
 
     assertThat(events).hasAtLeastOneElementOfType(ConnectionEvent.Slow.class);
+    assertThat(stalled).isLessThanOrEqualTo(3);
   }
 
   private Period readWhileHealthy() {

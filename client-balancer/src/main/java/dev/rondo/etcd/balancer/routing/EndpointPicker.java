@@ -170,14 +170,17 @@ public final class EndpointPicker extends SubchannelPicker {
   }
 
   /**
-   * A call tries all members before it returns to one that has failed it, even if that is sound.
+   * A retry goes to a member that has not failed it, even if only one that has is sound: the others
+   * may just have seen no leader a moment ago. But it would have to leave one that is overtaken.
    */
   private List<EndpointConnection> preferred(RequiredMember requiredMember, PickRequest request) {
     List<EndpointConnection> connections = targets.of(requiredMember);
-    return sound(
-        request.avoided().isEmpty()
-            ? connections
-            : prefer(connections, connection -> !request.avoided().contains(connection.member())));
+    if (request.avoided().isEmpty()) {
+      return sound(connections);
+    }
+    List<EndpointConnection> current =
+        prefer(connections, connection -> !RoutingRules.isOvertaken(connection.health().verdict()));
+    return sound(prefer(current, connection -> !request.avoided().contains(connection.member())));
   }
 
   /** Returns the connections to sound members, or all if none is. */

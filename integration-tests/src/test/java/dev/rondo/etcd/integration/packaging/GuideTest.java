@@ -403,10 +403,12 @@ class GuideTest {
   @Test
   void slowMembers() {
     for (EndpointStatus status : etcd.connection().endpoints()) {
-      status.slowBy().ifPresent(delay -> show(status.endpoint() + " is slow by " + delay));
+      show(status.endpoint() + " is " + status.verdict() + ": " + status.reason());
     }
 
-    assertThat(shown).as("one member is always in turn").hasSizeLessThan(endpoints.size());
+    assertThat(shown)
+        .hasSameSizeAs(endpoints)
+        .anyMatch(line -> line.toString().endsWith(" is HEALTHY: nothing speaks against it"));
   }
 
   @Test

@@ -81,6 +81,7 @@ class WatchPartitionTest {
     member.isolate();
     await().until(() -> watch.state() != WatchState.ACTIVE);
     Duration noticed = Duration.ofNanos(System.nanoTime() - start);
+    await().until(() -> watch.state() == WatchState.DISCONNECTED); // it may be STALE first
     others.kv().with(call -> call.timeout(PATIENCE).idempotent(true)).put(key, "missed");
     assertThat(heard.changes()).isEmpty();
     assertThat(watch.disconnectedFor()).isPresent();
