@@ -82,7 +82,7 @@ public final class ClientProcess implements AutoCloseable {
   }
 
   /** Starts callers that wait for {@code pause} after each call. */
-  void begin(int readers, int writers, Duration pause) throws IOException {
+  public void begin(int readers, int writers, Duration pause) throws IOException {
     var unused =
         child.ask("start %s %d %d %d".formatted(prefix(), readers, writers, pause.toMillis()));
   }
@@ -119,9 +119,9 @@ public final class ClientProcess implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
-  /** Opens one more client that watches {@code key}, and reads with this many callers. */
-  public void watch(List<String> endpoints, String key, int readers) throws IOException {
-    var unused = child.ask("watch %s %s %d".formatted(String.join(",", endpoints), key, readers));
+  /** Opens one more client that watches {@code key}. Later callers use it. */
+  public void watch(List<String> endpoints, String key) throws IOException {
+    var unused = child.ask("watch %s %s".formatted(String.join(",", endpoints), key));
   }
 
   /**

@@ -32,7 +32,7 @@ public final class LateEventsBenchmark {
         --clients=NAME,NAME    Rondo, jetcd, Go; all by default
       """;
 
-  private static final String READING = Contestant.RONDO + ", also reading";
+  private static final String READING = Contestant.RONDO + " that also reads";
 
   private int rounds = 3;
   private Duration length = Duration.ofSeconds(6);
@@ -106,8 +106,7 @@ public final class LateEventsBenchmark {
       for (QuietFault fault : faults) {
         for (Contestant client : clients) {
           Lateness found =
-              LateEventsRound.run(
-                  backend, fault, client, client.name().equals(READING) ? 1 : 0, length);
+              LateEventsRound.run(backend, fault, client, client.name().equals(READING), length);
           System.err.printf(
               "round %d, the follower %s, %s: %s%n", round, fault, client.name(), found.cell());
           cells

@@ -23,7 +23,9 @@ final class LateEventsRound {
   private static final int WATCHES_AT_FOLLOWER = 3;
   private static final int MAX_CLIENTS = 40;
   private static final Duration PAUSE = Duration.ofMillis(50);
-  private static final Duration BEFORE = Duration.ofSeconds(3);
+  private static final Duration READ_PAUSE = Duration.ofMillis(20);
+  private static final Duration WARM_UP = Duration.ofSeconds(3);
+  private static final Duration WARM_UP_OF_READS = Duration.ofSeconds(12); // or the JIT is busy
   private static final Duration AFTER = Duration.ofMillis(2_500);
   private static final Pattern WATCHERS =
       Pattern.compile("(?m)^etcd_debugging_mvcc_watcher_total (\\d+)");
@@ -42,10 +44,14 @@ final class LateEventsRound {
   /**
    * Runs a round in a new cluster, with a new process.
    *
-   * @param readers how many callers of each client read meanwhile
+   * @param isReading whether the clients at the follower also read
    */
   static Lateness run(
-      EtcdBackend backend, QuietFault fault, Contestant contestant, int readers, Duration length)
+      EtcdBackend backend,
+      QuietFault fault,
+      Contestant contestant,
+      boolean isReading,
+      Duration length)
       throws Exception {
     try (EtcdCluster cluster = fault.startCluster(backend);
         Etcd writer = Etcd.builder().endpoints(cluster.leader().endpoint()).build();
@@ -53,7 +59,8 @@ final class LateEventsRound {
             ClientProcess.start(contestant, cluster.endpoints(), Optional.empty())) {
       process.awaitReady();
       LateEventsRound round = new LateEventsRound(cluster, writer.kv());
-      round.openWatches(process, readers);
+      round.openWatches(process, isReading);
+      round.writeFor(isReading ? WARM_UP_OF_READS : WARM_UP);
       return round.measure(fault, process, length);
     }
   }
@@ -62,19 +69,23 @@ final class LateEventsRound {
    * No client can be told where to watch, so this opens clients until enough have chosen the
    * follower.
    */
-  private void openWatches(ClientProcess process, int readers) throws IOException {
+  private void openWatches(ClientProcess process, boolean isReading) throws IOException {
     List<String> endpoints = new ArrayList<>(cluster.endpoints());
     for (int clients = 1; watchers(follower) < WATCHES_AT_FOLLOWER; clients++) {
       if (clients > MAX_CLIENTS) {
         throw new IllegalStateException(process.name() + " does not watch at " + follower);
       }
       Collections.rotate(endpoints, 1);
-      process.watch(endpoints, KEY, readers);
+      int atFollower = watchers(follower);
+      process.watch(endpoints, KEY);
       int opened = clients;
       Polling.await(
           "the watch exists",
           Duration.ofSeconds(30),
           () -> cluster.members().stream().mapToInt(LateEventsRound::watchers).sum() >= opened);
+      if (isReading && watchers(follower) > atFollower) {
+        process.begin(/* readers= */ 1, /* writers= */ 0, READ_PAUSE);
+      }
     }
   }
 
@@ -86,7 +97,6 @@ final class LateEventsRound {
   @SuppressWarnings("try") // the fault only has to last
   private Lateness measure(QuietFault fault, ClientProcess process, Duration length)
       throws Exception {
-    writeFor(BEFORE);
     int first = writes.size();
     try (var unused = fault.begin(cluster, follower)) {
       writeFor(length);

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code use ENDPOINTS}: lets later callers use a client with these endpoints. Each list of
  *       endpoints has one client, which stays open;
  *   <li>{@code start PREFIX READERS WRITERS PAUSE-MILLIS [serializable]}: starts the callers;
- *   <li>{@code watch ENDPOINTS KEY READERS}: opens one more client that watches the key, with
- *       readers that pause for 50 ms;
+ *   <li>{@code watch ENDPOINTS KEY}: opens one more client that watches the key, and lets later
+ *       callers use it;
  *   <li>{@code heard}: returns the number of events that these clients have had, followed by the
  *       client, the time and the value of each;
  *   <li>{@code answering}: returns the members that have responded since the last such command;
@@ -67,7 +67,7 @@ public final class FaultWorker implements Worker.Service {
       case "clock" -> List.of(Long.toString(System.nanoTime()));
       case "use" -> use(words[1]);
       case "start" -> start(words);
-      case "watch" -> watch(words[1], words[2], Integer.parseInt(words[3]));
+      case "watch" -> watch(words[1], words[2]);
       case "heard" -> counted(List.copyOf(heard));
       case "answering" -> List.of(words(started().answering()));
       case "failures" -> List.of(started().lastFailures());
@@ -102,11 +102,10 @@ public final class FaultWorker implements Worker.Service {
     return List.of("started");
   }
 
-  private List<String> watch(String endpoints, String key, int readers) throws Exception {
+  private List<String> watch(String endpoints, String key) throws Exception {
     int client = watchers++;
-    FaultTarget watcher = factory.open(List.of(endpoints.split(",", -1)), ca);
-    watcher.watch(key, value -> heard.add(client + " " + System.nanoTime() + " " + value));
-    FaultCallers.start(watcher, "other", readers, 0, 50, false);
+    target = factory.open(List.of(endpoints.split(",", -1)), ca);
+    target.watch(key, value -> heard.add(client + " " + System.nanoTime() + " " + value));
     return List.of("watching");
   }
 
