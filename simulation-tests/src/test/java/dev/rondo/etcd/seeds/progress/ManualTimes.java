@@ -178,7 +178,9 @@ final class ManualTimes {
       case ONE_WAY -> fault.delay().toMillis();
       case BEHIND, SLOW_DISK, LATE -> ofSlowMember(fault);
       case BROKEN -> BACKOFF + (client.logsIn() ? YOUNG_TOKEN : 0);
-      case ELECTION, REPEATED, OUTAGE, PAUSED, LOGIN -> BACKOFF;
+      case ELECTION ->
+          BACKOFF + (client.readsFromLeader() && client.mayNotKnowStatus() ? YOUNG_TOKEN : 0);
+      case REPEATED, OUTAGE, PAUSED, LOGIN -> BACKOFF;
       case COMPACTED, REMOVED -> 0;
     };
   }

@@ -11,6 +11,7 @@ import dev.rondo.etcd.seeds.run.RunContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * and does not claim to be fresher than it is.
  */
 final class TimedWatch implements WatchListener {
+  private static final long OVERTAKING = TimeUnit.MILLISECONDS.toNanos(10);
+
   private final RunContext run;
   private final Application application;
   private final WatchedHistory seen;
@@ -63,11 +66,19 @@ final class TimedWatch implements WatchListener {
     application.progress.check(Promise.EVENT, since);
     long currentAt = run.loop.now() - Objects.requireNonNull(watch).staleness().toNanos();
     run.check(
-        currentAt <= since,
+        currentAt <= since || fellSilentJustAfter(currentAt),
         "%s lacks a change of %s ns, but says that it was current at %s ns",
         this,
         since,
         currentAt);
+  }
+
+  /** A confirmation may overtake the events that it covers, which the network may then hold up. */
+  private boolean fellSilentJustAfter(long confirmed) {
+    return run.faults
+        .since(run.loop.now(), application.process)
+        .filter(fault -> fault.effect() == FaultEffect.SILENT)
+        .anyMatch(fault -> fault.start() >= confirmed && fault.start() - confirmed < OVERTAKING);
   }
 
   @Override
