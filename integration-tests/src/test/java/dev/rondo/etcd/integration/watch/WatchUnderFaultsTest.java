@@ -1,10 +1,12 @@
 package dev.rondo.etcd.integration.watch;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.integration.AllConnected;
@@ -24,8 +26,10 @@ import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.run.Lengths;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -33,8 +37,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,8 +50,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests many watches of one client while another client writes all the time, and members, including
- * the leader, are killed, frozen or isolated one after the other.
+ * Tests many watches of one client while another client writes all the time. The member that serves
+ * the watches and the leader take turns at being killed, frozen or isolated.
  */
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
@@ -67,6 +73,7 @@ class WatchUnderFaultsTest {
   private final Queue<CompletableFuture<TxnResult>> writes = new ConcurrentLinkedQueue<>();
   private final AtomicInteger written = new AtomicInteger();
   private final ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
+  private final Map<MemberId, EtcdMember> members = new HashMap<>();
   private EtcdCluster cluster;
   private Etcd watching;
   private Etcd writing;
@@ -75,10 +82,14 @@ class WatchUnderFaultsTest {
   private static final class Heard implements WatchListener {
     private final Queue<WatchBatch> batches = new ConcurrentLinkedQueue<>();
     private final Queue<WatchEnd> ends = new ConcurrentLinkedQueue<>();
+    private final AtomicReference<@Nullable MemberId> sender = new AtomicReference<>();
 
     @Override
     public void onBatch(WatchBatch batch) {
       batches.add(batch);
+      if (batch.events().get(0) instanceof WatchEvent.Put) {
+        sender.set(batch.header().memberId());
+      }
     }
 
     @Override
@@ -107,6 +118,7 @@ class WatchUnderFaultsTest {
   @BeforeEach
   void start() {
     cluster = backend.cluster().members(3).partitionable().start();
+    cluster.members().forEach(member -> members.put(MemberId.of(member.id()), member));
     watching = Etcd.builder().endpoints(cluster.endpoints()).build();
     writing = Etcd.builder().endpoints(cluster.endpoints()).policy(PickPolicy.LEADER_FIRST).build();
   }
@@ -164,10 +176,7 @@ class WatchUnderFaultsTest {
     report(history);
   }
 
-  /**
-   * Creates the watches while all members are connected, so that each member serves some of their
-   * streams.
-   */
+  /** Creates the watches while all members are connected, so that any of them may serve them. */
   private List<Watch> watch() {
     await().until(() -> AllConnected.of(watching.connection()));
     var created = new ArrayList<CompletableFuture<Watch>>();
@@ -191,7 +200,7 @@ class WatchUnderFaultsTest {
   }
 
   private void disturb(int number) {
-    EtcdMember victim = number % 2 == 0 ? cluster.awaitLeader() : aFollower();
+    EtcdMember victim = number % 2 == 0 ? memberOfWatches() : cluster.awaitLeader();
     switch (number % 3) {
       case 0 -> {
         victim.kill();
@@ -212,9 +221,11 @@ class WatchUnderFaultsTest {
     Sleep.of(REST);
   }
 
-  private EtcdMember aFollower() {
-    EtcdMember leader = cluster.awaitLeader();
-    return cluster.members().stream().filter(member -> member != leader).findFirst().orElseThrow();
+  /** Returns the member that sends the next changes. */
+  private EtcdMember memberOfWatches() {
+    all.sender.set(null);
+    MemberId sender = await().atMost(LONG_WAIT).until(all.sender::get, Objects::nonNull);
+    return requireNonNull(members.get(sender));
   }
 
   /** Returns all events, as a new client receives them that saw none of the faults. */
