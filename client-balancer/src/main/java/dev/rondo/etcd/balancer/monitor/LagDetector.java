@@ -68,7 +68,7 @@ final class LagDetector {
       if (member.freshness().awaitedTicks() % SILENCE_PERIOD_TICKS == SILENCE_TICKS) {
         member.health().expectResponse();
       }
-      if (isRecheckDue(member) || (voters.size() > 1 && hasLateRequest(member, tick))) {
+      if (isRecheckDue(member, voters) || (voters.size() > 1 && hasLateRequest(member, tick))) {
         member.prober().quorum();
       }
     }
@@ -112,12 +112,21 @@ final class LagDetector {
     return member.freshness().took().compareTo(late) <= 0;
   }
 
-  /** A verdict is checked after a quarter of its age, so that a short stall ends it soon. */
-  private boolean isRecheckDue(MonitoredConnection member) {
+  /**
+   * Calls avoid a member with a verdict, so only a probe can end it. One that has seen no leader is
+   * asked once another has a quorum. One that is behind is asked after a quarter of the time since.
+   */
+  private boolean isRecheckDue(MonitoredConnection member, List<MonitoredConnection> voters) {
     Freshness freshness = member.freshness();
+    long probedAt = freshness.probeEndedAt();
+    if (!freshness.isBehind()) {
+      return member.health().isLeaderless()
+          && voters.stream()
+              .anyMatch(other -> other != member && other.freshness().isCurrentAt(probedAt));
+    }
     long now = context.clock().nanoTime();
     long pause = Math.min((now - freshness.behindSince()) / 4, MAX_RECHECK_PAUSE.toNanos());
-    return freshness.isBehind() && now - freshness.probeEndedAt() >= pause;
+    return now - probedAt >= pause;
   }
 
   private boolean hasLateRequest(MonitoredConnection member, int tick) {
