@@ -248,8 +248,8 @@ final class ResumableWatch {
     }
     boolean wasCutOff = stateSince.state() == WatchState.DISCONNECTED;
     freshness.created(stream.rpc(), header.revision().value(), next, manager.now());
-    memberIsStale(
-        stream.rpc().isStale()); // first: the caller may read the state once the wait ends
+    // first, because the caller may read the state as soon as the wait ends
+    memberIsStale(stream.rpc().isStale());
     attempts.succeeded();
     if (wasCutOff) {
       delivery.buffer().offerNotice(new WatchEvent.Reconnected(Revision.of(next - 1)), header);
