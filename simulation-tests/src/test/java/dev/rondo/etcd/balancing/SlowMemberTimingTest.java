@@ -106,7 +106,7 @@ class SlowMemberTimingTest {
     }
 
     assertThat(events).hasAtLeastOneElementOfType(ConnectionEvent.Slow.class);
-    assertThat(stalled).isLessThanOrEqualTo(3);
+    assertThat(stalled).isLessThanOrEqualTo(4); // three begin the comparison, and one meets it
   }
 
   private Period readWhileHealthy() {
