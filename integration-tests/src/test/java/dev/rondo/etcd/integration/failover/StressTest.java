@@ -28,6 +28,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -69,6 +70,7 @@ class StressTest {
     private final Random random = new Random(7);
     private final String endpoint;
     private final List<Etcd> lasting = new ArrayList<>();
+    private final AtomicBoolean isOver = new AtomicBoolean();
 
     private Misuse(String endpoint) {
       this.endpoint = endpoint;
@@ -87,6 +89,7 @@ class StressTest {
           misuse.runOut(round % 40 == 0 ? Scarcity.HEAP : Scarcity.THREADS);
         }
       }
+      misuse.isOver.set(true);
       for (Etcd client : misuse.lasting) {
         putAtLast(client.kv());
         client.kv().async().get("last").get(60, TimeUnit.SECONDS);
@@ -113,7 +116,7 @@ class StressTest {
                   event -> {
                     throw new AssertionError("thrown by the test");
                   })
-              .grpc(GrpcTuning.builder().interceptor(new Throwing()).build());
+              .grpc(GrpcTuning.builder().interceptor(new Throwing(isOver)).build());
       return executor == null ? builder.build() : builder.executor(executor).build();
     }
 
@@ -179,14 +182,19 @@ class StressTest {
     }
   }
 
-  /** Throws for one call in fifty. */
+  /** Throws for one call in fifty, until the misuse is over. */
   private static final class Throwing implements ClientInterceptor {
     private final Random random = new Random(7);
+    private final AtomicBoolean isOver;
+
+    Throwing(AtomicBoolean isOver) {
+      this.isOver = isOver;
+    }
 
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(
         MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-      if (random.nextInt(50) == 0) {
+      if (!isOver.get() && random.nextInt(50) == 0) {
         throw new IllegalStateException("thrown by the test");
       }
       return next.newCall(method, options);
