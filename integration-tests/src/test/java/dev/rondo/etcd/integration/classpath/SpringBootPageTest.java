@@ -97,7 +97,10 @@ class SpringBootPageTest {
                 "execute",
                 "--select-class=shop.ShopTest"));
 
-    assertThat(result.output()).contains(" 1 tests successful").doesNotContain("ratis");
+    assertThat(result.output()).contains(" 1 tests successful");
+    // Logback says this of any thread that logs while Spring Boot is configuring it.
+    assertThat(result.output().lines().filter(line -> !line.contains("No appenders present")))
+        .noneMatch(line -> line.contains("ratis"));
   }
 
   /** The tests of the starter have the oldest Spring Cloud. */
