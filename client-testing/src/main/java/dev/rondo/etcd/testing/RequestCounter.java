@@ -1,5 +1,8 @@
 package dev.rondo.etcd.testing;
 
+import com.google.protobuf.ByteString;
+import dev.rondo.etcd.wire.KVGrpc;
+import dev.rondo.etcd.wire.RangeRequest;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -14,10 +17,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
- * Counts what a client sends, including retries and its own probes, but not the heartbeats of its
- * watches. Thread-safe.
+ * Counts what a client sends, including retries, but not the heartbeats of its watches. Its quorum
+ * probes count as messages, and not as calls. Thread-safe.
  */
 public final class RequestCounter implements ClientInterceptor {
+  private static final RangeRequest QUORUM_PROBE =
+      RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[1])).setCountOnly(true).build();
+
   private final Predicate<MethodDescriptor<?, ?>> countsCall;
   private final Predicate<Object> countsMessage;
   private final Queue<Object> messages = new ConcurrentLinkedQueue<>();
@@ -63,13 +69,14 @@ public final class RequestCounter implements ClientInterceptor {
   @Override
   public <Q, R> ClientCall<Q, R> interceptCall(
       MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+    boolean isRead = method.getFullMethodName().equals(KVGrpc.getRangeMethod().getFullMethodName());
     return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
       private volatile boolean isHeartbeat;
 
       @Override
       public void start(Listener<R> listener, Metadata headers) {
         isHeartbeat = headers.keys().contains("rondo-heartbeat");
-        if (!isHeartbeat && countsCall.test(method)) {
+        if (!isRead && countsCall.test(method)) {
           count.incrementAndGet();
         }
         super.start(listener, headers);
@@ -77,6 +84,9 @@ public final class RequestCounter implements ClientInterceptor {
 
       @Override
       public void sendMessage(Q message) {
+        if (isRead && !isHeartbeat && !QUORUM_PROBE.equals(message) && countsCall.test(method)) {
+          count.incrementAndGet();
+        }
         if (!isHeartbeat && countsMessage.test(message)) {
           messages.add(message);
           count.incrementAndGet();
