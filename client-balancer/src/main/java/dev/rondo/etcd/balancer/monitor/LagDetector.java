@@ -122,7 +122,7 @@ final class LagDetector {
     if (!freshness.isBehind()) {
       return member.health().isLeaderless()
           && voters.stream()
-              .anyMatch(other -> other != member && other.freshness().isCurrentAt(probedAt));
+              .anyMatch(other -> !other.equals(member) && other.freshness().isCurrentAt(probedAt));
     }
     long now = context.clock().nanoTime();
     long pause = Math.min((now - freshness.behindSince()) / 4, MAX_RECHECK_PAUSE.toNanos());
