@@ -1,8 +1,8 @@
 package dev.rondo.etcd.testing;
 
-import com.google.protobuf.ByteString;
-import dev.rondo.etcd.wire.KVGrpc;
-import dev.rondo.etcd.wire.RangeRequest;
+import static dev.rondo.etcd.testing.ScriptedServer.QUORUM_PROBE;
+import static dev.rondo.etcd.testing.ScriptedServer.RANGE;
+
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -21,9 +21,6 @@ import java.util.function.Predicate;
  * probes count as messages, and not as calls. Thread-safe.
  */
 public final class RequestCounter implements ClientInterceptor {
-  private static final RangeRequest QUORUM_PROBE =
-      RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[1])).setCountOnly(true).build();
-
   private final Predicate<MethodDescriptor<?, ?>> countsCall;
   private final Predicate<Object> countsMessage;
   private final Queue<Object> messages = new ConcurrentLinkedQueue<>();
@@ -69,7 +66,7 @@ public final class RequestCounter implements ClientInterceptor {
   @Override
   public <Q, R> ClientCall<Q, R> interceptCall(
       MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-    boolean isRead = method.getFullMethodName().equals(KVGrpc.getRangeMethod().getFullMethodName());
+    boolean isRead = method.getFullMethodName().equals(RANGE);
     return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
       private volatile boolean isHeartbeat;
 

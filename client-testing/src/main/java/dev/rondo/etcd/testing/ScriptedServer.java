@@ -148,8 +148,8 @@ public final class ScriptedServer implements AutoCloseable {
 
   private static final String STATUS = MaintenanceGrpc.getStatusMethod().getFullMethodName();
 
-  private static final String RANGE = KVGrpc.getRangeMethod().getFullMethodName();
-  private static final RangeRequest QUORUM_PROBE =
+  static final String RANGE = KVGrpc.getRangeMethod().getFullMethodName();
+  static final RangeRequest QUORUM_PROBE =
       RangeRequest.newBuilder().setKey(ByteString.copyFrom(new byte[1])).setCountOnly(true).build();
 
   private final String scheme;

@@ -107,6 +107,21 @@ public final class EtcdCluster implements AutoCloseable {
     return members.get(index);
   }
 
+  /**
+   * Waits up to 30 seconds for a member to report this ID, and returns it. Other members need not
+   * respond.
+   */
+  public EtcdMember memberWithId(long id) {
+    return Polling.find(
+        "the member " + Long.toHexString(id),
+        DEFAULT_TIMEOUT,
+        () ->
+            probe.status(wanted(), StatusProbe.POLL_TIMEOUT).entrySet().stream()
+                .filter(answer -> answer.getValue().getHeader().getMemberId() == id)
+                .findAny()
+                .map(Map.Entry::getKey));
+  }
+
   /** Returns all members, in the order in which they joined. */
   public List<EtcdMember> members() {
     return List.copyOf(members);

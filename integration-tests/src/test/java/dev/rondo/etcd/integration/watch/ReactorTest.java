@@ -49,11 +49,7 @@ class ReactorTest {
               .subscribeWith(new Versions());
 
       writeUntilPausedAndConsume(kv, versions);
-      cluster.members().stream()
-          .filter(member -> member.id() == serving.get())
-          .findAny()
-          .orElseThrow()
-          .kill();
+      cluster.memberWithId(serving.get()).kill();
       writeUntilPausedAndConsume(kv, versions);
       versions.dispose();
 

@@ -1,6 +1,5 @@
 package dev.rondo.etcd.integration.watch;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -26,10 +25,9 @@ import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.run.Lengths;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -37,10 +35,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -73,7 +69,6 @@ class WatchUnderFaultsTest {
   private final Queue<CompletableFuture<TxnResult>> writes = new ConcurrentLinkedQueue<>();
   private final AtomicInteger written = new AtomicInteger();
   private final ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
-  private final Map<MemberId, EtcdMember> members = new HashMap<>();
   private EtcdCluster cluster;
   private Etcd watching;
   private Etcd writing;
@@ -82,14 +77,10 @@ class WatchUnderFaultsTest {
   private static final class Heard implements WatchListener {
     private final Queue<WatchBatch> batches = new ConcurrentLinkedQueue<>();
     private final Queue<WatchEnd> ends = new ConcurrentLinkedQueue<>();
-    private final AtomicReference<@Nullable MemberId> sender = new AtomicReference<>();
 
     @Override
     public void onBatch(WatchBatch batch) {
       batches.add(batch);
-      if (batch.events().get(0) instanceof WatchEvent.Put) {
-        sender.set(batch.header().memberId());
-      }
     }
 
     @Override
@@ -102,6 +93,15 @@ class WatchUnderFaultsTest {
           .flatMap(batch -> batch.events().stream())
           .filter(WatchEvent.Put.class::isInstance)
           .toList();
+    }
+
+    /** Returns the member that sent the latest changes, if they came after this many batches. */
+    Optional<MemberId> senderAfter(int count) {
+      return batches.stream()
+          .skip(count)
+          .filter(batch -> batch.events().get(0) instanceof WatchEvent.Put)
+          .map(batch -> batch.header().memberId())
+          .reduce((earlier, later) -> later);
     }
 
     long breaks() {
@@ -118,7 +118,6 @@ class WatchUnderFaultsTest {
   @BeforeEach
   void start() {
     cluster = backend.cluster().members(3).partitionable().start();
-    cluster.members().forEach(member -> members.put(MemberId.of(member.id()), member));
     watching = Etcd.builder().endpoints(cluster.endpoints()).build();
     writing = Etcd.builder().endpoints(cluster.endpoints()).policy(PickPolicy.LEADER_FIRST).build();
   }
@@ -223,9 +222,13 @@ class WatchUnderFaultsTest {
 
   /** Returns the member that sends the next changes. */
   private EtcdMember memberOfWatches() {
-    all.sender.set(null);
-    MemberId sender = await().atMost(LONG_WAIT).until(all.sender::get, Objects::nonNull);
-    return requireNonNull(members.get(sender));
+    int heard = all.batches.size();
+    MemberId sender =
+        await()
+            .atMost(LONG_WAIT)
+            .until(() -> all.senderAfter(heard), Optional::isPresent)
+            .orElseThrow();
+    return cluster.memberWithId(sender.value());
   }
 
   /** Returns all events, as a new client receives them that saw none of the faults. */
