@@ -69,6 +69,7 @@ public final class CompanionCluster implements AutoCloseable {
   private final MemberFactory memberFactory;
   private final List<CompanionMember> members = new CopyOnWriteArrayList<>();
   private volatile @Nullable ConsoleServer consoleServer;
+  private volatile @Nullable ClusterFront front;
   private boolean closed; // guarded by this
 
   private CompanionCluster(CompanionSettings settings) {
@@ -122,6 +123,7 @@ public final class CompanionCluster implements AutoCloseable {
     initial.forEach(
         (number, member) ->
             members.add(newMember(member, configuration, settings.options(number))));
+    startFront(); // a port that is in use must fail the start before a member has run
     members.parallelStream().forEach(CompanionMember::start);
     members.stream()
         .filter(member -> !member.isLearner())
@@ -137,9 +139,22 @@ public final class CompanionCluster implements AutoCloseable {
         addresses.add(url.resolve().address());
       }
     }
+    var wanted = settings.front();
+    if (wanted != null) {
+      addresses.add(settings.frontUrl(wanted.port()).resolve().address());
+    }
     var console = settings.console();
     if (console != null) {
       addresses.addConsole(console.port());
+    }
+  }
+
+  private void startFront() {
+    var wanted = settings.front();
+    if (wanted != null) {
+      front =
+          ClusterFront.start(
+              wanted.kind(), settings.frontUrl(wanted.port()), members, loops().next());
     }
   }
 
@@ -220,6 +235,14 @@ public final class CompanionCluster implements AutoCloseable {
    */
   public List<String> endpoints() {
     return members.stream().map(CompanionMember::endpoint).toList();
+  }
+
+  /**
+   * Returns the one URL at which the {@linkplain CompanionClusterBuilder#front front} offers all
+   * members, if there is a front. Clients use it in place of the {@link #endpoints}.
+   */
+  public Optional<String> frontEndpoint() {
+    return Optional.ofNullable(front).map(ClusterFront::endpoint);
   }
 
   /** Returns a member by its number, starting at 0. */
@@ -525,6 +548,9 @@ public final class CompanionCluster implements AutoCloseable {
           memberFactory) {
         if (consoleServer != null) {
           consoleServer.close();
+        }
+        if (front != null) {
+          front.listener().close();
         }
         closing.await(DEFAULT_TIMEOUT);
       }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -43,6 +44,7 @@ public final class CompanionClusterBuilder {
   private boolean fsync = true;
   private @Nullable AutoCompaction autoCompaction;
   private @Nullable ConsoleSettings console;
+  private @Nullable FrontSettings front;
   private Consumer<? super IllegalStateException> failureListener =
       failure -> log.error(failure.getMessage(), failure.getCause());
   private final Map<Integer, CompanionMemberOptions> memberOptions = new TreeMap<>();
@@ -308,6 +310,29 @@ public final class CompanionClusterBuilder {
     return this;
   }
 
+  /**
+   * Also offers all members at one address, behind a load balancer on a free port. By default,
+   * there is none. {@link CompanionCluster#frontEndpoint} returns its address.
+   *
+   * <p>The front listens on the {@linkplain CompanionMemberOptions#listen host} of member 0, which
+   * is the loopback address by default. With {@link #tls}, the certificates of all members must be
+   * valid for that host, and {@link #start} refuses {@link CompanionFront#REQUESTS}. The member
+   * list does not show the front.
+   */
+  public CompanionClusterBuilder front(CompanionFront kind) {
+    return front(kind, 0);
+  }
+
+  /**
+   * As {@link #front(CompanionFront)}, on this port.
+   *
+   * @param port 0 for any free port
+   */
+  public CompanionClusterBuilder front(CompanionFront kind, int port) {
+    this.front = new FrontSettings(Objects.requireNonNull(kind, "kind"), ListenUrl.checkPort(port));
+    return this;
+  }
+
   private static Duration positive(String name, Duration value) {
     if (value.isZero() || value.isNegative()) {
       throw new IllegalArgumentException(name + " must be positive, was " + value);
@@ -327,6 +352,10 @@ public final class CompanionClusterBuilder {
 
   /** Starts the cluster with its data directory on the disk that {@code disks} opens. */
   CompanionCluster start(Function<Path, Disk> disks) {
+    if (tls != null && front != null && front.kind() == CompanionFront.REQUESTS) {
+      throw new IllegalStateException(
+          "the front REQUESTS does not support TLS: use CONNECTIONS, or a cluster without TLS");
+    }
     return CompanionCluster.start(
         new CompanionSettings(
             members,
@@ -347,6 +376,7 @@ public final class CompanionClusterBuilder {
             fsync,
             autoCompaction,
             console,
+            front,
             failureListener),
         disks);
   }

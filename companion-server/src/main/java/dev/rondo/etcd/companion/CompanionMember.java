@@ -6,6 +6,7 @@ import dev.rondo.etcd.companion.console.MemberSnapshot;
 import dev.rondo.etcd.companion.engine.Engine;
 import dev.rondo.etcd.companion.recording.RecordingInterceptor;
 import dev.rondo.etcd.companion.rpc.MemberServer;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -88,6 +89,11 @@ public final class CompanionMember {
   /** Returns the peer URL that the member list shows. */
   public String peerUrl() {
     return peerUrl;
+  }
+
+  /** Returns the address of the {@link #endpoint}. */
+  InetSocketAddress address() {
+    return server.address();
   }
 
   List<String> advertised() {

@@ -31,6 +31,7 @@ record CompanionSettings(
     boolean fsync,
     @Nullable AutoCompaction autoCompaction,
     @Nullable ConsoleSettings console,
+    @Nullable FrontSettings front,
     Consumer<? super IllegalStateException> failureListener) {
   static final Duration DEFAULT_PROGRESS_INTERVAL = Duration.ofMinutes(10);
   static final int WHOLE_ELECTION_TIMEOUT = 0;
@@ -53,6 +54,11 @@ record CompanionSettings(
 
   CompanionMemberOptions options(int member) {
     return memberOptions.getOrDefault(member, new CompanionMemberOptions());
+  }
+
+  /** Returns the URL of the first member with another port. */
+  ListenUrl frontUrl(int port) {
+    return options(0).listenUrls(tls != null).get(0).withPort(port);
   }
 
   /** Refuses options for members that the cluster does not have. */

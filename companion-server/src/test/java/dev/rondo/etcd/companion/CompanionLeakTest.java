@@ -91,8 +91,12 @@ class CompanionLeakTest {
     if (number % 3 == 0) {
       builder.dataDir(directory.resolve("of " + members)).snapshotEntries(2);
     }
+    if (number % 2 == 0) {
+      builder.front(number % 4 == 0 ? CompanionFront.REQUESTS : CompanionFront.CONNECTIONS);
+    }
     try (var cluster = builder.start();
-        var client = CompanionClient.of(cluster.member(0))) {
+        var client =
+            CompanionClient.of(cluster.frontEndpoint().orElse(cluster.member(0).endpoint()))) {
       client.put("key", "value");
       if (members > 1) {
         cluster.leader().kill();

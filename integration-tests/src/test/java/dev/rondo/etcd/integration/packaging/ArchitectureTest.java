@@ -252,6 +252,7 @@ class ArchitectureTest {
     "service, error storage membership watch engine engine.apply auth wire",
     "http, error storage engine wire",
     "activity,",
+    "front,",
     "recording, activity",
     "console, activity http",
     "rpc, recording http error watch engine service"
