@@ -27,14 +27,17 @@ final class Banner {
    *
    * @param endpoints the first client URL of each member
    * @param further their other client URLs
+   * @param front the URL of the front, or none
    */
-  record ServedUrls(List<String> endpoints, List<String> further, List<String> metrics) {
+  record ServedUrls(
+      List<String> endpoints, List<String> further, List<String> metrics, List<String> front) {
     static ServedUrls of(CompanionCluster cluster) {
       var members = cluster.members();
       return new ServedUrls(
           cluster.endpoints(),
           members.stream().flatMap(member -> member.endpoints().stream().skip(1)).toList(),
-          members.stream().flatMap(member -> member.metricsUrls().stream()).toList());
+          members.stream().flatMap(member -> member.metricsUrls().stream()).toList(),
+          cluster.frontEndpoint().stream().toList());
     }
   }
 
@@ -43,6 +46,9 @@ final class Banner {
     var endpoints = usable(urls.endpoints());
     var lines = new ArrayList<String>();
     lines.add("  endpoints  " + endpoints);
+    if (!urls.front().isEmpty()) {
+      lines.add("  front      " + usable(urls.front()));
+    }
     if (!urls.further().isEmpty()) {
       lines.add("  also       " + usable(urls.further()));
     }
@@ -54,7 +60,7 @@ final class Banner {
     lines.add("  console    " + flags.console().describe(consoleUrl));
     lines.add(
         "  try        etcdctl --endpoints="
-            + endpoints
+            + (urls.front().isEmpty() ? endpoints : usable(urls.front()))
             + flags.tls().forEtcdctl()
             + " put hello world");
     lines.add("Ready to serve client requests. Ctrl-C stops it.");
@@ -68,7 +74,7 @@ final class Banner {
 
   private static String access(ServedUrls urls) {
     var open =
-        Stream.of(urls.endpoints(), urls.further(), urls.metrics())
+        Stream.of(urls.endpoints(), urls.front(), urls.further(), urls.metrics())
             .flatMap(List::stream)
             .filter(LOOPBACK.asMatchPredicate().negate())
             .map(url -> url.replaceFirst(".*//", ""))

@@ -1,10 +1,13 @@
 package dev.rondo.etcd.companion.program;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.rondo.etcd.companion.program.drill.DrillFault;
 import dev.rondo.etcd.companion.program.drill.DrillSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -18,7 +21,7 @@ import picocli.CommandLine.TypeConversionException;
     },
     footer = {
       "",
-      "The server's flags work too, such as --listen-client-urls and --console-port.",
+      "The server's flags work too, such as --listen-client-urls, --front and --console-port.",
       "Exit codes: 0 passed, 4 failed, 5 not completed."
     },
     sortOptions = false,
@@ -56,8 +59,9 @@ final class DrillFlags {
       names = "--max-slow",
       paramLabel = "PERCENT",
       description =
-          "Share of a client's calls of one method that a slow member may get. Default: 10.")
-  private int maxSlowPercent = DrillSettings.DEFAULT_MAX_SLOW_PERCENT;
+          "Share of a client's calls of one method that a slow member may get. Default: 10,"
+              + " or 100 with --front=requests.")
+  private @Nullable Integer maxSlow;
 
   @Option(
       names = "--clients",
@@ -82,9 +86,13 @@ final class DrillFlags {
   /**
    * Returns the settings for a cluster of this size.
    *
+   * @param frontChoosesMembers whether clients have no way to avoid a slow member
    * @throws IllegalArgumentException if a value is invalid
    */
-  DrillSettings settings(int members) {
+  DrillSettings settings(int members, boolean frontChoosesMembers) {
+    int maxSlowPercent =
+        requireNonNullElse(
+            maxSlow, frontChoosesMembers ? 100 : DrillSettings.DEFAULT_MAX_SLOW_PERCENT);
     require(
         members >= MIN_MEMBERS,
         "a drill needs at least " + MIN_MEMBERS + " members, was " + members);

@@ -24,7 +24,13 @@ final class Invocation {
 
   /** With those of the drill, the flags that a config file does not replace. */
   private static final Set<String> OWN_FLAGS =
-      Set.of("--members", "--console-port", "--console-token", "--config-file");
+      Set.of(
+          "--members",
+          "--front",
+          "--front-port",
+          "--console-port",
+          "--console-token",
+          "--config-file");
 
   private static final String VARIABLE_PREFIX = "ETCD_";
   private static final Pattern ONE_DASH = Pattern.compile("-[a-z][a-z].*");
@@ -149,7 +155,9 @@ final class Invocation {
 
   private Optional<DrillSettings> readDrill() {
     int members = parser.getCommandSpec().findOption("--members").getValue();
-    return isDrill ? Optional.of(drillFlags.settings(members)) : Optional.empty();
+    return isDrill
+        ? Optional.of(drillFlags.settings(members, flags.front().balancesRequests()))
+        : Optional.empty();
   }
 
   /** Returns a sentence for each flag and variable that has no effect. */

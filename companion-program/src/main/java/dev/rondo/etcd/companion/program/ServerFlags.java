@@ -41,6 +41,7 @@ final class ServerFlags {
   @Mixin private StorageFlags storage = new StorageFlags();
   @Mixin private RequestFlags requests = new RequestFlags();
   @Mixin private TlsFlags tls = new TlsFlags();
+  @Mixin private FrontFlags front = new FrontFlags();
   @Mixin private ConsoleFlags console = new ConsoleFlags();
 
   @Option(
@@ -124,6 +125,7 @@ final class ServerFlags {
         () -> Optional.ofNullable(watchProgressInterval).ifPresent(cluster::watchProgressInterval));
     tls.configure(cluster, findings);
     members.configure(cluster, tls.isEnabled(), findings);
+    front.configure(cluster, tls.isEnabled(), findings);
     storage.configure(cluster, findings);
     requests.configure(cluster, findings);
     findings.check(() -> console.configure(cluster));
@@ -141,6 +143,10 @@ final class ServerFlags {
 
   TlsFlags tls() {
     return tls;
+  }
+
+  FrontFlags front() {
+    return front;
   }
 
   ConsoleFlags console() {

@@ -25,6 +25,13 @@ class DrillFlagsTest {
     assertThat(parse("drill --max-slow=100").maxSlowPercent()).isEqualTo(100);
   }
 
+  @Test
+  void aSlowMemberMayGetAnyShareIfTheFrontChoosesTheMemberOfEachCall() {
+    assertThat(parse("drill --front=requests").maxSlowPercent()).isEqualTo(100);
+    assertThat(parse("drill --front=requests --max-slow=50").maxSlowPercent()).isEqualTo(50);
+    assertThat(parse("drill --front=connections").maxSlowPercent()).isEqualTo(10);
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -50,6 +50,11 @@ class InvocationTest {
       --console-port=65536                       | port must be 0 to 65535
       --console-token=secret                     | --console-token needs --console-port
       --console-port=0 --console-token=secret#   | token must be 1 to 200 of the characters
+      --front=dns                                | Invalid value for option '--front'
+      --front                                    | Missing required parameter
+      --front-port=0                             | --front-port needs --front
+      --front=requests --front-port=65536        | --front-port: port must be 0 to 65535
+      --front=requests --cert-file=a.pem         | --front=requests does not support TLS
       --auto-tls                                 | --auto-tls is refused
       --max-txn-ops=0                            | --max-txn-ops must be at least 1, was 0
       --max-request-bytes=-1                     | --max-request-bytes must be at least 1, was -1
@@ -184,11 +189,22 @@ class InvocationTest {
 
   @Test
   void theBannerSaysWhenOtherMachinesMayConnect() {
-    var urls = new Banner.ServedUrls(List.of("http://0.0.0.0:2379"), List.of(), List.of());
+    var urls =
+        new Banner.ServedUrls(List.of("http://0.0.0.0:2379"), List.of(), List.of(), List.of());
 
     assertThat(Banner.of(new ServerFlags(new Findings()), urls, Optional.empty()))
         .contains("other machines may connect", "etcdctl --endpoints=http://127.0.0.1:2379 put")
         .contains("  endpoints  http://127.0.0.1:2379");
+  }
+
+  @Test
+  void theBannerOffersTheFront() {
+    var front = List.of("http://0.0.0.0:23790");
+    var urls = new Banner.ServedUrls(List.of("http://0.0.0.0:2379"), List.of(), List.of(), front);
+
+    assertThat(Banner.of(new ServerFlags(new Findings()), urls, Optional.empty()))
+        .contains("  front      http://127.0.0.1:23790", "(0.0.0.0:2379, 0.0.0.0:23790)")
+        .contains("etcdctl --endpoints=http://127.0.0.1:23790 put");
   }
 
   private static Invocation invocation(String arguments, Map<String, String> environment) {

@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the verdicts and exit codes of the program's drill. */
 @Timeout(400)
@@ -41,6 +43,28 @@ class DrillTest {
       assertThat(drill.output())
           .contains("may pass by waiting", "The server sees attempts.")
           .endsWith("PASSED\n");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"connections", "requests"})
+  void aClientOfTheFrontIsJudged(String kind) throws Exception {
+    try (var drill =
+            ServerProcess.start(
+                "drill",
+                "--front=" + kind,
+                "--front-port=0",
+                "--length=400ms",
+                "--limit=1m",
+                "--max-slow=100");
+        var etcd = Etcd.builder().endpoints(drill.banner("front")).build();
+        var load =
+            BackgroundLoad.start(
+                etcd.kv().with(call -> call.timeout(Duration.ofSeconds(2))), "drill/", 1, 1)) {
+      assertThat(drill.exitCode()).as(drill.output()).isZero();
+
+      assertThat(load.successes()).isPositive();
+      assertThat(drill.output()).contains("the address of the front").endsWith("PASSED\n");
     }
   }
 

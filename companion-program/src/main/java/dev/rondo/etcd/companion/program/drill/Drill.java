@@ -38,7 +38,7 @@ public final class Drill {
       throws InterruptedException {
     var report = new DrillReport(settings, out);
     try (var recording = cluster.recordCalls()) {
-      report.printInvitation();
+      report.printInvitation(cluster.frontEndpoint().isPresent());
       var clients = awaitClients(recording, settings);
       report.printHeader(clients);
       var drill = new Drill(cluster, settings, recording, clients);

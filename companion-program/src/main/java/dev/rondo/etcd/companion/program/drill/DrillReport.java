@@ -20,9 +20,12 @@ final class DrillReport {
     this.out = out;
   }
 
-  void printInvitation() {
+  void printInvitation(boolean hasFront) {
     out.println();
     out.println("The drill waits for your program. Let it read or write several times a second.");
+    if (hasFront) {
+      out.println("Give it the address of the front, and none of the endpoints.");
+    }
   }
 
   void printHeader(List<String> clients) {
