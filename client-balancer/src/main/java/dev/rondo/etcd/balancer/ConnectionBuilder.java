@@ -55,6 +55,7 @@ public final class ConnectionBuilder<T> {
   private PickPolicy policy = PickPolicy.QUICKEST;
   private LivenessSettings liveness = LivenessSettings.DEFAULT;
   private @Nullable Duration heartbeat; // null for the default
+  private int maxConnectionsPerEndpoint = 7;
   private GrpcTuning tuning = GrpcTuning.builder().build();
   private @Nullable UserCredentials userCredentials;
   private @Nullable HttpProxy proxy;
@@ -452,6 +453,23 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
+   * Limits the connections that the client keeps for one endpoint. If an endpoint stands for
+   * several members, as a Kubernetes service or a load balancer does, the client connects again in
+   * the background until it has one connection to each. With 1 it does not look for them, and a
+   * member that fails holds up all calls until the client has reconnected.
+   *
+   * @param count at least 1; 7 by default
+   */
+  public ConnectionBuilder<T> maxConnectionsPerEndpoint(int count) {
+    if (count < 1) {
+      throw new IllegalArgumentException(
+          "maxConnectionsPerEndpoint must be at least 1, was " + count);
+    }
+    maxConnectionsPerEndpoint = count;
+    return this;
+  }
+
+  /**
    * Sets the liveness check.
    *
    * @deprecated Use {@link #liveness}, which does the same. This name suggests gRPC's pings or the
@@ -517,6 +535,7 @@ public final class ConnectionBuilder<T> {
             executor,
             policy,
             heartbeat == null ? liveness : liveness.withHeartbeat(heartbeat),
+            maxConnectionsPerEndpoint,
             tuning,
             userCredentials,
             proxy,

@@ -100,11 +100,11 @@ final class SeededRun {
   }
 
   private void live() {
-    Duration length = hasOneFault() ? ONE_FAULT_LENGTH : loop.millis(2_000, 12_000);
+    Duration length = context.hasOneFault() ? ONE_FAULT_LENGTH : loop.millis(2_000, 12_000);
     new ApplicationDraw(context).start(length);
     List<SeededWorkload> workloads = startWorkloads();
     FaultDraw faults = new FaultDraw(context);
-    if (hasOneFault()) {
+    if (context.hasOneFault()) {
       faults.scheduleOne();
     } else {
       faults.schedule(length);
@@ -131,10 +131,6 @@ final class SeededRun {
         () -> applications.stream().flatMap(each -> each.observed.unfinished()).toList());
   }
 
-  private boolean hasOneFault() {
-    return seed % 5 == 0;
-  }
-
   private List<SeededWorkload> startWorkloads() {
     List<SeededWorkload> workloads = new ArrayList<>(drawWorkloads());
     if (context.isBatching()) {
@@ -158,9 +154,11 @@ final class SeededRun {
 
   /** Each seed has only some of the workloads, so that they do not always disturb each other. */
   private List<SeededWorkload> drawWorkloads() {
-    var sure = WORKLOADS.get(hasOneFault() ? 0 : loop.random().nextInt(3)); // one that writes
+    var sure =
+        WORKLOADS.get(context.hasOneFault() ? 0 : loop.random().nextInt(3)); // one that writes
     return WORKLOADS.stream()
-        .filter(workload -> workload.equals(sure) || loop.chance(hasOneFault() ? 0.1 : 0.25))
+        .filter(
+            workload -> workload.equals(sure) || loop.chance(context.hasOneFault() ? 0.1 : 0.25))
         .map(workload -> workload.apply(context))
         .toList();
   }

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.simulation;
 
 import dev.rondo.etcd.api.CallSettings;
+import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MemberKey;
@@ -111,6 +112,11 @@ public abstract class FakeCalls implements Calls {
   @Override
   public final Calls background() {
     return this;
+  }
+
+  @Override
+  public Calls at(MemberId member) {
+    throw new UnsupportedOperationException("these members have no ids");
   }
 
   @Override

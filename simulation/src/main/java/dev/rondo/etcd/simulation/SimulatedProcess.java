@@ -9,12 +9,15 @@ import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.loop.Lane;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.CallOrder;
+import dev.rondo.etcd.simulation.network.FrontKind;
 import dev.rondo.etcd.simulation.network.NetworkLink;
 import dev.rondo.etcd.simulation.network.OrderlyChannel;
 import dev.rondo.etcd.simulation.network.PromptCancel;
 import dev.rondo.etcd.simulation.network.RetryingProxy;
+import dev.rondo.etcd.simulation.network.SimulatedFront;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.inprocess.InProcessChannelBuilder;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Collections;
@@ -44,11 +47,12 @@ public final class SimulatedProcess {
   private final Map<String, NetworkLink> links = new LinkedHashMap<>(); // by endpoint
   private final CallOrder order = new CallOrder();
   private final RetryingProxy proxy;
+  private final SimulatedFront front;
   private final Lane application;
   private SplittableRandom entropy;
   private boolean isPaused;
 
-  SimulatedProcess(EventLoop loop, String name, List<SimulatedMember> members) {
+  SimulatedProcess(EventLoop loop, String name, List<SimulatedMember> members, FrontKind kind) {
     this.loop = loop;
     this.name = name;
     this.entropy = loop.random().split();
@@ -59,11 +63,12 @@ public final class SimulatedProcess {
       link.setProxy(proxy);
       links.put(member.endpoint(), link);
     }
+    this.front = new SimulatedFront(loop, kind, List.copyOf(links.values()));
   }
 
   /** Builds a connection of this process to all members, or a client that owns one. */
   public <T> T connect(ConnectionBuilder<T> builder) {
-    return builder.endpoints(links.keySet()).environment(new Surroundings()).build();
+    return builder.endpoints(front.endpoints()).environment(new Surroundings()).build();
   }
 
   /** Runs code of the application after this time. It may block, and waits during a pause. */
@@ -123,6 +128,10 @@ public final class SimulatedProcess {
     return List.copyOf(links.values());
   }
 
+  public SimulatedFront front() {
+    return front;
+  }
+
   /** Returns the proxy in front of all links, which does nothing until it is told to. */
   public RetryingProxy proxy() {
     return proxy;
@@ -152,8 +161,13 @@ public final class SimulatedProcess {
     }
 
     @Override
-    public SocketAddress address(Endpoint endpoint) {
-      return Objects.requireNonNull(links.get(endpoint.toString())).accept();
+    public List<SocketAddress> lookUp(Endpoint endpoint) {
+      return front.lookUp(endpoint.host());
+    }
+
+    @Override
+    public SocketAddress dial(InetSocketAddress address) {
+      return front.dial(address);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.channel.EndpointChannel;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.health.PendingWrite;
@@ -12,6 +13,7 @@ import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
+import dev.rondo.etcd.balancer.transport.Hedge;
 import dev.rondo.etcd.balancer.transport.PickRequest;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
 import io.grpc.CallOptions;
@@ -115,26 +117,27 @@ final class AttemptSender<Q, R> {
 
   /**
    * A login gets twice the time after each member that it has left, which may only be busy. It does
-   * not leave the only endpoint, where another connection may lead to the same member.
+   * not leave the only connection, because the next one may lead to the same member.
    */
   private @Nullable Duration patience() {
     if (rpc.kind() != Rpc.Idempotency.LOGIN) {
       return calls.patience();
     }
-    return hasSeveralEndpoints()
+    return hasSeveralMembers()
         ? LOGIN_PATIENCE.multipliedBy(1L << evictions)
         : Duration.ofNanos(calls.timeoutNanos());
   }
 
-  private boolean hasSeveralEndpoints() {
-    return calls.context().channel().endpoints().size() > 1;
+  private boolean hasSeveralMembers() {
+    EndpointChannel channel = calls.context().channel();
+    return channel.endpoints().size() > 1 || channel.members().size() > 1;
   }
 
   private boolean mayHedge() {
     return rpc.kind() == Rpc.Idempotency.READ
         && calls.pinned() == null
         && calls.context().channel().settings().policy() == PickPolicy.QUICKEST
-        && hasSeveralEndpoints();
+        && calls.context().channel().hasChoice();
   }
 
   private HedgedRead<R> hedged(
@@ -144,13 +147,14 @@ final class AttemptSender<Q, R> {
     return read;
   }
 
-  /** Sends a copy of the read in flight to another endpoint. It does not count as an attempt. */
-  void sendCopy(MemberKey late, @Nullable Token token, AttemptCallback<R> callback) {
+  /** Sends a copy of the read in flight to another member. It does not count as an attempt. */
+  void sendCopy(Hedge read, MemberKey late, @Nullable Token token, AttemptCallback<R> callback) {
     var anywhereElse =
         new PickRequest(
             requiredMember(), attempts, Set.of(late), null, true, GrpcCalls.knowing(token));
     CallAttempt copy = new CallAttempt(anywhereElse, CallAttempt.Kind.READ);
     copy.setEvidence(rpc);
+    copy.setOriginal(read);
     start(newCall(copy), copy, token, callback);
   }
 
@@ -389,6 +393,7 @@ final class AttemptSender<Q, R> {
             Status.INTERNAL.withDescription("the server ended the call without an answer");
         callback.ended(null, AttemptFailure.of(empty, attempt));
       } else {
+        attempt.respondedBy(rpc.header().apply(response).getMemberId());
         MemberKey member = attempt.member();
         if (token != null && member != null) {
           token.acceptedBy(member);

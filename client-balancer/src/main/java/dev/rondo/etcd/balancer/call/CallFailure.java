@@ -2,12 +2,14 @@ package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.MemberKey;
+import dev.rondo.etcd.balancer.transport.Pin;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -89,6 +91,10 @@ record CallFailure(
       if (!calls.context().reachability().isConnected()) {
         return hasLostChannel() ? timedOutAfterFailure() : unreachable(timeout);
       }
+      Pin pin = calls.pinned();
+      if (pin != null && pin.endpoint() == null) {
+        return memberNotReached(MemberId.of(pin.memberId()), timeout);
+      }
       return failures.retried().isEmpty() ? noLeader() : timedOutAfterFailure();
     }
     return failures.tookMostTime() && failures.outcome() != WriteOutcome.UNKNOWN
@@ -125,6 +131,15 @@ record CallFailure(
     return exception(before, before.code(), detail);
   }
 
+  private EtcdException memberNotReached(MemberId member, String within) {
+    String detail =
+        "no connection led to member "
+            + member
+            + within
+            + ". It is down, or no endpoint leads to it, or one that does balances requests";
+    return exception(failures.last(), Code.UNAVAILABLE, detail, null);
+  }
+
   /** Endpoints were connected, but none could be picked: the policy waited for a leader. */
   private EtcdException noLeader() {
     String detail = "no member named a leader within " + calls.settings().timeout();
@@ -158,7 +173,8 @@ record CallFailure(
   private EtcdException exception(
       @Nullable AttemptFailure ended, Code code, String detail, @Nullable Throwable cause) {
     MemberKey reached = ended == null ? null : ended.member();
-    Endpoint endpoint = reached == null ? calls.pinned() : reached.endpoint();
+    Pin pin = calls.pinned();
+    Endpoint endpoint = reached != null ? reached.endpoint() : pin == null ? null : pin.endpoint();
     var call =
         new EtcdException.Call(
             operation, endpoint == null ? loginEndpoint(cause) : endpoint.toString(), attempts);

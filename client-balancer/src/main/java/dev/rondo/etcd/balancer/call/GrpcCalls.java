@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.call;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Advice;
@@ -23,6 +24,7 @@ import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.login.TokenSource;
 import dev.rondo.etcd.balancer.observer.CallStart;
 import dev.rondo.etcd.balancer.transport.MessageMemory;
+import dev.rondo.etcd.balancer.transport.Pin;
 import io.grpc.CallOptions;
 import io.grpc.Metadata;
 import java.time.Duration;
@@ -39,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes calls and opens streams over one connection. Immutable.
  *
- * @param pinned the only endpoint that may be used; null for any
+ * @param pinned the only endpoint or member that may be used; null for any
  * @param avoided members that streams avoid while another one is connected
  * @param tokens the source of tokens; null if these calls carry none
  * @param isFollowUp whether earlier calls may wait for these, as for a login
@@ -48,7 +50,7 @@ public record GrpcCalls(
     CallContext context,
     CallSettings settings,
     CompletionMode completionMode,
-    @Nullable Endpoint pinned,
+    @Nullable Pin pinned,
     Set<MemberKey> avoided,
     @Nullable TokenSource tokens,
     boolean isFollowUp)
@@ -141,12 +143,40 @@ public record GrpcCalls(
 
   @Override
   public Calls at(Endpoint endpoint) {
+    return at(endpoint, 0);
+  }
+
+  @Override
+  public Calls at(MemberKey member) {
+    boolean isAnyMember =
+        context.channel().statuses().stream()
+            .anyMatch(
+                status -> status.balancesRequests() && status.endpoint().equals(member.endpoint()));
+    return isAnyMember ? this : at(member.endpoint(), member.memberId());
+  }
+
+  private Calls at(Endpoint endpoint, long memberId) {
     List<Endpoint> endpoints = context.channel().endpoints();
     if (!endpoints.contains(endpoint)) {
       throw new IllegalArgumentException(
           "endpoint must be one of " + endpoints + ", was " + endpoint);
     }
-    return new GrpcCalls(context, settings, completionMode, endpoint, avoided, tokens, isFollowUp);
+    return at(new Pin(endpoint, memberId));
+  }
+
+  @Override
+  public Calls at(MemberId member) {
+    if (member.isNone()) {
+      throw new IllegalArgumentException("member must be the id of a member, was 0");
+    }
+    if (memberWithId(member.value()).isEmpty()) {
+      context.channel().lookAgain();
+    }
+    return at(new Pin(null, member.value()));
+  }
+
+  private Calls at(Pin pin) {
+    return new GrpcCalls(context, settings, completionMode, pin, avoided, tokens, isFollowUp);
   }
 
   @Override

@@ -3,7 +3,8 @@ package dev.rondo.etcd.balancer.call;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
-import dev.rondo.etcd.balancer.health.Freshness;
+import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.health.StreamProgress;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.ReadableKey;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
@@ -48,6 +49,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   private final StreamListener<R> listener;
   private final RestoreDetector.StorePosition startPosition;
   private final CallAttempt attempt;
+  private final StreamProgress progress = new StreamProgress();
   private final Object sending = new Object(); // gRPC does not allow concurrent sends
   private volatile @Nullable CompletableFuture<Token> pendingToken;
   private volatile @Nullable SentToken token;
@@ -55,6 +57,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   private volatile String cancelled = InFlightCalls.CLOSED;
   private volatile boolean isOver;
   private volatile @Nullable ReadableKey readableKey;
+  private volatile @Nullable Q progressRequest;
   private volatile boolean isStale;
 
   /** The queued operations; null once all of them have run. Guarded by this. */
@@ -217,15 +220,43 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   }
 
   @Override
+  public void setProgressRequest(@Nullable Q request) {
+    progressRequest = request;
+  }
+
+  @Override
+  public StreamProgress progress() {
+    return progress;
+  }
+
+  @Override
+  public boolean canRequestProgress() {
+    return progressRequest != null;
+  }
+
+  @Override
+  public void requestProgress() {
+    Q request = progressRequest;
+    if (request != null) {
+      whileOpen(() -> send(request));
+    }
+  }
+
+  @Override
   public OptionalLong currentAt() {
-    Freshness freshness = attempt.freshness();
-    return freshness == null ? OptionalLong.empty() : freshness.settledAt();
+    MemberHealth health = attempt.health();
+    if (health == null) {
+      return OptionalLong.empty();
+    }
+    return health.balanced() != null && canRequestProgress()
+        ? progress.currentAt()
+        : health.freshness().settledAt();
   }
 
   @Override
   public long renewalCountsFrom(long sentAt) {
-    Freshness freshness = attempt.freshness();
-    return freshness == null ? sentAt : freshness.renewalCountsFrom(sentAt);
+    MemberHealth health = attempt.health();
+    return health == null ? sentAt : health.freshness().renewalCountsFrom(sentAt);
   }
 
   @Override
@@ -237,17 +268,17 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   public void setStale(boolean isStaleNow) {
     if (isStale != isStaleNow) {
       isStale = isStaleNow;
-      notifyListener(listener::onStaleChange);
+      whileOpen(listener::onStaleChange);
     }
   }
 
   @Override
   public void adviseMove(Runnable move) {
-    notifyListener(() -> listener.onMoveAdvised(move));
+    whileOpen(() -> listener.onMoveAdvised(move));
   }
 
   /** The executor may run a task at once, which must not be in gRPC's synchronization context. */
-  private void notifyListener(Runnable notification) {
+  private void whileOpen(Runnable task) {
     calls
         .scheduler()
         .execute(
@@ -255,7 +286,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
                 executor.execute(
                     () -> {
                       if (!isOver) {
-                        notification.run();
+                        task.run();
                       }
                     }));
   }
@@ -278,6 +309,8 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
     ResponseHeader header = rpc.header().apply(message);
     calls.context().channel().observeTerm(header.getRaftTerm());
     calls.history().observe(startPosition, header, false);
+    attempt.respondedBy(header.getMemberId());
+    progress.received(header.getRevision());
     listener.onMessage(message);
   }
 

@@ -4,6 +4,7 @@ import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.transport.Hedge;
 import dev.rondo.etcd.wire.RangeRequest;
+import dev.rondo.etcd.wire.StatusRequest;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -27,13 +28,15 @@ final class HedgedRead<R> implements Hedge, AttemptCallback<R> {
 
   @Override
   public boolean isSmall() {
-    return sender.examined() instanceof RangeRequest range && range.getRangeEnd().isEmpty();
+    Object request = sender.examined();
+    return request instanceof StatusRequest
+        || (request instanceof RangeRequest range && range.getRangeEnd().isEmpty());
   }
 
   @Override
   public void send(MemberKey late) {
     if (!isOver()) {
-      sender.runInContext(() -> sender.sendCopy(late, token, this::copyEnded));
+      sender.runInContext(() -> sender.sendCopy(this, late, token, this::copyEnded));
     }
   }
 

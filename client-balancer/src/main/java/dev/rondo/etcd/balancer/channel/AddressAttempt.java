@@ -45,6 +45,7 @@ final class AddressAttempt {
   }
 
   private final EndpointConnector connector;
+  private final SocketAddress address;
   private final BalancerContext context;
   private final ConnectAttempt owner;
   private final EndpointConnection connection;
@@ -59,14 +60,17 @@ final class AddressAttempt {
       BalancerContext context,
       ConnectAttempt owner) {
     this.connector = connector;
+    this.address = address;
     this.context = context;
     this.owner = owner;
     Endpoint endpoint = connector.endpoint();
     NettyView netty = new NettyView();
-    Subchannel subchannel = subchannel(endpoint, address, netty);
+    Subchannel subchannel = subchannel(endpoint, context.transport().dial(address), netty);
     this.connection =
         new EndpointConnection(
             endpoint, subchannel, netty, context.monitor().newHealth(), connector::streamFreed);
+    connection.setOnOtherMember(
+        () -> context.synchronization().execute(() -> connector.balancesRequests(connection)));
     this.monitored =
         new MonitoredConnection(
             connection,
@@ -75,7 +79,8 @@ final class AddressAttempt {
             () -> connector.unresponsive(connection));
     context.monitor().add(monitored);
     this.limit = connector.connectTimeout().current();
-    this.timeout = new ConnectTimeout(context.timers(), netty, limit, this::timedOut);
+    this.timeout =
+        new ConnectTimeout(context.timers(), netty, limit, () -> owner.hangs(this), this::timedOut);
     subchannel.start(this::onStateChange);
   }
 
@@ -95,6 +100,10 @@ final class AddressAttempt {
                 .setAddresses(new EquivalentAddressGroup(address, attributes))
                 .addOption(LoadBalancer.DISABLE_SUBCHANNEL_RECONNECT_KEY, true)
                 .build());
+  }
+
+  SocketAddress address() {
+    return address;
   }
 
   MonitoredConnection connection() {
@@ -140,6 +149,7 @@ final class AddressAttempt {
   private void identifyMember() {
     if (phase == Phase.CONNECTING) {
       phase = Phase.IDENTIFYING;
+      timeout.serverResponded();
       long start = context.scheduler().nanoTime();
       monitored.prober().identify(limit, (said, status) -> memberIdentified(said, status, start));
     }
@@ -152,18 +162,15 @@ final class AddressAttempt {
     Duration took = context.scheduler().since(start);
     if (said != null) {
       timeout.cancel(); // the member has responded, but may have to wait for others
-      context
-          .admission()
-          .check(
-              connector.endpoint(),
-              said,
-              mismatch -> {
-                if (mismatch == null) {
-                  succeed(said, took);
-                } else {
-                  fail(ConnectFailure.of(mismatch.toStatus()));
-                }
-              });
+      owner.admit(
+          said,
+          mismatch -> {
+            if (mismatch == null) {
+              succeed(said, took);
+            } else {
+              fail(ConnectFailure.of(mismatch.toStatus()));
+            }
+          });
     } else if (FailureReason.isForeign(status)) {
       fail(ConnectFailure.of(status));
     } else if (took.compareTo(limit) >= 0) {

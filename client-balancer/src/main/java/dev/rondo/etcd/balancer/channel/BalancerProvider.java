@@ -151,6 +151,11 @@ final class BalancerProvider extends LoadBalancerProvider {
     return made == null ? Optional.empty() : made.leader();
   }
 
+  boolean hasChoice() {
+    EndpointBalancer made = balancer;
+    return made == null || made.hasChoice();
+  }
+
   boolean isLeaderless() {
     EndpointBalancer made = balancer;
     return made != null && made.isLeaderless();

@@ -103,6 +103,22 @@ final class ClusterAdmission {
     }
   }
 
+  /**
+   * As {@link #check}, for a member beside others of its endpoint. It cannot change the cluster.
+   */
+  void checkFurther(
+      Endpoint endpoint,
+      MemberReport report,
+      Consumer<@Nullable ClusterIdMismatchException> verdict) {
+    if (cluster.isChosen() && report.clusterId() != 0 && report.clusterId() != cluster.id()) {
+      verdict.accept(
+          new ClusterIdMismatchException(
+              report.clusterId(), "which is not the cluster of the members that are connected"));
+    } else {
+      check(endpoint, report, verdict);
+    }
+  }
+
   /** Handles the end of an attempt to connect, after which the endpoint has no more to report. */
   void attemptEnded(Endpoint endpoint) {
     if (!vote.isEmpty()) {

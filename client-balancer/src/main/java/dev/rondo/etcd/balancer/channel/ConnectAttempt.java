@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.channel;
 import dev.rondo.etcd.balancer.dns.HostLookup;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.HttpProxy;
@@ -12,21 +13,30 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to connect to an endpoint. It looks up the host and tries its addresses with a short
  * delay between them, so that an unreachable address does not delay the others (as in RFC 8305,
- * "Happy Eyeballs"). It notifies its {@link EndpointConnector} of the first usable connection or of
- * the failure, unless it is cancelled.
+ * "Happy Eyeballs"). A single address that hangs is tried again in the same way, because a balancer
+ * may have chosen a frozen member. It notifies its owner of the first usable connection or of the
+ * failure, unless it is cancelled.
  *
  * <p>Runs in gRPC's synchronization context, except for the lookup.
  */
 final class ConnectAttempt {
   /** The delay before the next address is tried in parallel. */
   private static final Duration ATTEMPT_DELAY = Duration.ofMillis(250);
+
+  /** If one member of three is frozen, so many connections all meet it once in 243 times. */
+  private static final int MAX_PER_ADDRESS = 5;
+
+  private static final ConnectFailure NOTHING_TO_TRY =
+      ConnectFailure.of(FailureKind.OTHER, "the host has no new address");
 
   private static final Status NOT_NEEDED =
       Status.UNAVAILABLE.withDescription("another address of the host was connected first");
@@ -35,7 +45,22 @@ final class ConnectAttempt {
       ConnectFailure.of(
           FailureKind.OTHER, "this process has no thread or no memory to look up the host");
 
+  /** Decides about an attempt, and gets its result. */
+  interface Owner {
+    /** Returns which addresses of the host to try, in order. */
+    List<SocketAddress> select(List<SocketAddress> found);
+
+    /** Decides whether a member may be used; see {@link ClusterAdmission#check}. */
+    void admit(MemberReport said, Consumer<@Nullable ClusterIdMismatchException> verdict);
+
+    /** Takes the connection. {@code said} is null if the server does not report its identity. */
+    void connected(MonitoredConnection made, @Nullable MemberReport said, SocketAddress address);
+
+    void failed(ConnectFailure why);
+  }
+
   private final EndpointConnector connector;
+  private final Owner owner;
   private final Endpoint peer; // the endpoint, or the proxy before it
   private final BalancerContext context;
   private final @Nullable HttpProxy proxy;
@@ -43,10 +68,19 @@ final class ConnectAttempt {
   private final List<AddressAttempt> tried = new ArrayList<>(); // those in flight
   private @Nullable Timer next; // checks the lookup, or tries the next address
   private @Nullable ConnectFailure failure; // the most informative one
+  private int repeats; // how often the only address may be tried again while it hangs
   private boolean isOver;
   private volatile boolean isLookingUp;
 
-  ConnectAttempt(EndpointConnector connector, BalancerContext context) {
+  /**
+   * Creates an attempt that has not started.
+   *
+   * @param maxPerAddress how many connections to one address may be under way at once
+   */
+  ConnectAttempt(
+      EndpointConnector connector, BalancerContext context, Owner owner, int maxPerAddress) {
+    this.owner = owner;
+    this.repeats = Math.min(maxPerAddress, MAX_PER_ADDRESS) - 1;
     this.connector = connector;
     this.context = context;
     this.proxy = context.channel().settings().proxy();
@@ -100,8 +134,14 @@ final class ConnectAttempt {
   }
 
   private void connect(List<SocketAddress> addresses) {
-    if (!isOver) {
-      untried.addAll(addresses);
+    if (isOver) {
+      return;
+    }
+    untried.addAll(owner.select(addresses));
+    repeats = untried.size() == 1 ? repeats : 0;
+    if (untried.isEmpty()) {
+      fail(NOTHING_TO_TRY);
+    } else {
       tryNext();
     }
   }
@@ -117,11 +157,24 @@ final class ConnectAttempt {
     attempt.start();
   }
 
+  /** Handles an attempt at one address that has not heard from its server for a while. */
+  void hangs(AddressAttempt attempt) {
+    if (repeats > 0) {
+      untried.addAll(Collections.nCopies(repeats, attempt.address()));
+      repeats = 0;
+      tryNext();
+    }
+  }
+
+  void admit(MemberReport said, Consumer<@Nullable ClusterIdMismatchException> verdict) {
+    owner.admit(said, verdict);
+  }
+
   /** Uses the connection to the first address with a usable member. */
   void connected(AddressAttempt attempt, @Nullable MemberReport said) {
     tried.remove(attempt);
     cancel(NOT_NEEDED);
-    connector.connected(attempt.connection(), said);
+    owner.connected(attempt.connection(), said, attempt.address());
   }
 
   /** Handles a failed attempt at one address. */
@@ -145,7 +198,7 @@ final class ConnectAttempt {
     if (!isOver) {
       isOver = true;
       Timer.stop(next);
-      connector.failed(proxy == null ? why : why.through(proxy));
+      owner.failed(proxy == null ? why : why.through(proxy));
     }
   }
 

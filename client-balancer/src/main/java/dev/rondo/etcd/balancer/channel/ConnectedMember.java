@@ -1,28 +1,34 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
+import dev.rondo.etcd.balancer.endpoint.ReachedMember;
+import dev.rondo.etcd.balancer.health.BalancedRequests;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.MemberProber;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The member behind the connection of an endpoint, and what it has reported. Runs in gRPC's
- * synchronization context.
+ * The member behind one connection, and what it has reported. Runs in gRPC's synchronization
+ * context, except for {@link #status}.
  */
 final class ConnectedMember implements MemberProber.Listener {
   /** The interval at which a learner is probed, to detect its promotion to a voter. */
   private static final Duration LEARNER_PROBE_INTERVAL = Duration.ofSeconds(1);
 
+  private final MonitoredConnection monitored;
   private final EndpointConnection connection;
   private final MemberProber prober;
   private final BalancerContext context;
   private final BiConsumer<ConnectedMember, MemberReport> onReport;
-  private @Nullable MemberReport report; // null if it does not report, as some proxies do
+  private volatile @Nullable MemberReport report; // null if it does not report, as some proxies do
   private @Nullable Timer promotionProbe;
 
   /**
@@ -34,11 +40,16 @@ final class ConnectedMember implements MemberProber.Listener {
       MonitoredConnection made,
       BalancerContext context,
       BiConsumer<ConnectedMember, MemberReport> onReport) {
+    this.monitored = made;
     this.connection = made.connection();
     this.prober = made.prober();
     this.context = context;
     this.onReport = onReport;
     prober.setListener(this);
+  }
+
+  MonitoredConnection monitored() {
+    return monitored;
   }
 
   EndpointConnection connection() {
@@ -54,12 +65,55 @@ final class ConnectedMember implements MemberProber.Listener {
   }
 
   boolean hasLeaderInfo() {
-    return report != null && report.hasLeaderInfo();
+    MemberReport said = report;
+    return said != null && said.hasLeaderInfo();
   }
 
+  /** Returns whether the member is a voter; true if that is unknown. */
+  boolean isVoter() {
+    MemberReport said = report;
+    return said == null || !said.isLearner();
+  }
+
+  /**
+   * Returns what users see of the member, while this ID leads; empty if it has not named itself.
+   */
+  Optional<ReachedMember> status(long leader) {
+    MemberReport said = report;
+    if (said == null || said.memberId() == 0) {
+      return Optional.empty();
+    }
+    MemberVerdict verdict = connection.health().verdict();
+    return Optional.of(
+        new ReachedMember(
+            MemberId.of(said.memberId()),
+            said.isLearner(),
+            said.memberId() == leader,
+            connection.inFlight(),
+            verdict,
+            connection.health().reason(verdict)));
+  }
+
+  /** Records that the connection leads to a balancer of requests, and so to no single member. */
+  void becomeBalancer() {
+    BalancedRequests balanced = connection.becomeBalancer();
+    MemberReport said = report;
+    if (said != null) {
+      accept(said.ofAnyMember());
+    }
+    prober.roster(roster -> balanced.setProxy(roster.isOfProxy()));
+  }
+
+  /**
+   * Behind a balancer of requests, one member that sees no leader says nothing about the others.
+   */
   @Override
   public void onReport(MemberReport said) {
-    onReport.accept(this, said);
+    if (connection.health().balanced() == null) {
+      onReport.accept(this, said);
+    } else if (said.leaderId() != 0 || !said.hasLeaderInfo()) {
+      onReport.accept(this, said.ofAnyMember());
+    }
   }
 
   @Override
@@ -92,11 +146,18 @@ final class ConnectedMember implements MemberProber.Listener {
     prober.status(); // its response leads to accept() again
   }
 
+  /** Sends the first probes after the member was identified. */
+  void greet() {
+    probeWithToken();
+    prober.status(); // the first probe of a JVM loads classes, and does not show the distance
+  }
+
   /** Probes with the user's current token if the member does not report its leader without one. */
   void probeWithToken() {
     prober.tokenChanged();
-    if (report != null && !report.hasLeaderInfo()) {
-      prober.complete(report);
+    MemberReport said = report;
+    if (said != null && !said.hasLeaderInfo()) {
+      prober.complete(said);
     }
   }
 
@@ -110,7 +171,8 @@ final class ConnectedMember implements MemberProber.Listener {
     if (code == Code.NO_LEADER) {
       connection.health().setLeaderless(true);
     }
-    if (report != null && contradicts(code, report)) {
+    MemberReport said = report;
+    if (said != null && contradicts(code, said)) {
       prober.status();
     }
   }

@@ -32,6 +32,7 @@ public record ConnectionSettings(
     @Nullable Executor executor,
     PickPolicy policy,
     LivenessSettings liveness,
+    int maxConnectionsPerEndpoint,
     GrpcTuning tuning,
     @Nullable UserCredentials user,
     @Nullable HttpProxy proxy,

@@ -16,23 +16,17 @@ sealed interface ConnectorPhase {
   /** The endpoint could not be reached, and {@code retry} starts the next attempt. */
   record BackingOff(Timer retry) implements ConnectorPhase {}
 
-  record Connected(ConnectedMember member) implements ConnectorPhase {}
+  record Connected() implements ConnectorPhase {}
 
   /**
-   * The member serves, while a connection with new credentials is made.
+   * The members serve, while a connection with new credentials is made.
    *
    * @param then runs when that has succeeded or failed
    */
-  record Replacing(ConnectedMember member, ConnectAttempt attempt, Runnable then)
-      implements ConnectorPhase {}
+  record Replacing(ConnectAttempt attempt, Runnable then) implements ConnectorPhase {}
 
-  /** The member serves over a connection that could not be replaced, until {@code retry}. */
-  record Outdated(ConnectedMember member, Timer retry) implements ConnectorPhase {}
-
-  /** Returns the member that serves; null while the endpoint is not connected. */
-  default @Nullable ConnectedMember member() {
-    return null;
-  }
+  /** The members serve over connections that could not be replaced, until {@code retry}. */
+  record Outdated(Timer retry) implements ConnectorPhase {}
 
   /** Returns the attempt to connect that is in flight; null if there is none. */
   default @Nullable ConnectAttempt attempt() {

@@ -12,6 +12,7 @@ import dev.rondo.etcd.balancer.monitor.HealthMonitor;
 import dev.rondo.etcd.balancer.monitor.MonitorListener;
 import dev.rondo.etcd.balancer.probe.ProbeSender;
 import dev.rondo.etcd.balancer.routing.PickTargets;
+import dev.rondo.etcd.balancer.search.MemberSearch;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import io.grpc.LoadBalancer;
 import io.grpc.Status;
@@ -37,6 +38,7 @@ final class EndpointBalancer extends LoadBalancer {
   private final ContextTimers timers;
   private final HealthMonitor monitor;
   private final LeaderMonitor leaders;
+  private final MemberSearch search;
   private final BalancerContext context;
   private final OutageRecovery recovery;
   private final PickerPublisher publisher;
@@ -44,6 +46,7 @@ final class EndpointBalancer extends LoadBalancer {
   private final Runnable onOver;
   private final AtomicBoolean isPickDue = new AtomicBoolean();
   private volatile Map<Endpoint, EndpointConnector> connectors = Map.of(); // in the list's order
+  private volatile boolean hasChoice = true;
   private volatile boolean isShutDown;
 
   /**
@@ -72,10 +75,17 @@ final class EndpointBalancer extends LoadBalancer {
         new LeaderMonitor(
             timers,
             cluster.handOverLeader(),
-            () -> connectors.values(),
+            () -> members().toList(),
             monitor,
             channel.listener(),
             this::publish);
+    search =
+        new MemberSearch(
+            timers,
+            settings.maxConnectionsPerEndpoint(),
+            () -> connectors.values().stream().map(EndpointConnector::pool).toList(),
+            leaders::workingLeaderId,
+            this::updateSearch);
     recovery = new OutageRecovery(timers, this::publish);
     publisher = new PickerPublisher(helper, timers, settings.policy());
     ClusterAdmission admission =
@@ -136,6 +146,7 @@ final class EndpointBalancer extends LoadBalancer {
     }
     connectors = after;
     context.admission().endpointsChanged(after);
+    search.endpointsChanged();
     // the first stream takes the first connection, which should differ from client to client
     Collections.rotate(made, channel.scheduler().random().nextInt());
     made.forEach(EndpointConnector::connect);
@@ -156,9 +167,9 @@ final class EndpointBalancer extends LoadBalancer {
 
   private void publish() {
     recovery.update(connectors.values());
-    List<EndpointConnector> connected =
-        connectors.values().stream().filter(EndpointConnector::isConnected).toList();
-    List<EndpointConnector> voters = connected.stream().filter(EndpointConnector::isVoter).toList();
+    updateSearch();
+    List<ConnectedMember> connected = members().toList();
+    List<ConnectedMember> voters = connected.stream().filter(ConnectedMember::isVoter).toList();
     PickPolicy policy = channel.settings().policy();
     if (policy == PickPolicy.QUICKEST && !isShutDown) {
       monitor.compareLatency(connections(connected), connections(voters));
@@ -176,6 +187,34 @@ final class EndpointBalancer extends LoadBalancer {
         targets,
         connectors.values(),
         isMisconfigured() ? Reachability.misconfiguration(statuses(), failureKinds()) : null);
+  }
+
+  private void updateSearch() {
+    search.update();
+    List<ConnectedMember> connected = members().toList();
+    hasChoice =
+        connected.size() != 1
+            || connected.get(0).connection().health().balanced() != null
+            || search.isLooking();
+  }
+
+  /**
+   * Returns false if a call that starts now will have only one member to go to. Called on any
+   * thread.
+   */
+  boolean hasChoice() {
+    return hasChoice;
+  }
+
+  /** Looks for the members that are missing at once, because a call waits for one of them. */
+  void lookAgain() {
+    search.restart();
+    updateSearch();
+  }
+
+  /** See {@link MemberSearch#parallelAttempts}. */
+  int parallelAttempts() {
+    return search.parallelAttempts();
   }
 
   /** Returns whether no endpoint was ever reached, and waiting will not change that. */
@@ -202,13 +241,14 @@ final class EndpointBalancer extends LoadBalancer {
     }
   }
 
-  private static List<EndpointConnection> connections(List<EndpointConnector> connected) {
-    return connected.stream().map(EndpointConnector::connection).toList();
+  private static List<EndpointConnection> connections(List<ConnectedMember> connected) {
+    return connected.stream().map(ConnectedMember::connection).toList();
   }
 
   /** Handles a new token, with which members may report more. */
   void tokenChanged() {
     members().forEach(ConnectedMember::probeWithToken);
+    search.tokenChanged();
   }
 
   /** Replaces all connections with ones that use the current credentials. */
@@ -220,8 +260,8 @@ final class EndpointBalancer extends LoadBalancer {
 
   /** Handles a refusal by a member that is a learner or sees no leader. */
   void refused(MemberKey key, Code code) {
-    EndpointConnector connector = connectors.get(key.endpoint());
-    ConnectedMember member = connector == null ? null : connector.member().orElse(null);
+    ConnectedMember member =
+        members().filter(each -> each.connection().member().equals(key)).findFirst().orElse(null);
     if (member == null) {
       return;
     }
@@ -264,7 +304,7 @@ final class EndpointBalancer extends LoadBalancer {
   }
 
   private Stream<ConnectedMember> members() {
-    return connectors.values().stream().flatMap(connector -> connector.member().stream());
+    return connectors.values().stream().flatMap(connector -> connector.members().stream());
   }
 
   /** Returns whether gRPC has shut this balancer down, or should have. Called on any thread. */
@@ -295,6 +335,7 @@ final class EndpointBalancer extends LoadBalancer {
   @Override
   public void shutdown() {
     isShutDown = true; // first, because the rest may fail without memory
+    search.stop();
     connectors.values().forEach(EndpointConnector::close);
     monitor.stop();
     leaders.stop();

@@ -125,6 +125,16 @@ public final class EndpointChannel extends Channel {
     return keeper.current().balancer().members();
   }
 
+  /** Returns whether a read may find a second member for its copy. */
+  public boolean hasChoice() {
+    return endpoints.size() > 1 || keeper.current().balancer().hasChoice();
+  }
+
+  /** Looks for the members that are missing at once, because a call waits for one of them. */
+  public void lookAgain() {
+    keeper.current().balancer().run(EndpointBalancer::lookAgain);
+  }
+
   /** Returns the member to which all writes go; empty if there is none, or several. */
   public Optional<MemberKey> leader() {
     return keeper.current().balancer().leader();

@@ -1,7 +1,6 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.channel.ConnectorPhase.BackingOff;
 import dev.rondo.etcd.balancer.channel.ConnectorPhase.Connected;
 import dev.rondo.etcd.balancer.channel.ConnectorPhase.Connecting;
@@ -15,6 +14,8 @@ import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
+import dev.rondo.etcd.balancer.endpoint.ReachedMember;
+import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
@@ -27,21 +28,25 @@ import dev.rondo.etcd.balancer.probe.SchemeProbe;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import io.grpc.Status;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps one endpoint connected. A {@link ConnectAttempt} makes each connection, including one that
- * replaces another. The next attempt starts immediately after the endpoint was disconnected or
- * became unresponsive, and after a {@linkplain #MAX_BACKOFF backoff} if it could not be reached.
+ * Keeps one endpoint connected. A {@link ConnectAttempt} makes the first connection of its {@link
+ * EndpointPool}, or one that replaces all others. The next attempt starts immediately after the
+ * last member was disconnected or became unresponsive, and after a {@linkplain #MAX_BACKOFF
+ * backoff} if the endpoint could not be reached.
  *
  * <p>Runs in gRPC's synchronization context, except for {@link #status}, {@link #connectorStatus}
- * and {@link #member}.
+ * and {@link #members}.
  */
-final class EndpointConnector {
+final class EndpointConnector implements ConnectAttempt.Owner {
   private static final Logger log = ConnectionLog.get();
 
   /**
@@ -74,18 +79,18 @@ final class EndpointConnector {
       Instant since,
       Optional<ConnectFailure> lastFailure,
       Optional<EndpointFailure> description,
-      @Nullable EndpointConnection connection,
-      @Nullable MemberReport report) {}
+      List<ConnectedMember> members) {}
 
   private final Endpoint endpoint;
   private final BalancerContext context;
   private final EndpointBalancer balancer;
+  private final EndpointPool pool;
   private final SchemeProbe schemeProbe;
   private final Backoff backoff;
   private final GrowingTimeout connectTimeout =
       new GrowingTimeout(AddressAttempt.TIMEOUT, AddressAttempt.TIMEOUT.multipliedBy(4));
 
-  private volatile ConnectorPhase phase = Resting.NEW;
+  private ConnectorPhase phase = Resting.NEW;
   private @Nullable ConnectFailure lastFailure; // since the last successful attempt
   private @Nullable CredentialBundle retriedWithJdk; // so that this happens once
   private long connectedUntil; // the last disconnect, or the beginning
@@ -97,13 +102,14 @@ final class EndpointConnector {
     this.endpoint = endpoint;
     this.context = context;
     this.balancer = balancer;
+    this.pool = new EndpointPool(this, context);
     this.schemeProbe =
         new SchemeProbe(endpoint, channel.hosts(), scheduler, channel.blockingExecutor());
     this.backoff = new Backoff(scheduler, MAX_BACKOFF);
     this.connectedUntil = scheduler.nanoTime();
     this.connectorStatus =
         new ConnectorStatus(
-            State.CONNECTING, scheduler.now(), Optional.empty(), Optional.empty(), null, null);
+            State.CONNECTING, scheduler.now(), Optional.empty(), Optional.empty(), List.of());
   }
 
   Endpoint endpoint() {
@@ -122,52 +128,49 @@ final class EndpointConnector {
   /** Returns what users see of the endpoint, while the member with this ID leads. */
   EndpointStatus status(long leader) {
     ConnectorStatus now = connectorStatus;
-    EndpointConnection connection = now.connection();
-    Optional<MemberReport> said = Optional.ofNullable(now.report());
-    MemberVerdict verdict =
-        connection == null ? MemberVerdict.NOT_CONNECTED : connection.health().verdict();
+    List<ConnectedMember> members = now.members();
+    List<ReachedMember> reached =
+        members.stream().flatMap(member -> member.status(leader).stream()).toList();
+    ConnectedMember first = members.isEmpty() ? null : members.get(0);
+    Optional<ReachedMember> named = first == null ? Optional.empty() : first.status(leader);
+    MemberHealth health = first == null ? null : first.connection().health();
+    MemberVerdict verdict = health == null ? MemberVerdict.NOT_CONNECTED : health.verdict();
     String reason =
-        connection == null
+        health == null
             ? now.description().map(EndpointFailure::reason).orElse("still connecting")
-            : connection.health().reason(verdict);
+            : health.reason(verdict);
     return new EndpointStatus(
         endpoint,
         now.state(),
         now.since(),
         now.description(),
-        connection == null ? 0 : connection.inFlight(),
-        said.filter(report -> report.memberId() != 0).map(report -> MemberId.of(report.memberId())),
-        said.map(MemberReport::isLearner).orElse(false),
-        said.map(report -> leader != 0 && report.memberId() == leader).orElse(false),
-        connection == null ? Optional.empty() : connection.health().slowBy(),
+        members.stream().mapToInt(member -> member.connection().inFlight()).sum(),
+        named.map(ReachedMember::id),
+        first != null && !first.isVoter(),
+        named.map(ReachedMember::isLeader).orElse(false),
+        health == null ? Optional.empty() : health.slowBy(),
         verdict,
-        reason);
+        reason,
+        reached,
+        health != null && health.balanced() != null);
   }
 
-  /** Returns the member that serves; empty while the endpoint is not connected. */
-  Optional<ConnectedMember> member() {
-    return Optional.ofNullable(phase.member());
+  EndpointPool pool() {
+    return pool;
+  }
+
+  /** Returns the members that serve, the oldest connection first. */
+  List<ConnectedMember> members() {
+    return pool.members();
   }
 
   boolean isConnected() {
-    return phase.member() != null;
+    return !members().isEmpty();
   }
 
-  /** Returns the connection for attempts. Only called while the endpoint is connected. */
-  EndpointConnection connection() {
-    return member().orElseThrow().connection();
-  }
-
-  /** Returns the last report of the member; null if it is not connected or does not report. */
-  @Nullable MemberReport report() {
-    ConnectedMember member = phase.member();
-    return member == null ? null : member.report();
-  }
-
-  /** Returns whether the member is a voter; true if that is unknown. */
-  boolean isVoter() {
-    MemberReport said = report();
-    return said == null || !said.isLearner();
+  /** Returns whether this member is connected, behind any endpoint. */
+  boolean isReachedAnywhere(long memberId) {
+    return balancer.memberKeys().stream().anyMatch(key -> key.memberId() == memberId);
   }
 
   /**
@@ -208,22 +211,28 @@ final class EndpointConnector {
   }
 
   /**
-   * Replaces the connection, or the attempt in flight, with one that uses the current credentials.
+   * Replaces the connections, or the attempt in flight, with one that uses the current credentials.
+   * The search then finds the other members again.
    *
    * @param then runs once the replacement has succeeded or failed; immediately if the endpoint is
    *     not connected
    */
   void replace(Runnable then) {
-    ConnectedMember member = phase.member();
-    if (member == null) {
+    if (!isConnected()) {
       context.synchronization().execute(then);
     }
     if (phase != Resting.CLOSED) {
       stopTrying(REPLACED);
-      ConnectAttempt attempt = new ConnectAttempt(this, context);
-      enter(member == null ? new Connecting(attempt) : new Replacing(member, attempt, then));
+      ConnectAttempt attempt = newAttempt();
+      enter(isConnected() ? new Replacing(attempt, then) : new Connecting(attempt));
       attempt.start();
     }
+  }
+
+  /** If all connections of the last attempt have hung, more of them would only add to the load. */
+  private ConnectAttempt newAttempt() {
+    boolean hasHung = lastFailure != null && lastFailure.kind() == FailureKind.UNRESPONSIVE;
+    return new ConnectAttempt(this, context, this, hasHung ? 1 : balancer.parallelAttempts());
   }
 
   private void stopTrying(Status why) {
@@ -234,36 +243,79 @@ final class EndpointConnector {
     }
   }
 
-  /** Uses the connection that the attempt has made. */
-  void connected(MonitoredConnection made, @Nullable MemberReport said) {
-    ConnectedMember before = phase.member();
-    ConnectedMember member = new ConnectedMember(made, context, this::reportReceived);
+  @Override
+  public List<SocketAddress> select(List<SocketAddress> found) {
+    pool.addresses().update(found);
+    return found;
+  }
+
+  @Override
+  public void admit(MemberReport said, Consumer<@Nullable ClusterIdMismatchException> verdict) {
+    context.admission().check(endpoint, said, verdict);
+  }
+
+  @Override
+  public void connected(
+      MonitoredConnection made, @Nullable MemberReport said, SocketAddress address) {
+    List<ConnectedMember> before = members();
+    pool.stopLooking(REPLACED);
+    pool.remove(before);
+    pool.addresses().tried(address);
     context.admission().attemptEnded(endpoint);
-    context.cluster().reached(endpoint, said == null ? "" : said.version());
     lastFailure = null;
     backoff.reset();
-    if (said != null) {
-      member.accept(said);
-    }
-    enter(new Connected(member));
+    ConnectedMember member = add(made, said);
+    enter(new Connected());
     if (said != null) {
       context.leaders().reportReceived(said);
     }
-    if (before == null) {
+    if (before.isEmpty()) {
       context.channel().listener().onEvent(new ConnectionEvent.Connected(endpoint));
     }
     balancer.changed(); // before drain(): evicted streams must find the new connection
-    if (before != null) {
-      before.connection().drain(REPLACED);
-    }
-    member.probeWithToken();
-    member
-        .prober()
-        .status(); // the first probe of a JVM loads classes, and does not show the distance
+    before.forEach(old -> old.connection().drain(REPLACED));
+    member.greet();
   }
 
-  /** Handles a failed attempt. */
-  void failed(ConnectFailure reason) {
+  /** Uses a further connection, which leads to another member. */
+  void join(MonitoredConnection made, MemberReport said) {
+    ConnectedMember member = add(made, said);
+    publishStatus();
+    context.leaders().reportReceived(said);
+    balancer.changed();
+    member.greet();
+  }
+
+  private ConnectedMember add(MonitoredConnection made, @Nullable MemberReport said) {
+    ConnectedMember member = new ConnectedMember(made, context, this::reportReceived);
+    context
+        .cluster()
+        .reached(made.connection().member(), said == null ? "" : said.version(), !isConnected());
+    if (said != null) {
+      member.accept(said);
+    }
+    pool.add(member);
+    return member;
+  }
+
+  /** Handles a response of another member on a connection. One connection then reaches them all. */
+  void balancesRequests(EndpointConnection connection) {
+    if (pool.memberOf(connection).isEmpty() || connection.health().balanced() != null) {
+      return;
+    }
+    log.debug("{} spreads the requests of one connection over several members", endpoint);
+    List<ConnectedMember> before = members();
+    List<ConnectedMember> spare = before.subList(1, before.size());
+    pool.stopLooking(EndpointPool.NOT_NEEDED);
+    pool.remove(spare);
+    before.get(0).becomeBalancer();
+    publishStatus();
+    balancer.changed();
+    spare.forEach(member -> member.connection().drain(EndpointPool.NOT_NEEDED));
+  }
+
+  @Override
+  public void failed(ConnectFailure reason) {
     CredentialBundle credentials = context.channel().credentials().get();
     if (credentials != retriedWithJdk && credentials.fallBackToJdk(reason.status())) {
       retriedWithJdk = credentials;
@@ -274,9 +326,8 @@ final class EndpointConnector {
     ConnectFailure why =
         new ConnectFailure(
             reason.kind(), credentials.explain(reason.status(), context.scheduler().now()));
-    ConnectedMember member = phase.member();
-    if (member != null) {
-      keepCurrent(member, why);
+    if (isConnected()) {
+      keepCurrent(why);
       return;
     }
     disconnected(withScheme(why), false);
@@ -300,8 +351,8 @@ final class EndpointConnector {
         : why;
   }
 
-  /** Keeps the current connection because it could not be replaced. */
-  private void keepCurrent(ConnectedMember member, ConnectFailure why) {
+  /** Keeps the current connections because they could not be replaced. */
+  private void keepCurrent(ConnectFailure why) {
     String reason = FailureReason.of(why.status());
     if (lastFailure == null || !FailureReason.of(lastFailure.status()).equals(reason)) {
       log.warn(
@@ -310,7 +361,7 @@ final class EndpointConnector {
           reason);
     }
     lastFailure = why;
-    enter(new Outdated(member, context.timers().schedule(this::connect, REPLACEMENT_RETRY_DELAY)));
+    enter(new Outdated(context.timers().schedule(this::connect, REPLACEMENT_RETRY_DELAY)));
   }
 
   /**
@@ -318,24 +369,19 @@ final class EndpointConnector {
    * flight may complete on it.
    */
   void lost(EndpointConnection gone) {
-    if (isCurrent(gone)) {
-      disconnect(ConnectFailure.CONNECTION_LOST);
+    ConnectedMember member = pool.memberOf(gone).orElse(null);
+    if (member != null) {
+      disconnect(member, ConnectFailure.CONNECTION_LOST);
       gone.drain(ConnectFailure.CONNECTION_LOST.status());
     } else {
       gone.close();
     }
   }
 
-  /** Disconnects an unresponsive endpoint and evicts the attempts on its connection. */
+  /** Disconnects an unresponsive member and evicts the attempts on its connection. */
   void unresponsive(EndpointConnection gone) {
-    if (isCurrent(gone)) {
-      disconnect(NO_RESPONSE);
-    }
+    pool.memberOf(gone).ifPresent(member -> disconnect(member, NO_RESPONSE));
     gone.evictAll(NO_RESPONSE.status());
-  }
-
-  private boolean isCurrent(EndpointConnection connection) {
-    return isConnected() && connection() == connection;
   }
 
   /** Lets attempts start that have waited for a stream. Called on any thread. */
@@ -343,11 +389,24 @@ final class EndpointConnector {
     balancer.pickAgain();
   }
 
+  private void disconnect(ConnectedMember member, ConnectFailure why) {
+    pool.remove(List.of(member));
+    if (!isConnected()) {
+      reconnect(member.report(), why);
+      return;
+    }
+    String id = Long.toHexString(member.connection().member().memberId());
+    log.debug("lost member {} behind {}: {}", id, endpoint, FailureReason.of(why.status()));
+    publishStatus();
+    context.leaders().memberDisconnected(member.report());
+    balancer.changed(); // before attempts are evicted: their retries must find the other members
+  }
+
   /** Goes on with the attempt of a replacement, or starts one. */
-  private void disconnect(ConnectFailure why) {
-    MemberReport said = report();
+  private void reconnect(@Nullable MemberReport said, ConnectFailure why) {
+    pool.stopLooking(why.status());
     ConnectAttempt started = phase.attempt();
-    ConnectAttempt attempt = started == null ? new ConnectAttempt(this, context) : started;
+    ConnectAttempt attempt = started == null ? newAttempt() : started;
     Timer.stop(phase.retry());
     connectedUntil = context.scheduler().nanoTime();
     disconnected(why, true);
@@ -378,24 +437,29 @@ final class EndpointConnector {
   }
 
   private void reportReceived(ConnectedMember member, MemberReport said) {
-    if (member == phase.member()) {
+    if (members().equals(List.of(member))) {
       context.admission().check(endpoint, said, mismatch -> checked(member, said, mismatch));
+    } else if (members().contains(member)) {
+      context.admission().checkFurther(endpoint, said, mismatch -> checked(member, said, mismatch));
     }
   }
 
   private void checked(
       ConnectedMember member, MemberReport said, @Nullable ClusterIdMismatchException mismatch) {
-    if (member != phase.member()) {
+    if (!members().contains(member)) {
       return;
     }
     if (mismatch != null) { // it did not report at first, or it is a proxy with another target now
-      disconnect(ConnectFailure.of(mismatch.toStatus()));
+      disconnect(member, ConnectFailure.of(mismatch.toStatus()));
       member.connection().drain(ConnectFailure.CONNECTION_LOST.status());
       return;
     }
     boolean isNews = !said.equals(member.report());
     if (isNews) {
-      context.cluster().reached(endpoint, said.version()); // it may have needed a token
+      // it may have needed a token
+      context
+          .cluster()
+          .reached(member.connection().member(), said.version(), members().size() == 1);
     }
     member.accept(said);
     publishStatus();
@@ -408,11 +472,13 @@ final class EndpointConnector {
 
   /** Stops connecting. Attempts in flight may complete, except for streams, which are evicted. */
   void close() {
-    Optional<ConnectedMember> member = member();
+    List<ConnectedMember> last = members();
     stopTrying(REMOVED);
+    pool.stopLooking(REMOVED);
+    pool.remove(last);
     leavePhase();
     phase = Resting.CLOSED; // the status stays, for callers that ask why their calls have failed
-    member.ifPresent(last -> last.connection().drain(REMOVED));
+    last.forEach(member -> member.connection().drain(REMOVED));
   }
 
   private void enter(ConnectorPhase next) {
@@ -437,8 +503,7 @@ final class EndpointConnector {
             state == before.state() ? before.since() : context.scheduler().now(),
             failure,
             failure.map(why -> why.describe(endpoint)),
-            isConnected() ? connection() : null,
-            report());
+            members());
   }
 
   private State state() {

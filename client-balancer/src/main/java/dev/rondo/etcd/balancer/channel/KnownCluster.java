@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import java.util.Collections;
 import java.util.HashSet;
@@ -20,7 +21,7 @@ public final class KnownCluster {
   private volatile boolean areReadTxnsSafe;
 
   // guarded by this
-  private final Set<Endpoint> fragile = new HashSet<>(); // when they were last reached
+  private final Set<MemberKey> fragile = new HashSet<>(); // when they were last reached
   private long id;
   private boolean isChosen;
   private boolean wasReached;
@@ -67,13 +68,21 @@ public final class KnownCluster {
     return wasReached;
   }
 
-  /** Notes that an endpoint is connected. The version is empty if its member does not report it. */
-  synchronized void reached(Endpoint endpoint, String version) {
+  /**
+   * Notes that a member is connected.
+   *
+   * @param version empty if it does not report it
+   * @param isAlone whether it is the only one at its endpoint, where it may have replaced another
+   */
+  synchronized void reached(MemberKey member, String version, boolean isAlone) {
     wasReached = true;
+    if (isAlone && !version.isEmpty()) {
+      fragile.removeIf(earlier -> earlier.endpoint().equals(member.endpoint()));
+    }
     if (FRAGILE_VERSION.matcher(version).matches()) {
-      fragile.add(endpoint);
+      fragile.add(member);
     } else if (!version.isEmpty()) {
-      fragile.remove(endpoint);
+      fragile.remove(member);
     }
     areReadTxnsSafe = fragile.isEmpty();
   }
@@ -94,7 +103,7 @@ public final class KnownCluster {
       isChosen = false;
     }
     endpoints = Set.copyOf(changed);
-    fragile.retainAll(changed);
+    fragile.removeIf(member -> !changed.contains(member.endpoint()));
     areReadTxnsSafe = wasReached && fragile.isEmpty();
   }
 }

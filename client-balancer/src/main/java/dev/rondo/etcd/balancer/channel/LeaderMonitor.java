@@ -9,7 +9,6 @@ import dev.rondo.etcd.balancer.monitor.HealthMonitor;
 import dev.rondo.etcd.balancer.probe.MemberProber;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -33,7 +32,7 @@ final class LeaderMonitor {
 
   private final ContextTimers timers;
   private final LeaderTracker tracker;
-  private final Supplier<Collection<EndpointConnector>> connectors;
+  private final Supplier<List<ConnectedMember>> members;
   private final HealthMonitor health;
   private final ChannelListener listener;
   private final Runnable onChange;
@@ -46,19 +45,19 @@ final class LeaderMonitor {
   /**
    * Creates a monitor that does not probe yet.
    *
-   * @param connectors the endpoints to probe
+   * @param members returns those that are connected
    * @param onChange runs when writes may have to go elsewhere
    */
   LeaderMonitor(
       ContextTimers timers,
       LeaderTracker tracker,
-      Supplier<Collection<EndpointConnector>> connectors,
+      Supplier<List<ConnectedMember>> members,
       HealthMonitor health,
       ChannelListener listener,
       Runnable onChange) {
     this.timers = timers;
     this.tracker = tracker;
-    this.connectors = connectors;
+    this.members = members;
     this.health = health;
     this.listener = listener;
     this.onChange = onChange;
@@ -69,8 +68,13 @@ final class LeaderMonitor {
     return tracker.leaderId();
   }
 
+  /** Returns the ID of the leader; 0 also if it was disconnected and may be down. */
+  long workingLeaderId() {
+    return tracker.isMissing() ? 0 : tracker.leaderId();
+  }
+
   /** See {@link LeaderTracker#leaderTargets}. */
-  List<EndpointConnector> targets(List<EndpointConnector> connectedVoters) {
+  List<ConnectedMember> targets(List<ConnectedMember> connectedVoters) {
     return tracker.leaderTargets(connectedVoters);
   }
 
@@ -135,7 +139,7 @@ final class LeaderMonitor {
   }
 
   private Stream<MemberReport> reports() {
-    return connectors.get().stream().map(EndpointConnector::report).filter(Objects::nonNull);
+    return members.get().stream().map(ConnectedMember::report).filter(Objects::nonNull);
   }
 
   /** Requests the status of all connected members. */
@@ -144,9 +148,7 @@ final class LeaderMonitor {
   }
 
   private Stream<MemberProber> probers() {
-    return connectors.get().stream()
-        .flatMap(each -> each.member().stream())
-        .map(ConnectedMember::prober);
+    return members.get().stream().map(ConnectedMember::prober);
   }
 
   /**
@@ -191,7 +193,7 @@ final class LeaderMonitor {
   private void search() {
     next = null;
     if (isUrgent) {
-      connectors.get().forEach(this::monitorIfLeader);
+      members.get().forEach(this::monitorIfLeader);
     }
     probeAll();
     if (isUrgent && tracker.isMissing()) {
@@ -201,10 +203,10 @@ final class LeaderMonitor {
   }
 
   /** Calls wait until the leader names itself, so none of them would notice that it is silent. */
-  private void monitorIfLeader(EndpointConnector connector) {
-    MemberReport said = connector.report();
-    if (connector.isConnected() && said != null && tracker.isLeader(said)) {
-      connector.connection().health().expectResponse();
+  private void monitorIfLeader(ConnectedMember member) {
+    MemberReport said = member.report();
+    if (said != null && tracker.isLeader(said)) {
+      member.connection().health().expectResponse();
     }
   }
 }

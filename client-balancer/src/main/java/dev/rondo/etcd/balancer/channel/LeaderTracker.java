@@ -128,20 +128,20 @@ final class LeaderTracker {
   }
 
   /**
-   * Returns the endpoints for requests that should go to the leader: only the leader's; none while
-   * the leader is unknown; or all, if the leader is alive but not connected, or if no member
-   * reports a leader.
+   * Returns the members for requests that should go to the leader: only the leader; none while the
+   * leader is unknown; or all, if the leader is alive but not connected, or if no member reports a
+   * leader.
    */
-  List<EndpointConnector> leaderTargets(List<EndpointConnector> connectedVoters) {
-    for (EndpointConnector connector : connectedVoters) {
-      MemberReport said = connector.report();
+  List<ConnectedMember> leaderTargets(List<ConnectedMember> connectedVoters) {
+    for (ConnectedMember voter : connectedVoters) {
+      MemberReport said = voter.report();
       if (said != null && isLeader(said)) {
         // it may have restarted, or may not know yet that it won the election
         boolean leads =
             said.hasLeaderInfo()
                 ? said.leaderId() == leaderId && said.term() == term
                 : !isMissing(); // then rely on the reports of the others
-        return leads ? List.of(connector) : List.of();
+        return leads ? List.of(voter) : List.of();
       }
     }
     boolean isKnown = term == 0 || (leaderId != 0 && !isMissing());

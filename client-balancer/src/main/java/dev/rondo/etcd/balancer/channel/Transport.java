@@ -4,6 +4,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Environment;
 import io.grpc.ManagedChannelBuilder;
 import io.netty.channel.EventLoopGroup;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -37,6 +38,11 @@ interface Transport {
   /** Returns at least one address, in the order in which they should be tried. May block. */
   List<SocketAddress> addresses(Endpoint endpoint) throws UnknownHostException;
 
+  /** Returns what gRPC has to connect to, for one attempt at one of those addresses. */
+  default SocketAddress dial(SocketAddress address) {
+    return address;
+  }
+
   /** Returns whether one of the event loops that channels share has ended. */
   boolean hasEndedEventLoop();
 
@@ -55,7 +61,12 @@ interface Transport {
 
     @Override
     public List<SocketAddress> addresses(Endpoint endpoint) {
-      return List.of(environment.address(endpoint));
+      return environment.lookUp(endpoint);
+    }
+
+    @Override
+    public SocketAddress dial(SocketAddress address) {
+      return environment.dial((InetSocketAddress) address);
     }
 
     @Override

@@ -3,10 +3,14 @@ package dev.rondo.etcd.balancer.endpoint;
 import dev.rondo.etcd.api.MemberId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * The current status of one endpoint.
+ *
+ * <p>An endpoint may stand for several {@code members}. It is connected while any of them is, and
+ * the components from {@code member} to {@code reason} are about the first.
  *
  * @param endpoint the endpoint
  * @param state the state of its connection
@@ -24,6 +28,10 @@ import java.util.Optional;
  *     reason. Only {@link PickPolicy#QUICKEST} measures that.
  * @param verdict what the client thinks of the member
  * @param reason the evidence for that verdict, in one line for people. The text may change.
+ * @param members the members behind this endpoint that have a connection, the oldest connection
+ *     first; empty for servers that do not report their member, and for a balancer of requests
+ * @param balancesRequests whether several members have responded over one connection, as they do
+ *     behind nginx or a service mesh
  */
 public record EndpointStatus(
     Endpoint endpoint,
@@ -36,7 +44,45 @@ public record EndpointStatus(
     boolean isLeader,
     Optional<Duration> slowBy,
     MemberVerdict verdict,
-    String reason) {
+    String reason,
+    List<ReachedMember> members,
+    boolean balancesRequests) {
+  /** Copies the list. */
+  public EndpointStatus {
+    members = List.copyOf(members);
+  }
+
+  /** Creates the status of an endpoint that stands for at most one member. */
+  public EndpointStatus(
+      Endpoint endpoint,
+      State state,
+      Instant since,
+      Optional<EndpointFailure> lastFailure,
+      int inFlight,
+      Optional<MemberId> member,
+      boolean isLearner,
+      boolean isLeader,
+      Optional<Duration> slowBy,
+      MemberVerdict verdict,
+      String reason) {
+    this(
+        endpoint,
+        state,
+        since,
+        lastFailure,
+        inFlight,
+        member,
+        isLearner,
+        isLeader,
+        slowBy,
+        verdict,
+        reason,
+        member
+            .map(id -> new ReachedMember(id, isLearner, isLeader, inFlight, verdict, reason))
+            .stream()
+            .toList(),
+        false);
+  }
 
   /** Creates a status whose verdict follows from the other components, and has no reason. */
   public EndpointStatus(

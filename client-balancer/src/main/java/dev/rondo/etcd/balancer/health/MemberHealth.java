@@ -31,6 +31,7 @@ public final class MemberHealth {
   private final MemberLatency quorumLatency = new MemberLatency();
   private final AtomicInteger defragmentations = new AtomicInteger(); // in flight
   private volatile @Nullable ReadObserver readObserver; // null unless reads are measured
+  private volatile @Nullable BalancedRequests balanced;
   private volatile boolean hasReceivedData;
   private volatile boolean isResponseDue; // although no call waits for it
   private volatile @Nullable Long leaderlessAt; // when the member last said that it sees none
@@ -59,6 +60,18 @@ public final class MemberHealth {
 
   public Freshness freshness() {
     return freshness;
+  }
+
+  /** Returns null unless the connection leads to a balancer of requests. */
+  public @Nullable BalancedRequests balanced() {
+    return balanced;
+  }
+
+  /** Records that the connection leads to a balancer of requests. */
+  public BalancedRequests becomeBalanced() {
+    BalancedRequests made = new BalancedRequests(context.clock());
+    balanced = made;
+    return made;
   }
 
   public MemberLatency latency(ReadPath path) {

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.internal;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
@@ -72,6 +73,17 @@ public interface Calls {
    */
   Calls at(Endpoint endpoint);
 
+  /**
+   * As {@link #at(Endpoint)}, for one of the members behind an endpoint. A balancer of requests
+   * chooses the member itself, so calls to it are retried as usual.
+   */
+  default Calls at(MemberKey member) {
+    return at(member.endpoint());
+  }
+
+  /** Returns calls that go only to this member, behind any endpoint, and wait for it. */
+  Calls at(MemberId member);
+
   /** Returns calls whose streams avoid {@code members} while another one is connected. */
   Calls avoiding(Set<MemberKey> members);
 
@@ -129,8 +141,9 @@ public interface Calls {
   }
 
   /**
-   * Opens a stream to the next endpoint, or to the one given to {@link #at}. It does not request
-   * messages yet. It has no deadline, and waits for a connected endpoint until it is cancelled.
+   * Opens a stream to the next endpoint, or to the one given to {@link #at(Endpoint)}. It does not
+   * request messages yet. It has no deadline, and waits for a connected endpoint until it is
+   * cancelled.
    *
    * @param executor calls the listener; must run its tasks one at a time and in order
    */

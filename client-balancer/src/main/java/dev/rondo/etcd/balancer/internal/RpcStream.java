@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.internal;
 import dev.rondo.etcd.api.Code;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A stream to one endpoint. It ends when that endpoint is disconnected or another member serves it
@@ -35,6 +36,14 @@ public interface RpcStream<Q> {
 
   /** Names a key for the heartbeats that this stream needs. */
   default void setReadableKey(ReadableKey key) {}
+
+  /**
+   * Names the request to which the server responds with its revision. Behind a balancer of requests
+   * it is sent whenever the stream seems behind.
+   *
+   * @param request null if a healthy server might not respond
+   */
+  default void setProgressRequest(@Nullable Q request) {}
 
   /**
    * Returns the latest time at which the member is known to have had all changes of the cluster, by

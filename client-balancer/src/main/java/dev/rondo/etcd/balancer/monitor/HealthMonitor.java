@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.monitor;
 
+import dev.rondo.etcd.balancer.health.BalancedRequests;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.HealthContext;
 import dev.rondo.etcd.balancer.health.LivenessSettings;
@@ -47,6 +48,8 @@ public final class HealthMonitor {
   private final LatencyMonitor latency;
   private final CallMover calls;
   private final StreamMover streams;
+  private final LateCallRepeater lateCalls;
+  private final StuckStreamMover stuckStreams;
   private @Nullable Timer warmTimer;
 
   /** Creates a monitor without connections. */
@@ -72,6 +75,8 @@ public final class HealthMonitor {
     this.lag = new LagDetector(context, members.values());
     this.calls = new CallMover(context);
     this.streams = new StreamMover(lag, listener);
+    this.lateCalls = new LateCallRepeater(context, timers.scheduler());
+    this.stuckStreams = new StuckStreamMover();
     this.lostWrites = new LostWriteDetector(context, connections, this::probeQuorum);
     this.latency = new LatencyMonitor(timers, this::measure, listener::onEvent);
   }
@@ -134,6 +139,11 @@ public final class HealthMonitor {
     for (MonitoredConnection member : members.values()) {
       calls.check(member.connection(), listener.targets(), tick);
       streams.check(member, tick);
+      BalancedRequests balanced = member.health().balanced();
+      if (balanced != null) {
+        lateCalls.check(member, balanced, tick);
+        stuckStreams.check(member, balanced, tick);
+      }
     }
     silence.disconnect();
     removeEnded();

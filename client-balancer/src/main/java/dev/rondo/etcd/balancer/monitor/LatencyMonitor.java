@@ -156,10 +156,10 @@ final class LatencyMonitor implements ReadObserver {
   /** A read that may be large is copied only if a probe shows that it is not late for its size. */
   private void hedge(AttemptStream stream, EndpointConnection late, SlowMemberDetector detector) {
     Hedge hedge = stream.attempt().hedge();
-    if (hedge == null || stream.isHedged() || !(hedge.isSmall() || detector.hasStalled(late))) {
+    if (hedge == null || stream.copies() > 0 || !(hedge.isSmall() || detector.hasStalled(late))) {
       return;
     }
-    stream.markHedged();
+    stream.copySent();
     detector.budget().spend(1);
 
     timers.scheduler().execute(() -> hedge.send(late.member()));

@@ -72,7 +72,7 @@ final class StreamMover {
     for (AttemptStream attempt : connection.attempts()) {
       MonitoredStream stream = attempt.attempt().monitoredStream();
       if (stream != null) {
-        stream.setStale(member.freshness().isStale());
+        stream.setStale(member.freshness().isStale() || stream.progress().isStale(tick));
         if (isOvertaken) {
           move(member, attempt, stream, tick);
         }

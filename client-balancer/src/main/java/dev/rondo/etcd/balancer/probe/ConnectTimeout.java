@@ -15,14 +15,21 @@ import java.time.Duration;
  * <p>Runs in gRPC's synchronization context.
  */
 public final class ConnectTimeout {
+  /** A server that sends nothing for this long hangs, and may be worth another attempt. */
+  private static final int HANG_TICKS = LivenessSettings.ticks(Duration.ofMillis(500));
+
   private final TickClock clock;
   private final EventLoopPulse pulse;
   private final int limit; // in ticks
+  private final Runnable onHang;
   private final Runnable onExpired;
+  private int quietTicks;
   private int stalledTicks;
 
   /** Creates a timeout that has not started. */
-  public ConnectTimeout(ContextTimers timers, NettyView netty, Duration limit, Runnable onExpired) {
+  public ConnectTimeout(
+      ContextTimers timers, NettyView netty, Duration limit, Runnable onHang, Runnable onExpired) {
+    this.onHang = onHang;
     this.clock = new TickClock(timers, this::tick, () -> false);
     this.pulse = new EventLoopPulse(netty);
     this.limit = LivenessSettings.ticks(limit);
@@ -33,6 +40,11 @@ public final class ConnectTimeout {
     clock.start();
   }
 
+  /** Records a step of the attempt. The timeout goes on. */
+  public void serverResponded() {
+    quietTicks = 0;
+  }
+
   public void cancel() {
     clock.stop();
   }
@@ -40,6 +52,8 @@ public final class ConnectTimeout {
   private void tick(int now) {
     if (pulse.pollStalled()) {
       stalledTicks++;
+    } else if (++quietTicks == HANG_TICKS) {
+      onHang.run();
     }
     if (now >= limit + Math.min(stalledTicks, limit)) {
       clock.stop();

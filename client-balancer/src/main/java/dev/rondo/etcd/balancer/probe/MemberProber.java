@@ -6,14 +6,18 @@ import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.internal.ReadableKey;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.latency.TimedProbe;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import dev.rondo.etcd.wire.ClusterGrpc;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
+import dev.rondo.etcd.wire.MemberListRequest;
+import dev.rondo.etcd.wire.MemberListResponse;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import dev.rondo.etcd.wire.StatusRequest;
@@ -65,6 +69,7 @@ public final class MemberProber {
   private static final Duration MIN_QUORUM_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration MAX_QUORUM_TIMEOUT = Duration.ofSeconds(8);
   private static final Duration WITH_TOKEN_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration ROSTER_TIMEOUT = Duration.ofSeconds(10);
 
   private final EndpointConnection connection;
   private final MemberHealth health;
@@ -77,6 +82,7 @@ public final class MemberProber {
   private boolean isLearner;
   private boolean isStatusInFlight;
   private boolean isStatusWithTokenInFlight;
+  private boolean rosterNeedsToken;
 
   /** Creates a prober without a listener. */
   public MemberProber(EndpointConnection connection, ProbeSender sender, ContextTimers timers) {
@@ -95,6 +101,15 @@ public final class MemberProber {
   /** Sets whether the member is a learner, which cannot confirm a quorum. */
   public void setLearner(boolean given) {
     isLearner = given;
+  }
+
+  public boolean isLearner() {
+    return isLearner;
+  }
+
+  /** Returns the highest revision in any response of the cluster. */
+  public long latestRevision() {
+    return sender.store().latest().revision();
   }
 
   /** Returns whether the member can be asked for a quorum. */
@@ -211,6 +226,40 @@ public final class MemberProber {
     return response.code() == Code.NOT_SUPPORTED_FOR_LEARNER ? MemberReport.OF_LEARNER : null;
   }
 
+  /**
+   * Requests the member list, which needs no leader. Newer versions want a token for it.
+   *
+   * @param then is not called if the list may come later: after a login, or from another request
+   */
+  public void roster(Consumer<MemberRoster> then) {
+    boolean needsToken = rosterNeedsToken || credentials.mayNameUnknownUser();
+    Token token = needsToken ? credentials.tokenFor(connection.member()) : null;
+    if (token != null || !needsToken) {
+      send(
+          ClusterGrpc.getMemberListMethod(),
+          MemberListRequest.getDefaultInstance(),
+          token,
+          ROSTER_TIMEOUT,
+          response -> inContext(() -> rosterEnded(response, needsToken, then)));
+    }
+  }
+
+  private void rosterEnded(
+      ProbeResponse<MemberListResponse> response, boolean hadToken, Consumer<MemberRoster> then) {
+    MemberListResponse list = response.message();
+    Code code = response.code();
+    if (list != null) {
+      then.accept(MemberRoster.of(list));
+    } else if (response.isAuthRefusal() && !hadToken && credentials.hasUser()) {
+      rosterNeedsToken = true;
+      roster(then);
+    } else if (code == Code.NOT_SUPPORTED_FOR_LEARNER
+        || code == Code.UNIMPLEMENTED
+        || (response.isAuthRefusal() && !(hadToken && TokenRefusal.isTokenRefused(code)))) {
+      then.accept(MemberRoster.UNKNOWN);
+    }
+  }
+
   /** Checks whether the process of the member responds, although its status is late. */
   public void healthCheck() {
     send(
@@ -251,7 +300,8 @@ public final class MemberProber {
         readable == null
             ? Rpcs.Kv.EMPTY_READ
             : Rpcs.Kv.EMPTY_READ.toBuilder().setKey(readable.key()).build();
-    if (credentials.mayNameUnknownUser() || (readable != null && readable.isProxied())) {
+    boolean needsRevision = readable != null && (readable.isProxied() || health.balanced() != null);
+    if (credentials.mayNameUnknownUser() || needsRevision) {
       scheduler.execute(credentials::logInUnlessLoggedIn);
     }
     Metadata headers = Rpcs.Kv.GET.headers();
@@ -316,6 +366,26 @@ public final class MemberProber {
           new Metadata(),
           null,
           response -> {});
+    }
+  }
+
+  /**
+   * Sends up to two small requests, by chance. A balancer that goes round would otherwise give each
+   * retry of its only client to the same member of three, if two probes come in between. Called on
+   * any thread.
+   */
+  public void skipTurns() {
+    for (int turns = scheduler.random().nextInt(3); turns > 0; turns--) {
+      scheduler.execute(
+          () ->
+              sender.sendOnce(
+                  connection,
+                  KVGrpc.getTxnMethod(),
+                  EMPTY_TXN,
+                  new Metadata(),
+                  null,
+                  ROUND_TRIP_TIMEOUT,
+                  response -> {}));
     }
   }
 

@@ -42,6 +42,11 @@ public record MemberReport(
     return new MemberReport(header.getClusterId(), header.getMemberId(), 0, 0, false);
   }
 
+  /** Returns the part of this report that holds for whichever member gets the next request. */
+  public MemberReport ofAnyMember() {
+    return new MemberReport(clusterId, 0, term, leaderId, false, version);
+  }
+
   /**
    * Returns whether the member may go on confirming renewals of leases after it was deposed, as
    * etcd does before 3.4.31 and 3.5.13.

@@ -42,6 +42,11 @@ public final class ProbeCredentials {
     return tokens.get() != null && mayShowCertificate.getAsBoolean();
   }
 
+  /** Returns whether the connection has a password or a token. */
+  boolean hasUser() {
+    return tokens.get() != null;
+  }
+
   /** Returns the token for a probe of this member; null if there is none. */
   @Nullable Token tokenFor(MemberKey member) {
     TokenSource source = tokens.get();

@@ -2,7 +2,10 @@ package dev.rondo.etcd.balancer.probe;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
+import dev.rondo.etcd.wire.MemberListResponse;
+import dev.rondo.etcd.wire.RangeResponse;
 import dev.rondo.etcd.wire.StatusResponse;
+import dev.rondo.etcd.wire.TxnResponse;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Set;
@@ -27,6 +30,18 @@ record ProbeResponse<R>(@Nullable R message, Status status, Duration took) {
     return status.isOk()
         ? Code.UNKNOWN
         : Code.of(status.getCode().value(), status.getDescription());
+  }
+
+  /** Returns the ID of the member that has answered; 0 if the response has none. */
+  long memberId() {
+    if (message instanceof StatusResponse said) {
+      return said.getHeader().getMemberId();
+    } else if (message instanceof RangeResponse range) {
+      return range.getHeader().getMemberId();
+    } else if (message instanceof TxnResponse txn) {
+      return txn.getHeader().getMemberId();
+    }
+    return message instanceof MemberListResponse list ? list.getHeader().getMemberId() : 0;
   }
 
   boolean isAuthRefusal() {

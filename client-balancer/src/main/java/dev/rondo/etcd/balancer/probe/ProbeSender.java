@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.probe;
 
+import dev.rondo.etcd.balancer.health.BalancedRequests;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
@@ -54,6 +55,29 @@ public final class ProbeSender {
       @Nullable Token token,
       Duration limit,
       Consumer<ProbeResponse<R>> then) {
+    BalancedRequests balanced = connection.health().balanced();
+    if (balanced == null) {
+      sendOnce(connection, method, request, headers, token, limit, then);
+      return;
+    }
+    Consumer<Consumer<ProbeResponse<R>>> once =
+        callback -> {
+          Metadata own = new Metadata(); // gRPC changes the headers that it gets
+          own.merge(headers);
+          sendOnce(connection, method, request, own, token, limit, callback);
+        };
+    new RepeatedProbe<>(scheduler, balanced, once, then).start();
+  }
+
+  /** As {@link #send}, but the request is not repeated at a balancer of requests. */
+  <Q, R> void sendOnce(
+      EndpointConnection connection,
+      MethodDescriptor<Q, R> method,
+      Q request,
+      Metadata headers,
+      @Nullable Token token,
+      Duration limit,
+      Consumer<ProbeResponse<R>> then) {
     if (scheduler.isClosed()) {
       then.accept(
           new ProbeResponse<>(
@@ -73,6 +97,7 @@ public final class ProbeSender {
         scheduler.deadline(limit.toNanos()),
         (message, status) -> {
           var response = new ProbeResponse<R>(message, status, scheduler.since(start));
+          connection.respondedBy(response.memberId());
           if (token != null && TokenRefusal.isTokenRefused(response.code())) {
             credentials.refused(token, connection.member());
           } else if (token != null && response.result() == ProbeResult.ANSWERED) {

@@ -7,6 +7,7 @@ import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.MemberProbe;
 import dev.rondo.etcd.balancer.transport.PickRequest;
+import dev.rondo.etcd.balancer.transport.Pin;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
 import dev.rondo.etcd.balancer.transport.UnreachableEndpointException;
 import io.grpc.LoadBalancer.PickResult;
@@ -200,10 +201,10 @@ public final class EndpointPicker extends SubchannelPicker {
     return connections; // the usual case, without a copy
   }
 
-  /** Returns the connection to this endpoint, if there is one. */
-  private List<EndpointConnection> only(Endpoint pinned) {
+  /** Returns the oldest connection that a pinned call may use, if there is one. */
+  private List<EndpointConnection> only(Pin pinned) {
     for (EndpointConnection connection : targets.all()) {
-      if (connection.endpoint().equals(pinned)) {
+      if (pinned.allows(connection.member())) {
         return List.of(connection);
       }
     }
@@ -220,7 +221,8 @@ public final class EndpointPicker extends SubchannelPicker {
    * retries does not spin.
    */
   private PickResult none(CallAttempt attempt) {
-    Endpoint pinned = attempt.request().pinned();
+    Pin pin = attempt.request().pinned();
+    Endpoint pinned = pin == null ? null : pin.endpoint();
     Status failure = pinned == null ? null : failures.get(pinned);
     if (pinned != null && failure != null) {
       return PickResult.withDrop(UnreachableEndpointException.status(pinned, failure));

@@ -1,6 +1,5 @@
 package dev.rondo.etcd.balancer.transport;
 
-import dev.rondo.etcd.balancer.health.Freshness;
 import dev.rondo.etcd.balancer.health.HealthContext;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.internal.MemberKey;
@@ -53,7 +52,7 @@ public final class AttemptStream extends ClientStreamTracer {
   private volatile int receivingSince = -1; // when the current message began to arrive; -1 for none
   private volatile @Nullable OpenRequest openRequest; // of a long-lived stream
   private int evictions; // used in the synchronization context
-  private boolean isHedged; // likewise
+  private int copies; // likewise
 
   AttemptStream(CallAttempt attempt, EndpointConnection connection, int number) {
     this.attempt = attempt;
@@ -81,8 +80,8 @@ public final class AttemptStream extends ClientStreamTracer {
     return connection.member();
   }
 
-  Freshness freshness() {
-    return health.freshness();
+  EndpointConnection connection() {
+    return connection;
   }
 
   /** Returns when the attempt was handed to its endpoint. */
@@ -132,13 +131,18 @@ public final class AttemptStream extends ClientStreamTracer {
         && attempt.request().requiredMember().path() == path;
   }
 
-  /** Returns whether a copy was sent to another member. */
-  public boolean isHedged() {
-    return isHedged;
+  /** Returns how many copies of this read were sent. */
+  public int copies() {
+    return copies;
   }
 
-  public void markHedged() {
-    isHedged = true;
+  public void copySent() {
+    copies++;
+  }
+
+  /** Returns whether the attempt was told to end. */
+  public boolean isEvicted() {
+    return evictions > 0;
   }
 
   /** Returns for how many ticks a message has been arriving; -1 for none. */

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer.transport;
 
-import dev.rondo.etcd.balancer.health.Freshness;
+import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.PendingWrite;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.Rpc;
@@ -57,6 +57,7 @@ public final class CallAttempt {
   private boolean confirmsRevision; // set before the attempt starts
   private @Nullable MonitoredStream monitoredStream; // set before the attempt starts
   private @Nullable Hedge hedge; // set before the attempt starts
+  private @Nullable Hedge original; // of a copy; set before the attempt starts
   private volatile @Nullable EndpointConnection streamSource;
   private volatile @Nullable AttemptStream stream; // the last one; null until a transport has it
   private volatile @Nullable Status evictionReason;
@@ -147,9 +148,18 @@ public final class CallAttempt {
     return hedge == null || hedge.isOver() ? null : hedge;
   }
 
-  /** Returns whether a copy has answered this read, so that nobody waits for it. */
+  /** Makes this the copy of a read. */
+  public void setOriginal(Hedge read) {
+    original = read;
+  }
+
+  public boolean isCopy() {
+    return original != null;
+  }
+
+  /** Returns whether another request has answered this read, so that nobody waits for it. */
   public boolean isSuperseded() {
-    return hedge != null && hedge.isOver();
+    return (hedge != null && hedge.isOver()) || (original != null && original.isOver());
   }
 
   /** Returns options that carry this attempt to the balancer. */
@@ -190,10 +200,18 @@ public final class CallAttempt {
     return last == null ? null : last.member();
   }
 
-  /** Returns how fresh the data of that member is; null if there was none. */
-  public @Nullable Freshness freshness() {
+  /** Returns the health of that member; null if there was none. */
+  public @Nullable MemberHealth health() {
     AttemptStream last = stream;
-    return last == null ? null : last.freshness();
+    return last == null ? null : last.connection().health();
+  }
+
+  /** Handles the member ID in the header of a response. */
+  public void respondedBy(long memberId) {
+    AttemptStream last = stream;
+    if (last != null) {
+      last.connection().respondedBy(memberId);
+    }
   }
 
   /** Returns how far the attempt has come. That is final once its call is closed. */

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.transport;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.health.BalancedRequests;
 import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.RequestThroughput;
@@ -40,6 +41,7 @@ public final class EndpointConnection {
   private final NettyView netty;
   private final Runnable onStreamFree;
   private volatile MemberKey member;
+  private volatile Runnable onOtherMember = () -> {};
   private volatile StreamPermits permits = new StreamPermits(Integer.MAX_VALUE);
   private volatile @Nullable Status end; // why the connection has ended; null before
   private volatile boolean isOpen = true; // until the subchannel is shut down
@@ -70,9 +72,28 @@ public final class EndpointConnection {
     return member.endpoint();
   }
 
-  /** Returns who is at the other end. That does not change once the connection is ready. */
+  /** Returns who is at the other end. A balancer of requests counts as unidentified. */
   public MemberKey member() {
     return member;
+  }
+
+  /** Sets what runs, on any thread, when a response is from another member than the first. */
+  public void setOnOtherMember(Runnable action) {
+    onOtherMember = action;
+  }
+
+  /** Handles the member ID in the header of a response; 0 if it has none. */
+  public void respondedBy(long memberId) {
+    long known = member.memberId();
+    if (memberId != known && memberId != 0 && known != 0) {
+      onOtherMember.run();
+    }
+  }
+
+  /** Records that the requests of this connection go to several members. */
+  public BalancedRequests becomeBalancer() {
+    member = MemberKey.unidentified(endpoint());
+    return health.becomeBalanced();
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.transport;
 
+import dev.rondo.etcd.balancer.health.StreamProgress;
 import dev.rondo.etcd.balancer.internal.ReadableKey;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,15 @@ public interface MonitoredStream {
 
   /** Returns what a heartbeat may read for this stream; null if its owner has named nothing. */
   @Nullable ReadableKey readableKey();
+
+  /** Returns how far the messages of the stream have come. */
+  StreamProgress progress();
+
+  /** Returns whether the server would answer {@link #requestProgress}. */
+  boolean canRequestProgress();
+
+  /** Asks the server for a message with its revision. */
+  void requestProgress();
 
   /** Tells the owner that another member would serve it better. {@code move} ends the stream. */
   void adviseMove(Runnable move);

@@ -1,6 +1,5 @@
 package dev.rondo.etcd.balancer.transport;
 
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param previousAttempts the number of previous attempts at the same call; only the first attempt
  *     advances the round-robin cursor
  * @param avoided members to skip as long as another one is connected; must not be modified
- * @param pinned the only endpoint that may be used, or null for any
+ * @param pinned the only endpoint or member that may be used, or null for any
  * @param waitsForReady whether the attempt waits while no endpoint can be reached
  * @param knowsToken whether a member is expected to accept the token of the attempt
  */
@@ -21,6 +20,6 @@ public record PickRequest(
     RequiredMember requiredMember,
     int previousAttempts,
     Set<MemberKey> avoided,
-    @Nullable Endpoint pinned,
+    @Nullable Pin pinned,
     boolean waitsForReady,
     Predicate<MemberKey> knowsToken) {}

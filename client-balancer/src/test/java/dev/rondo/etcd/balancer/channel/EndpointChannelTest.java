@@ -62,6 +62,7 @@ class EndpointChannelTest {
                   null,
                   PickPolicy.ROUND_ROBIN,
                   LivenessSettings.DEFAULT,
+                  1,
                   GrpcTuning.builder().build(),
                   null,
                   null,

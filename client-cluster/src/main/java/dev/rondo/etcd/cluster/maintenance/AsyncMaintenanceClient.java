@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Maintains individual members without blocking. Has the operations of {@link MaintenanceClient},
@@ -54,12 +55,19 @@ public class AsyncMaintenanceClient {
 
   /** See {@link MaintenanceClient#status}. */
   public CompletableFuture<MemberStatus> status(Endpoint endpoint) {
-    return calls
-        .at(endpoint)
-        .call(
-            Rpcs.Maintenance.STATUS,
-            StatusRequest.getDefaultInstance(),
-            AsyncMaintenanceClient::memberStatus);
+    return status(calls.at(endpoint));
+  }
+
+  /** See {@link MaintenanceClient#statusOfMember}. */
+  public CompletableFuture<MemberStatus> statusOfMember(MemberId member) {
+    return status(calls.at(member));
+  }
+
+  private static CompletableFuture<MemberStatus> status(Calls pinned) {
+    return pinned.call(
+        Rpcs.Maintenance.STATUS,
+        StatusRequest.getDefaultInstance(),
+        AsyncMaintenanceClient::memberStatus);
   }
 
   private static MemberStatus memberStatus(StatusResponse answer) {
@@ -120,24 +128,39 @@ public class AsyncMaintenanceClient {
 
   /** See {@link MaintenanceClient#defragment}. */
   public CompletableFuture<Void> defragment(Endpoint endpoint) {
-    return calls
-        .at(endpoint)
-        .call(Rpcs.Maintenance.DEFRAGMENT, DefragmentRequest.getDefaultInstance(), answer -> null);
+    return defragment(calls.at(endpoint));
+  }
+
+  /** See {@link MaintenanceClient#defragmentMember}. */
+  public CompletableFuture<Void> defragmentMember(MemberId member) {
+    return defragment(calls.at(member));
+  }
+
+  private static CompletableFuture<Void> defragment(Calls pinned) {
+    return pinned.call(
+        Rpcs.Maintenance.DEFRAGMENT, DefragmentRequest.getDefaultInstance(), answer -> null);
   }
 
   /** See {@link MaintenanceClient#hashKv}. */
   public CompletableFuture<KeyValueHash> hashKv(Endpoint endpoint, Revision revision) {
-    return calls
-        .at(endpoint)
-        .call(
-            Rpcs.Maintenance.HASH_KV,
-            HashKVRequest.newBuilder().setRevision(revision.value()).build(),
-            answer ->
-                new KeyValueHash(
-                    header(answer.getHeader()),
-                    Integer.toUnsignedLong(answer.getHash()),
-                    revision(answer.getCompactRevision()),
-                    revision(answer.getHashRevision())));
+    return hashKv(calls.at(endpoint), revision);
+  }
+
+  /** See {@link MaintenanceClient#hashKvOfMember}. */
+  public CompletableFuture<KeyValueHash> hashKvOfMember(MemberId member, Revision revision) {
+    return hashKv(calls.at(member), revision);
+  }
+
+  private static CompletableFuture<KeyValueHash> hashKv(Calls pinned, Revision revision) {
+    return pinned.call(
+        Rpcs.Maintenance.HASH_KV,
+        HashKVRequest.newBuilder().setRevision(revision.value()).build(),
+        answer ->
+            new KeyValueHash(
+                header(answer.getHeader()),
+                Integer.toUnsignedLong(answer.getHash()),
+                revision(answer.getCompactRevision()),
+                revision(answer.getHashRevision())));
   }
 
   /** See {@link MaintenanceClient#moveLeader}. */
@@ -162,6 +185,22 @@ public class AsyncMaintenanceClient {
    */
   public CompletableFuture<Snapshot> snapshot(
       Endpoint endpoint, Path file, SnapshotProgress progress) {
+    return snapshot(steps -> steps.at(endpoint), String.valueOf(endpoint), file, progress);
+  }
+
+  /** See {@link MaintenanceClient#snapshotOfMember(MemberId, Path)}. */
+  public CompletableFuture<Snapshot> snapshotOfMember(MemberId member, Path file) {
+    return snapshotOfMember(member, file, (writtenBytes, remainingBytes) -> {});
+  }
+
+  /** As {@link #snapshot(Endpoint, Path, SnapshotProgress)}, for the member with this ID. */
+  public CompletableFuture<Snapshot> snapshotOfMember(
+      MemberId member, Path file, SnapshotProgress progress) {
+    return snapshot(steps -> steps.at(member), "member " + member, file, progress);
+  }
+
+  private CompletableFuture<Snapshot> snapshot(
+      UnaryOperator<Calls> pin, String source, Path file, SnapshotProgress progress) {
     Path target = file.toAbsolutePath();
     Path folder = target.getParent();
     if (folder == null || !Files.isDirectory(folder) || Files.isDirectory(target)) {
@@ -171,7 +210,8 @@ public class AsyncMaintenanceClient {
     return calls.observe(
         Rpcs.Maintenance.SNAPSHOT.operation(),
         steps -> {
-          SnapshotDownload download = new SnapshotDownload(steps, endpoint, target, progress);
+          SnapshotDownload download =
+              new SnapshotDownload(pin.apply(steps), source, target, progress);
           download.start();
           return download;
         });

@@ -7,6 +7,7 @@ import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import java.nio.file.Path;
@@ -29,6 +30,11 @@ import java.util.function.Consumer;
  * <p>Methods with an endpoint send their request only to that endpoint, over the existing
  * connection, and do not retry it. An endpoint that does not belong to the connection causes an
  * {@link IllegalArgumentException}. All methods throw an {@link EtcdException} if the call fails.
+ *
+ * <p>If an endpoint stands for several members, such a request goes to the first of {@link
+ * EndpointStatus#members}. Methods with a {@link MemberId} reach each of them. They wait for a
+ * connection to that member until the timeout, and then fail with {@link Code#UNAVAILABLE}. Behind
+ * a balancer of requests, such as nginx, no member can be chosen.
  */
 public class MaintenanceClient {
   private final Calls calls;
@@ -64,6 +70,11 @@ public class MaintenanceClient {
     return Blocking.await(direct.status(endpoint));
   }
 
+  /** As {@link #status}, for the member with this ID. */
+  public MemberStatus statusOfMember(MemberId member) {
+    return Blocking.await(direct.statusOfMember(member));
+  }
+
   /** Lists the alarms of the whole cluster. */
   public List<Alarm> alarms() {
     return Blocking.await(direct.alarms());
@@ -94,6 +105,11 @@ public class MaintenanceClient {
     Blocking.await(direct.defragment(endpoint));
   }
 
+  /** As {@link #defragment}, for the member with this ID. */
+  public void defragmentMember(MemberId member) {
+    Blocking.await(direct.defragmentMember(member));
+  }
+
   /**
    * Returns a hash of all keys and values of a member up to a revision, to compare members with
    * each other. This works without a leader.
@@ -103,6 +119,11 @@ public class MaintenanceClient {
    */
   public KeyValueHash hashKv(Endpoint endpoint, Revision revision) {
     return Blocking.await(direct.hashKv(endpoint, revision));
+  }
+
+  /** As {@link #hashKv}, for the member with this ID. */
+  public KeyValueHash hashKvOfMember(MemberId member, Revision revision) {
+    return Blocking.await(direct.hashKvOfMember(member, revision));
   }
 
   /**
@@ -151,5 +172,15 @@ public class MaintenanceClient {
    */
   public Snapshot snapshot(Endpoint endpoint, Path file, SnapshotProgress progress) {
     return Blocking.await(direct.snapshot(endpoint, file, progress));
+  }
+
+  /** As {@link #snapshot(Endpoint, Path)}, for the member with this ID. */
+  public Snapshot snapshotOfMember(MemberId member, Path file) {
+    return Blocking.await(direct.snapshotOfMember(member, file));
+  }
+
+  /** As {@link #snapshot(Endpoint, Path, SnapshotProgress)}, for the member with this ID. */
+  public Snapshot snapshotOfMember(MemberId member, Path file, SnapshotProgress progress) {
+    return Blocking.await(direct.snapshotOfMember(member, file, progress));
   }
 }

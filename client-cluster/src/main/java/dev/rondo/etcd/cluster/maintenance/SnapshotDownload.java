@@ -5,7 +5,6 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.RpcStream;
@@ -37,8 +36,8 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
   private static final int DIGEST_SIZE = 32;
   private static final long NOTHING = -1;
 
-  private final Calls calls; // to that endpoint only
-  private final Endpoint endpoint;
+  private final Calls calls; // to one member only
+  private final String source;
   private final Path target;
   private final SnapshotProgress progress;
   private final PartFile part;
@@ -54,15 +53,19 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
   private final TokenRenewals tokenRenewals = new TokenRenewals();
   private long size;
 
-  /** Creates a download; {@link #start} begins it. */
-  SnapshotDownload(Calls calls, Endpoint endpoint, Path target, SnapshotProgress progress) {
+  /**
+   * Creates a download; {@link #start} begins it.
+   *
+   * @param source names the endpoint or member to which {@code calls} go
+   */
+  SnapshotDownload(Calls calls, String source, Path target, SnapshotProgress progress) {
     super(
         Rpcs.Maintenance.SNAPSHOT.operation(),
         WriteOutcome.NOT_APPLIED,
         calls.scheduler(),
         calls.completion());
-    this.calls = calls.at(endpoint);
-    this.endpoint = endpoint;
+    this.calls = calls;
+    this.source = source;
     this.target = target;
     this.progress = progress;
     this.part = new PartFile(target);
@@ -231,7 +234,7 @@ final class SnapshotDownload extends OperationFuture<Snapshot>
     return EtcdException.of(
         code,
         WriteOutcome.NOT_APPLIED,
-        new EtcdException.Call(operation(), endpoint.toString(), 1),
+        new EtcdException.Call(operation(), source, 1),
         detail,
         cause);
   }

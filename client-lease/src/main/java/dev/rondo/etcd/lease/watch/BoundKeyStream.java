@@ -15,6 +15,7 @@ import dev.rondo.etcd.lease.watch.BoundKeyWatcher.KeyListener;
 import dev.rondo.etcd.wire.Event;
 import dev.rondo.etcd.wire.WatchCancelRequest;
 import dev.rondo.etcd.wire.WatchCreateRequest;
+import dev.rondo.etcd.wire.WatchProgressRequest;
 import dev.rondo.etcd.wire.WatchRequest;
 import dev.rondo.etcd.wire.WatchResponse;
 import java.time.Duration;
@@ -33,6 +34,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class BoundKeyStream implements StreamListener<WatchResponse> {
 
+  /** etcd uses the ids that are requested. Its gRPC proxy counts from 0, and never gets here. */
+  private static final long FIRST_ID = 1L << 40;
+
+  /** Never sent to that proxy: it does not respond, and before 3.4.19 it crashes. */
+  private static final WatchRequest PROGRESS =
+      WatchRequest.newBuilder()
+          .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+          .build();
+
   private final BoundKeyWatcher watcher;
   private final Duration creationTimeout;
   private final RpcStream<WatchRequest> rpc;
@@ -41,6 +51,7 @@ final class BoundKeyStream implements StreamListener<WatchResponse> {
   private final Set<Long> ids = new HashSet<>(); // the same ones
   private @Nullable Bytes requested; // null if no response is due
   private @Nullable Timer timeout;
+  private long nextId = FIRST_ID;
   private boolean isClosed;
 
   BoundKeyStream(BoundKeyWatcher watcher, Calls calls, Duration creationTimeout) {
@@ -81,7 +92,8 @@ final class BoundKeyStream implements StreamListener<WatchResponse> {
     timeout = watcher.tasks().after(creationTimeout, () -> watcher.timedOut(this));
     rpc.send(
         WatchRequest.newBuilder()
-            .setCreateRequest(WatchCreateRequest.newBuilder().setKey(Wire.bytes(key)))
+            .setCreateRequest(
+                WatchCreateRequest.newBuilder().setKey(Wire.bytes(key)).setWatchId(nextId++))
             .build());
   }
 
@@ -116,6 +128,7 @@ final class BoundKeyStream implements StreamListener<WatchResponse> {
       idsByKey.put(key, response.getWatchId());
       ids.add(response.getWatchId());
       rpc.setReadableKey(new ReadableKey(Wire.bytes(key), /* isProxied= */ false));
+      rpc.setProgressRequest(response.getWatchId() >= FIRST_ID ? PROGRESS : null);
       watcher.created(key);
     } else {
       cancel(response.getWatchId());

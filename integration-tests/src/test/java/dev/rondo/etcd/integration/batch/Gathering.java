@@ -4,7 +4,6 @@ import static dev.rondo.etcd.testing.Patience.PATIENCE;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.Environment;
 import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
@@ -187,8 +186,8 @@ final class Gathering implements Environment, ClientInterceptor {
   }
 
   @Override
-  public SocketAddress address(Endpoint endpoint) {
-    return new InetSocketAddress(endpoint.host(), endpoint.port());
+  public SocketAddress dial(InetSocketAddress address) {
+    return new InetSocketAddress(address.getHostString(), address.getPort());
   }
 
   @Override

@@ -3,9 +3,23 @@ package dev.rondo.etcd.seeds.progress;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.simulation.member.ClusterSetup;
 import dev.rondo.etcd.simulation.member.LoginSetup;
+import dev.rondo.etcd.simulation.network.FrontKind;
 
 /** The settings of a client and its cluster that decide which times of the manual apply. */
-public record ClientTraits(ClusterSetup cluster, PickPolicy policy, boolean isExactlyOnce) {
+public record ClientTraits(
+    ClusterSetup cluster,
+    FrontKind front,
+    boolean hasOneFault,
+    PickPolicy policy,
+    boolean isExactlyOnce) {
+  /**
+   * Returns whether the times hold during faults. With one address they do only for a first fault:
+   * chance decides when the client finds a member again, and which one gets a request.
+   */
+  boolean hasTimes() {
+    return front == FrontKind.NONE || (hasOneFault && front != FrontKind.REQUESTS);
+  }
+
   boolean logsIn() {
     return cluster.logins().isPresent();
   }

@@ -9,6 +9,7 @@ import dev.rondo.etcd.seeds.fault.LoggedFault;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.simulation.network.SimulatedFront;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -83,9 +84,10 @@ public final class HarmChecks {
 
   /** Returns the faults since a time at one endpoint, or at all if that is empty. */
   private List<LoggedFault> faultsAt(String endpoint, long since) {
+    boolean isAnyMember = endpoint.isEmpty() || endpoint.equals(SimulatedFront.ENDPOINT);
     List<SimulatedMember> members =
         cluster.members().stream()
-            .filter(member -> endpoint.isEmpty() || member.endpoint().equals(endpoint))
+            .filter(member -> isAnyMember || member.endpoint().equals(endpoint))
             .toList();
     return faults
         .since(beforePauses(since), process)

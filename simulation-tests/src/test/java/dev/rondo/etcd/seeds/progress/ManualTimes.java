@@ -83,6 +83,9 @@ final class ManualTimes {
   /** decisions/exactly-once.md: a write searches the history of a slot that was taken from it. */
   private static final int LOST_SLOT_REQUESTS = 10;
 
+  /** endpoints-tls-login.md, Connections: a probe and an attempt to connect time out, alone. */
+  private static final long ONE_ADDRESS = 3_000 + 3_000 + REOPEN;
+
   private final ClientTraits client;
   private final FaultLog faults;
 
@@ -103,6 +106,9 @@ final class ManualTimes {
 
   /** Returns what one fault adds. */
   long delay(Promise promise, LoggedFault fault) {
+    if (!client.hasTimes()) {
+      return ONE_ADDRESS;
+    }
     return switch (promise) {
       case READ -> ofRead(fault);
       case WRITE -> ofWrite(fault);
@@ -115,7 +121,8 @@ final class ManualTimes {
   /** Returns whether nothing is promised for as long as a fault lasts. */
   boolean suspends(Promise promise, LoggedFault fault) {
     boolean hasNoChoice = promise == Promise.WRITE || client.cluster().members() == 1;
-    return fault.isAnyOf(FaultEffect.OUTAGE, FaultEffect.PAUSED)
+    return !client.hasTimes()
+        || fault.isAnyOf(FaultEffect.OUTAGE, FaultEffect.PAUSED)
         || (fault.effect() == FaultEffect.LOGIN && promise != Promise.LOGIN)
         || (fault.effect() == FaultEffect.HUNG && hasNoChoice);
   }

@@ -119,7 +119,10 @@ public final class ProgressChecks {
   }
 
   private boolean needsOnlyLeader(Promise promise) {
-    return promise == Promise.WRITE && client.writesToLeader() && !client.isExactlyOnce();
+    return promise == Promise.WRITE
+        && client.writesToLeader()
+        && !client.isExactlyOnce()
+        && client.hasTimes();
   }
 
   private boolean sparesLeader(List<LoggedFault> met) {

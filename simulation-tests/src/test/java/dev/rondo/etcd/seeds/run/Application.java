@@ -69,7 +69,7 @@ public final class Application {
   public Application(RunContext run, boolean isExactlyOnce) {
     this.run = run;
     this.loop = run.loop;
-    this.process = run.cluster.newProcess();
+    this.process = run.cluster.newProcess(run.front());
     this.isExactlyOnce = isExactlyOnce;
     this.impatience = loop.oneOf(List.of(0.0, 0.05, 0.3));
     PickPolicy policy = loop.oneOf(List.of(PickPolicy.values()));
@@ -78,7 +78,10 @@ public final class Application {
         process, policy, isExactlyOnce ? "exactlyOnce" : "", isIdempotent ? "idempotent" : "");
     this.progress =
         new ProgressChecks(
-            run.cluster, run.faults, process, new ClientTraits(run.setup, policy, isExactlyOnce));
+            run.cluster,
+            run.faults,
+            process,
+            new ClientTraits(run.setup, run.front(), run.hasOneFault(), policy, isExactlyOnce));
     this.harm = new HarmChecks(run.cluster, run.faults, process);
     run.everyTick(progress::tick);
     ConnectionBuilder<Etcd> builder =

@@ -8,6 +8,7 @@ import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.loop.Lane;
 import dev.rondo.etcd.simulation.member.ClusterSetup;
 import dev.rondo.etcd.simulation.member.StoreHistory;
+import dev.rondo.etcd.simulation.network.FrontKind;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -47,12 +48,28 @@ public final class RunContext {
     this.injector = new FaultInjector(cluster, faults);
     this.lane = new Lane(loop, "checks", () -> false);
     reach("cluster of " + setup.members());
+    reach("front " + front());
     setup.logins().ifPresent(logins -> reach(logins.isJwt() ? "JWT" : "simple token"));
   }
 
   /** Returns whether the clients batch their calls, as those of every eighth seed do. */
   public boolean isBatching() {
     return seed % 8 == 0;
+  }
+
+  /** Returns whether the run has just one fault, as that of every fifth seed has. */
+  public boolean hasOneFault() {
+    return seed % 5 == 0;
+  }
+
+  /** Returns how the clients reach the members. Those of three seeds in seven have one address. */
+  FrontKind front() {
+    return switch ((int) (seed % 7)) {
+      case 1 -> FrontKind.NAME;
+      case 2 -> FrontKind.CONNECTIONS;
+      case 3 -> FrontKind.REQUESTS;
+      default -> FrontKind.NONE;
+    };
   }
 
   /** Returns whether the clients have an observer. */

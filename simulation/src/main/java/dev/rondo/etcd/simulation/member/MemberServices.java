@@ -16,6 +16,7 @@ import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
 import dev.rondo.etcd.wire.LeaseTimeToLiveRequest;
 import dev.rondo.etcd.wire.LeaseTimeToLiveResponse;
+import dev.rondo.etcd.wire.MemberListRequest;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.StatusRequest;
 import dev.rondo.etcd.wire.TxnRequest;
@@ -36,7 +37,7 @@ import java.util.function.Supplier;
 
 /**
  * The RPCs that a member serves between a start and a kill: keys, leases, watches, logins, its
- * status and its health.
+ * status, its health and the member list.
  */
 final class MemberServices {
   private final SimulatedMember member;
@@ -107,6 +108,9 @@ final class MemberServices {
     } else if (request instanceof StatusRequest) {
       copy.tokens.checkIfStrict(headers);
       member.afterDisk(() -> reply.finish(member.status()));
+    } else if (request instanceof MemberListRequest) {
+      copy.tokens.checkIfStrict(headers);
+      reply.finish(member.memberList());
     } else if (request instanceof AuthenticateRequest) {
       member.propose(request, reply);
     } else if (StoreCopy.isCommand(request)) {

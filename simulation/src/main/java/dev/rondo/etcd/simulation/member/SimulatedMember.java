@@ -5,6 +5,7 @@ import dev.rondo.etcd.companion.error.EtcdError;
 import dev.rondo.etcd.companion.lease.Lessor;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.loop.Lane;
+import dev.rondo.etcd.wire.MemberListResponse;
 import dev.rondo.etcd.wire.StatusResponse;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -290,6 +291,17 @@ public final class SimulatedMember {
         .setLeader(leader == null ? 0 : leader.id)
         .setRaftTerm(term)
         .build();
+  }
+
+  MemberListResponse memberList() {
+    var list = MemberListResponse.newBuilder().setHeader(copy.headers.now());
+    for (SimulatedMember member : consensus.members()) {
+      list.addMembersBuilder()
+          .setID(member.id)
+          .setName(member.toString())
+          .addClientURLs(member.endpoint());
+    }
+    return list.build();
   }
 
   long term() {

@@ -6,7 +6,6 @@ import dev.rondo.etcd.simulation.member.CallReceiver;
 import dev.rondo.etcd.simulation.member.CallReply;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import io.grpc.MethodDescriptor;
-import io.grpc.inprocess.AnonymousInProcessSocketAddress;
 import io.grpc.inprocess.InProcessSocketAddress;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -50,9 +49,13 @@ public final class NetworkLink {
     if (member.isDead()) {
       return new InProcessSocketAddress(member + ", which is down");
     }
-    var address = new AnonymousInProcessSocketAddress();
-    sockets.add(new SimulatedSocket(this, address));
-    return address;
+    return connect().listen();
+  }
+
+  SimulatedSocket connect() {
+    SimulatedSocket socket = new SimulatedSocket(this);
+    sockets.add(socket);
+    return socket;
   }
 
   /** Has the calls of this link go through a proxy. */

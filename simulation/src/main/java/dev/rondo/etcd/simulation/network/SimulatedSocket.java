@@ -8,24 +8,19 @@ import dev.rondo.etcd.simulation.member.CallReceiver;
 import dev.rondo.etcd.simulation.member.CallReply;
 import dev.rondo.etcd.simulation.member.HealthMethod;
 import dev.rondo.etcd.wire.AuthGrpc;
+import dev.rondo.etcd.wire.ClusterGrpc;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
 import dev.rondo.etcd.wire.WatchGrpc;
-import io.grpc.Attributes;
-import io.grpc.Deadline;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.Server;
 import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
-import io.grpc.ServerTransportFilter;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
-import io.grpc.inprocess.InProcessServerBuilder;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -37,8 +32,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection. The client reaches an in-process server of gRPC at once; that passes each message
- * on through a lane for its direction, where it can be late, stalled or lost.
+ * One connection to a member, from a client or from its balancer of requests. The client reaches a
+ * {@link SocketServer} at once; that passes each message on through a lane for its direction, where
+ * it can be late, stalled or lost.
  */
 final class SimulatedSocket extends HandlerRegistry {
 
@@ -46,6 +42,7 @@ final class SimulatedSocket extends HandlerRegistry {
       Stream.of(
               new ServiceDescriptor("grpc.health.v1.Health", HealthMethod.CHECK),
               AuthGrpc.getServiceDescriptor(),
+              ClusterGrpc.getServiceDescriptor(),
               KVGrpc.getServiceDescriptor(),
               LeaseGrpc.getServiceDescriptor(),
               WatchGrpc.getServiceDescriptor(),
@@ -56,58 +53,70 @@ final class SimulatedSocket extends HandlerRegistry {
   /** Not drawn from the seed, because gRPC ends the calls of a connection in no fixed order. */
   private static final Duration ABORT_LATENCY = Duration.ofMillis(1);
 
+  private static final Status BAD_GATEWAY =
+      Status.UNAVAILABLE.withDescription("HTTP status code 502");
+
   private final NetworkLink link;
   private final EventLoop loop;
   private final Lane toMember;
   private final Lane toClient;
-  private final Server server;
   private final Set<Exchange> open = new LinkedHashSet<>(); // for the client
   private final Runnable onKill = this::memberKilled;
+  private @Nullable SocketServer server; // null for the connection of a balancer
   private boolean isCut;
   private int calls;
   private long requestsHeldUntil;
   private long silentSince; // while requests are held
 
-  SimulatedSocket(NetworkLink link, SocketAddress address) {
+  SimulatedSocket(NetworkLink link) {
     this.link = link;
     this.loop = link.loop;
     this.toMember = new Lane(loop, link + " up", () -> link.isBlocked() || link.member.isFrozen());
     this.toClient =
         new Lane(
             loop, link + " down", () -> link.isBlocked() || link.isClientPaused.getAsBoolean());
-    this.server =
-        InProcessServerBuilder.forAddress(address)
-            .directExecutor()
-            .scheduledExecutorService(
-                new Lane(loop, "deadlines, which the client keeps", () -> true))
-            .deadlineTicker(ticker())
-            .fallbackHandlerRegistry(this)
-            .addTransportFilter(new CloseListener())
-            .build();
-    try {
-      server.start();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
     link.member.onKill().add(onKill);
     loop.note(link, "connects");
   }
 
-  private Deadline.Ticker ticker() {
-    return new Deadline.Ticker() {
-      @Override
-      public long nanoTime() {
-        return loop.nanoTime();
-      }
-    };
+  /** Returns the address at which a client gets this connection. */
+  SocketAddress listen() {
+    SocketServer started = new SocketServer(loop, this, this::closed);
+    server = started;
+    return started.address();
+  }
+
+  boolean isCut() {
+    return isCut;
+  }
+
+  /** Handles that the client or the balancer has closed the connection. */
+  void closed() {
+    link.member.onKill().remove(onKill);
+    link.closed(this);
   }
 
   @Override
   public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
       String name, @Nullable String authority) {
+    return define(name, Exchange::new);
+  }
+
+  /** Returns the method of a balancer that has no member to ask. */
+  static @Nullable ServerMethodDefinition<?, ?> refusing(String name) {
+    return define(
+        name,
+        (call, headers) -> {
+          call.close(BAD_GATEWAY, new Metadata());
+          return new ServerCall.Listener<>() {};
+        });
+  }
+
+  private static @Nullable ServerMethodDefinition<?, ?> define(
+      String name, ServerCallHandler<MessageLite, MessageLite> handler) {
     @SuppressWarnings("unchecked") // all are methods of protobuf
     var method = (MethodDescriptor<MessageLite, MessageLite>) METHODS.get(name);
-    return method == null ? null : ServerMethodDefinition.create(method, Exchange::new);
+    return method == null ? null : ServerMethodDefinition.create(method, handler);
   }
 
   private void memberKilled() {
@@ -128,10 +137,15 @@ final class SimulatedSocket extends HandlerRegistry {
     }
   }
 
-  /** Ends the connection for the client. Its calls get no trailers, as they would from a server. */
+  /** Ends the connection for the client. A balancer ends only the calls that it has sent here. */
   private void reset() {
     loop.note(link, "is reset");
-    link.order.during(server::shutdownNow);
+    if (server != null) {
+      link.order.during(server::reset);
+    } else {
+      List.copyOf(open).forEach(exchange -> exchange.close(BAD_GATEWAY));
+      closed();
+    }
   }
 
   private Duration latency() {
@@ -167,15 +181,6 @@ final class SimulatedSocket extends HandlerRegistry {
       silentSince = loop.now();
     }
     requestsHeldUntil = Math.max(requestsHeldUntil, loop.now() + time.toNanos());
-  }
-
-  private final class CloseListener extends ServerTransportFilter {
-    @Override
-    public void transportTerminated(Attributes transport) {
-      server.shutdown();
-      link.member.onKill().remove(onKill);
-      link.closed(SimulatedSocket.this);
-    }
   }
 
   /** One call: the end that the client sees, and the one that the member sees. */

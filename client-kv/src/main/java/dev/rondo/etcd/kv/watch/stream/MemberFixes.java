@@ -4,8 +4,8 @@ import static dev.rondo.etcd.balancer.internal.FailureCodes.hasCode;
 
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.wire.StatusRequest;
 import dev.rondo.etcd.wire.StatusResponse;
@@ -37,14 +37,14 @@ final class MemberFixes {
    *
    * @param memberId from the responses of the stream
    */
-  void request(Endpoint endpoint, long memberId, Consumer<WatchFixes> then) {
+  void request(MemberKey member, long memberId, Consumer<WatchFixes> then) {
     if (known != null) {
       then.accept(known);
       return;
     }
     Calls pinned;
     try {
-      pinned = manager.calls().with(CallSettings.DEFAULT).background().at(endpoint);
+      pinned = manager.calls().with(CallSettings.DEFAULT).background().at(member);
     } catch (IllegalArgumentException e) {
       then.accept(WatchFixes.NONE); // the endpoint was removed, so the stream will end as well
       return;

@@ -78,6 +78,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   private OversizedMessageSearch.@Nullable Half half; // null if others may join
   private @Nullable Timer refreshProgress; // null until a watch was created
   private @Nullable Timer catchUpProgress; // null unless a watch is catching up
+  private boolean hasFutureWatch; // until its revision, etcd responds to no progress request
   private long memberId; // valid once a watch was created
 
   /**
@@ -408,6 +409,9 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     created.put(id, placement);
     rpc.setReadableKey(
         new ReadableKey(Wire.bytes(watch.firstKey().start()), !creations.usesRequestedIds()));
+    hasFutureWatch |= watch.next() > manager.calls().history().latest().revision() + 1;
+    rpc.setProgressRequest(
+        creations.usesRequestedIds() && !hasFutureWatch ? WatchMessages.PROGRESS : null);
     if (refreshProgress == null) {
       scheduleRefreshProgress();
     }
@@ -483,7 +487,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   void withFixes(Consumer<WatchFixes> then) {
     Optional<MemberKey> member = rpc.member();
     if (creations.usesRequestedIds() && member.isPresent()) {
-      fixes.request(member.get().endpoint(), memberId, then);
+      fixes.request(member.get(), memberId, then);
     } else {
       then.accept(WatchFixes.NONE);
     }

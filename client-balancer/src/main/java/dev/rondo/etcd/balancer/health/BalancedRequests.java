@@ -1,0 +1,57 @@
+package dev.rondo.etcd.balancer.health;
+
+import java.time.Duration;
+
+/**
+ * What is known about a connection whose requests go to several members, as those to nginx do. The
+ * verdict of such a connection is about the best of them, because its probes are repeated until one
+ * answers. Thread-safe.
+ */
+public final class BalancedRequests {
+  private static final Duration MIN_LATE = Duration.ofMillis(100);
+
+  /** How long it counts that one member has failed a probe which another has answered. */
+  private static final Duration FAULT_MEMORY = Duration.ofSeconds(3);
+
+  private final TickClock clock;
+  private volatile Duration answerTime = Duration.ZERO;
+  private volatile long faultUntil;
+  private volatile boolean isProxy;
+
+  BalancedRequests(TickClock clock) {
+    this.clock = clock;
+    this.faultUntil = clock.nanoTime();
+  }
+
+  /** Records how long a member took to answer a probe. */
+  public void probeAnswered(Duration took) {
+    answerTime = took;
+  }
+
+  /** Records that one member has failed a probe which another has answered. */
+  public void memberFailed() {
+    faultUntil = clock.nanoTime() + FAULT_MEMORY.toNanos();
+  }
+
+  /** Returns after how long a small request is late. That grows if all members are slow. */
+  public Duration lateAfter() {
+    Duration twice = answerTime.multipliedBy(2);
+    return twice.compareTo(MIN_LATE) > 0 ? twice : MIN_LATE;
+  }
+
+  /** Returns whether probes have just shown that some members fail while others work. */
+  public boolean hasFaultyMember() {
+    return faultUntil - clock.nanoTime() > 0;
+  }
+
+  public void setProxy(boolean given) {
+    isProxy = given;
+  }
+
+  /**
+   * Returns whether this is etcd's gRPC proxy, which serves all streams from streams of its own.
+   */
+  public boolean isProxy() {
+    return isProxy;
+  }
+}

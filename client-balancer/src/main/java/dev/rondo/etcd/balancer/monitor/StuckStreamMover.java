@@ -1,0 +1,127 @@
+package dev.rondo.etcd.balancer.monitor;
+
+import dev.rondo.etcd.balancer.health.BalancedRequests;
+import dev.rondo.etcd.balancer.health.LivenessSettings;
+import dev.rondo.etcd.balancer.health.StreamProgress;
+import dev.rondo.etcd.balancer.transport.AttemptStream;
+import dev.rondo.etcd.balancer.transport.MonitoredStream;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Has streams reopened over a connection to a balancer of requests, which gives them to another
+ * member. A stream is stuck if its first request or a renewal is not answered, or if it does not
+ * reach the revision of other responses. It moves once a later probe has been answered.
+ *
+ * <p>The next stream may meet the same member, so some moves follow each other quickly. After
+ * those, the wait doubles with each.
+ *
+ * <p>Runs in gRPC's synchronization context.
+ */
+final class StuckStreamMover {
+  private static final int QUICK_MOVES = 10;
+  private static final int MAX_DOUBLINGS = 8;
+
+  /** One move is forgotten in this time. */
+  private static final int CALM_TICKS = LivenessSettings.ticks(Duration.ofSeconds(20));
+
+  private static final int ADVICE_TICKS = LivenessSettings.ticks(Duration.ofSeconds(1));
+
+  /** A stream whose owner would rather stay leaves after this time. */
+  private static final int HUNG_TICKS = LivenessSettings.ticks(Duration.ofSeconds(10));
+
+  private static final Status STUCK =
+      Status.UNAVAILABLE.withDescription(
+          "the load balancer has chosen a member that is behind, while others respond");
+
+  /** The time in which a stream is stuck for longer than it may be. */
+  private static final class Episode {
+    final int start;
+    int nextAdvice = -1; // -1 until a probe has overtaken the stream
+    int seenAt;
+    boolean isCounted;
+
+    Episode(int start) {
+      this.start = start;
+    }
+  }
+
+  private final Map<AttemptStream, Episode> episodes = new HashMap<>();
+  private int moves;
+  private int calmSince;
+
+  void check(MonitoredConnection member, BalancedRequests balanced, int tick) {
+    episodes.values().removeIf(episode -> episode.seenAt < tick - 1);
+    if (tick - calmSince >= CALM_TICKS) {
+      moves = Math.max(0, moves - 1);
+      calmSince = tick;
+    }
+    if (balanced.isProxy() || !member.connection().isFree()) {
+      return;
+    }
+    int late =
+        (balanced.hasFaultyMember() ? 1 : 2)
+            * member.health().liveness().within(balanced.lateAfter(), 2);
+    int limit = late << Math.min(Math.max(0, moves - QUICK_MOVES), MAX_DOUBLINGS);
+    for (AttemptStream attempt : member.connection().attempts()) {
+      MonitoredStream stream = attempt.attempt().monitoredStream();
+      if (stream != null
+          && stuckTicks(member, attempt, stream, tick) > limit
+          && !member.connection().isTransferring()) {
+        move(member, attempt, stream, tick);
+      }
+    }
+  }
+
+  /** Returns for how many ticks a stream has been stuck; -1 if it is not. */
+  private static int stuckTicks(
+      MonitoredConnection member, AttemptStream attempt, MonitoredStream stream, int tick) {
+    StreamProgress progress = stream.progress();
+    if (stream.isRenewal() || !progress.hasBegun()) {
+      AttemptStream.OpenRequest open = attempt.openRequest();
+      return open == null ? -1 : tick - open.tick();
+    }
+    if (!stream.canRequestProgress()) {
+      progress.stopComparing();
+      return -1;
+    }
+    progress.tick(tick, member.prober().latestRevision(), member.freshness().settledAt());
+    int behind = progress.behindTicks(tick);
+    if (behind > 0 && (Integer.bitCount(behind) == 1 || behind % ADVICE_TICKS == 0)) {
+      stream.requestProgress(); // a healthy member may be a moment behind the first time
+    }
+    return progress.stuckTicks(tick);
+  }
+
+  private void move(
+      MonitoredConnection member, AttemptStream attempt, MonitoredStream stream, int tick) {
+    Episode episode = episodes.computeIfAbsent(attempt, absent -> new Episode(tick));
+    episode.seenAt = tick;
+    if (episode.nextAdvice < 0) {
+      awaitProbe(member, episode, tick);
+    } else if (tick >= episode.nextAdvice) {
+      episode.nextAdvice = tick + ADVICE_TICKS;
+      moves += episode.isCounted ? 0 : 1;
+      episode.isCounted = true;
+      calmSince = tick;
+      stream.adviseMove(
+          () -> {
+            member.prober().skipTurns();
+            attempt.attempt().evict(STUCK);
+          });
+    } else if (tick - episode.start >= HUNG_TICKS && episode.isCounted) {
+      attempt.evict(STUCK);
+    }
+  }
+
+  /** The stream gets one more tick, because members answer in any order after a stall. */
+  private static void awaitProbe(MonitoredConnection member, Episode episode, int tick) {
+    if (member.health().quorum().successfulProbeStart() >= episode.start) {
+      episode.nextAdvice = tick + 1;
+    } else if (tick - episode.start < ADVICE_TICKS || tick % 4 == 0) { // an election takes a while
+      member.prober().quorum();
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package dev.rondo.etcd.balancer.probe;
+
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.wire.Member;
+import dev.rondo.etcd.wire.MemberListResponse;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** What a member has said about the members of its cluster. */
+public final class MemberRoster {
+  /** Stands for a list that was refused. */
+  public static final MemberRoster UNKNOWN = new MemberRoster(List.of());
+
+  /** The size that is assumed for a cluster without a list. */
+  private static final int USUAL_VOTERS = 3;
+
+  private final List<Member> members;
+  private final Set<Long> voters;
+
+  private MemberRoster(List<Member> members) {
+    this.members = members;
+    this.voters =
+        members.stream()
+            .filter(member -> !member.getIsLearner())
+            .map(Member::getID)
+            .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** Returns the roster of a response. */
+  public static MemberRoster of(MemberListResponse response) {
+    return new MemberRoster(response.getMembersList());
+  }
+
+  /** Returns whether the list is that of etcd's gRPC proxy, which names itself, without an ID. */
+  public boolean isOfProxy() {
+    return voters.contains(0L);
+  }
+
+  /** Returns how many voters there are to reach. */
+  public int voters() {
+    return isOfProxy() ? 0 : voters.isEmpty() ? USUAL_VOTERS : voters.size();
+  }
+
+  /** Returns how many of these members are voters. */
+  public int votersAmong(Set<Long> ids) {
+    return voters.isEmpty() ? ids.size() : (int) ids.stream().filter(voters::contains).count();
+  }
+
+  /** Returns whether this list has a voter that an earlier one lacks. */
+  public boolean hasMoreThan(MemberRoster earlier) {
+    return !earlier.voters.containsAll(voters);
+  }
+
+  /** Returns whether this member advertises the endpoint, and no other member does. */
+  public boolean isOwnAddress(long memberId, Endpoint endpoint) {
+    List<Long> advertising =
+        members.stream()
+            .filter(member -> member.getClientURLsList().contains(endpoint.toString()))
+            .map(Member::getID)
+            .toList();
+    return advertising.equals(List.of(memberId));
+  }
+}

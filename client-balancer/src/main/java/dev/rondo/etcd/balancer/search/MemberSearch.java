@@ -1,0 +1,288 @@
+package dev.rondo.etcd.balancer.search;
+
+import dev.rondo.etcd.balancer.health.ContextTimers;
+import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
+import dev.rondo.etcd.balancer.probe.MemberRoster;
+import dev.rondo.etcd.balancer.routing.RoutingRules;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Has the endpoints connect again until each voter is reached, or further tries bring nobody new.
+ *
+ * <p>The member list says whether a voter is missing. Its URLs are never connected. The search
+ * hurries for the leader, and while no majority of the voters is connected. A majority has a member
+ * of every quorum.
+ *
+ * <p>Runs in gRPC's synchronization context.
+ */
+public final class MemberSearch {
+  /** So many endpoints are taken for one for each member, unless two lead to the same. */
+  private static final int ENOUGH_ENDPOINTS = 3;
+
+  private static final Duration LIST_INTERVAL = Duration.ofMinutes(1);
+  private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
+
+  /** The longest pause while no member is sound. A balancer may soon take that one out. */
+  private static final Duration MAX_STRANDED_PAUSE = Duration.ofSeconds(4);
+
+  private final ContextTimers timers;
+  private final int maxConnections;
+  private final Supplier<List<? extends SearchedEndpoint>> endpoints;
+  private final LongSupplier leader;
+  private final Runnable onChange;
+  private final SearchPace pace;
+  private @Nullable MemberRoster roster; // null until a member has answered or refused
+  private Set<Long> reached = Set.of();
+  private long missingLeader; // 0 unless the leader works, and is not connected
+  private int triesInFlight;
+  private int turn; // of the endpoints
+  private @Nullable Timer nextTry;
+  private @Nullable Timer nextList; // null until the first request
+  private boolean isStopped;
+
+  /**
+   * Creates a search that does nothing before the first {@link #update}.
+   *
+   * @param maxConnections for each endpoint
+   * @param leader returns the ID of the leader; 0 if it is unknown, or may be down
+   * @param onChange has {@link #update} called, because a try has ended or a list has come
+   */
+  public MemberSearch(
+      ContextTimers timers,
+      int maxConnections,
+      Supplier<List<? extends SearchedEndpoint>> endpoints,
+      LongSupplier leader,
+      Runnable onChange) {
+    this.leader = leader;
+    this.timers = timers;
+    this.maxConnections = maxConnections;
+    this.endpoints = endpoints;
+    this.onChange = onChange;
+    this.pace = new SearchPace(timers.scheduler());
+  }
+
+  /** Handles a change of the connections, or of the verdicts about their members. */
+  public void update() {
+    Timer.stop(nextTry);
+    if (!isNeeded()) {
+      return;
+    }
+    noteGainsAndLosses();
+    noteLeader();
+    if (isWorthATry()) {
+      nextTry = timers.schedule(() -> tryAnother(/* isForNewAddress= */ false), untilNextTry());
+    }
+  }
+
+  /** Forgets the member list, because other endpoints may be of another cluster. */
+  public void endpointsChanged() {
+    Timer.stop(nextList);
+    nextList = null;
+    roster = null;
+    pace.restart();
+  }
+
+  /** Begins again with quick tries. */
+  public void restart() {
+    pace.restart();
+  }
+
+  /** Handles a new token, without which the list may have been refused. */
+  public void tokenChanged() {
+    if (roster == null && isNeeded()) {
+      list();
+    }
+  }
+
+  /** Returns whether another member may be found in a moment. */
+  public boolean isLooking() {
+    return isNeeded() && pace.isQuick() && !candidates().isEmpty();
+  }
+
+  /** Returns how many connections to one address may be tried at once, in case the first hangs. */
+  public int parallelAttempts() {
+    boolean isAlone = roster != null && roster.voters() <= 1;
+    return isNeeded() && !isAlone ? maxConnections : 1;
+  }
+
+  /** Stops permanently, because the channel is closed. */
+  public void stop() {
+    isStopped = true;
+    Timer.stop(nextTry);
+    Timer.stop(nextList);
+  }
+
+  private boolean isNeeded() {
+    return maxConnections > 1
+        && !isStopped
+        && (endpoints.get().size() < ENOUGH_ENDPOINTS
+            || memberIds().count() > memberIds().distinct().count()
+            || endpoints.get().stream().anyMatch(each -> each.connections().size() > 1));
+  }
+
+  /** Requests the member list now, and again at intervals, because the cluster may grow. */
+  private void list() {
+    Timer.stop(nextList);
+    nextList = null;
+    List<MonitoredConnection> known = connections().filter(MemberSearch::isOneMember).toList();
+    if (isNeeded() && !known.isEmpty()) {
+      nextList = timers.schedule(this::list, LIST_INTERVAL);
+      known.stream()
+          .filter(MemberSearch::isSound)
+          .findFirst()
+          .orElse(known.get(0))
+          .prober()
+          .roster(this::listed);
+    }
+  }
+
+  /** A refusal does not replace a list that is known. */
+  private void listed(MemberRoster next) {
+    if (roster != null && next.hasMoreThan(roster)) {
+      pace.restart();
+    }
+    if (roster == null || !next.equals(MemberRoster.UNKNOWN)) {
+      roster = next;
+    }
+    if (pace.isExhausted() && !isWorthATry()) {
+      tryAnother(/* isForNewAddress= */ true);
+    }
+    onChange.run();
+  }
+
+  private void noteGainsAndLosses() {
+    Set<Long> before = reached;
+    reached = memberIds().collect(Collectors.toSet());
+    boolean isChanged = !reached.equals(before);
+    if (nextList == null || (isChanged && assumed().equals(MemberRoster.UNKNOWN))) {
+      list();
+    }
+    if (!isChanged || !isAnyBalanced()) {
+      return;
+    }
+    if (before.containsAll(reached) && hasMajority()) {
+      pace.restartSlowly(); // the member that was lost will not be back at once
+    } else {
+      pace.restart();
+    }
+  }
+
+  /** Writes that go to a follower wait when that fails, so the leader is worth more tries. */
+  private void noteLeader() {
+    long id = leader.getAsLong();
+    long missing = isAnyBalanced() && !reached.contains(id) ? id : 0;
+    if (missing != 0 && missing != missingLeader) {
+      pace.restart();
+    }
+    missingLeader = missing;
+    pace.setEager(missing != 0);
+  }
+
+  /** Before the list has come, only a member that fails is a reason to look. */
+  private boolean isWorthATry() {
+    List<SearchedEndpoint> candidates = candidates();
+    if (candidates.isEmpty() || isStranded()) {
+      return !candidates.isEmpty();
+    }
+    return roster != null
+        && (!pace.isExhausted()
+            || isAnyBalanced()
+            || candidates.stream().anyMatch(SearchedEndpoint::hasUntriedAddress));
+  }
+
+  private Duration untilNextTry() {
+    if (pace.isQuick() || candidates().stream().anyMatch(SearchedEndpoint::hasUntriedAddress)) {
+      return pace.untilQuickTry(triesInFlight > 0);
+    }
+    return pace.untilSlowTry(isStranded() ? MAX_STRANDED_PAUSE : MAX_PAUSE);
+  }
+
+  private void tryAnother(boolean isForNewAddress) {
+    List<SearchedEndpoint> candidates = candidates();
+    if (candidates.isEmpty() || isStopped) {
+      return;
+    }
+    SearchedEndpoint next = candidates.get(Math.floorMod(turn++, candidates.size()));
+    pace.tryStarted(/* counts= */ !isForNewAddress && !next.hasUntriedAddress());
+    triesInFlight++;
+    next.tryAnother(
+        isForNewAddress,
+        () -> {
+          triesInFlight--;
+          onChange.run();
+        });
+    update();
+  }
+
+  /**
+   * Returns the endpoints behind which a missing voter may be. Each endpoint that is not connected
+   * stands for one of those.
+   */
+  private List<SearchedEndpoint> candidates() {
+    long unconnected =
+        endpoints.get().stream().filter(each -> each.connections().isEmpty()).count();
+    if (assumed().votersAmong(reached) + unconnected >= assumed().voters()) {
+      return List.of();
+    }
+    return endpoints.get().stream()
+        .filter(this::mayHaveMore)
+        .map(SearchedEndpoint.class::cast)
+        .toList();
+  }
+
+  private boolean mayHaveMore(SearchedEndpoint endpoint) {
+    List<MonitoredConnection> connections = endpoint.connections();
+    return !connections.isEmpty()
+        && connections.size() < maxConnections
+        && isOneMember(connections.get(0))
+        && (endpoint.hasShownSeveralMembers()
+            || !assumed().isOwnAddress(memberId(connections.get(0)), endpoint.endpoint()));
+  }
+
+  private boolean isAnyBalanced() {
+    return endpoints.get().stream().anyMatch(SearchedEndpoint::hasShownSeveralMembers);
+  }
+
+  private boolean hasMajority() {
+    return 2 * assumed().votersAmong(reached) > assumed().voters();
+  }
+
+  private boolean isStranded() {
+    return !hasMajority() && connections().noneMatch(MemberSearch::isSound);
+  }
+
+  private MemberRoster assumed() {
+    return Objects.requireNonNullElse(roster, MemberRoster.UNKNOWN);
+  }
+
+  private Stream<MonitoredConnection> connections() {
+    return endpoints.get().stream().flatMap(endpoint -> endpoint.connections().stream());
+  }
+
+  private Stream<Long> memberIds() {
+    return connections().map(MemberSearch::memberId).filter(id -> id != 0);
+  }
+
+  private static long memberId(MonitoredConnection member) {
+    return member.connection().member().memberId();
+  }
+
+  /** Another connection is of no use at a server without an identity, or a balancer of requests. */
+  private static boolean isOneMember(MonitoredConnection member) {
+    return memberId(member) != 0 || member.prober().isLearner();
+  }
+
+  private static boolean isSound(MonitoredConnection member) {
+    return member.prober().canConfirmQuorum()
+        && RoutingRules.isSound(member.connection().health().verdict());
+  }
+}

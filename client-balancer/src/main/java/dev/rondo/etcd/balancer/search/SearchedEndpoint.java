@@ -1,0 +1,28 @@
+package dev.rondo.etcd.balancer.search;
+
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
+import java.util.List;
+
+/** An endpoint, as the {@link MemberSearch} sees it. Called in gRPC's synchronization context. */
+public interface SearchedEndpoint {
+  Endpoint endpoint();
+
+  /** Returns the connections that serve, the oldest first. */
+  List<MonitoredConnection> connections();
+
+  /** Returns whether the endpoint has ever led to two members. */
+  boolean hasShownSeveralMembers();
+
+  /** Returns whether the latest lookup of the host had an address that was never tried. */
+  boolean hasUntriedAddress();
+
+  /**
+   * Makes one more connection, and keeps it if it leads to a member that is not connected.
+   *
+   * @param isForNewAddress whether to do nothing unless the host has an address that was never
+   *     tried
+   * @param then runs after the connection was kept, was closed, or has failed
+   */
+  void tryAnother(boolean isForNewAddress, Runnable then);
+}

@@ -1,0 +1,134 @@
+package dev.rondo.etcd.oneaddress;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.ConnectionBuilder;
+import dev.rondo.etcd.kv.AsyncKvClient;
+import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.kv.watch.WatchEvent;
+import dev.rondo.etcd.lease.KeptLease;
+import dev.rondo.etcd.lease.LeaseClient;
+import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.SimulatedProcess;
+import dev.rondo.etcd.simulation.network.FrontKind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** An application with a client for each role, so that none notices a fault for another. */
+final class IdleApplication implements AutoCloseable {
+  enum Role {
+    GET,
+    LIST,
+    WRITE,
+    WATCH
+  }
+
+  private static final Duration PAUSE = ofMillis(500);
+  private static final KeyRange WATCHED = KeyRange.prefix("config/");
+
+  final List<SimulatedProcess> processes = new ArrayList<>();
+  final List<Throwable> failures = new ArrayList<>();
+  private final SimulatedCluster cluster;
+  private final FrontKind front;
+  private final Supplier<ConnectionBuilder<Connection>> builder;
+  private final List<Connection> connections = new ArrayList<>();
+  private final Map<Role, Duration> longest = new EnumMap<>(Role.class);
+  private final KeptLease lease;
+  private int events;
+  private boolean isClosed;
+
+  IdleApplication(
+      SimulatedCluster cluster, FrontKind front, Supplier<ConnectionBuilder<Connection>> builder) {
+    this.cluster = cluster;
+    this.front = front;
+    this.builder = builder;
+    AsyncKvClient getter = KvClient.over(connect()).async();
+    repeat(Role.GET, () -> getter.get("key"));
+    AsyncKvClient lister = KvClient.over(connect()).async();
+    repeat(Role.LIST, () -> lister.get(WATCHED));
+    AsyncKvClient writer = KvClient.over(connect()).async().with(call -> call.exactlyOnce(true));
+    repeat(Role.WRITE, () -> writer.put("key", "value"));
+    var unused =
+        KvClient.over(connect()).watch(WATCHED, batch -> batch.events().forEach(this::received));
+    this.lease = LeaseClient.over(connect()).keep(ofSeconds(5));
+  }
+
+  /** Writes a change that all applications watch. Its value is its time. */
+  static void change(SimulatedCluster cluster, KvClient writer) {
+    writer.put("config/key", "");
+    writer.put("config/time", cluster.now().toString());
+  }
+
+  private Connection connect() {
+    SimulatedProcess process = cluster.newProcess(front);
+    processes.add(process);
+    Connection connection = process.connect(builder.get());
+    connections.add(connection);
+    return connection;
+  }
+
+  private void repeat(Role role, Supplier<CompletableFuture<?>> call) {
+    SimulatedProcess process = processes.get(processes.size() - 1);
+    process.after(cluster.loop().millis(1, 500), () -> repeat(process, role, call));
+  }
+
+  private void repeat(SimulatedProcess process, Role role, Supplier<CompletableFuture<?>> call) {
+    if (isClosed) {
+      return;
+    }
+    Duration start = cluster.now();
+    var unused =
+        call.get()
+            .whenComplete(
+                (result, failure) -> {
+                  record(role, start);
+                  if (failure != null && !isClosed) {
+                    failures.add(failure);
+                  }
+                  process.after(PAUSE, () -> repeat(process, role, call));
+                });
+  }
+
+  private void received(WatchEvent event) {
+    if (event instanceof WatchEvent.Put put && put.kv().key().utf8().equals("config/time")) {
+      events++;
+      record(Role.WATCH, Duration.parse(put.kv().value().utf8()));
+    }
+  }
+
+  private void record(Role role, Duration start) {
+    longest.merge(role, cluster.now().minus(start), (a, b) -> Collections.max(List.of(a, b)));
+  }
+
+  /** Returns the longest wait of a role since the last {@link #forget}. */
+  Duration longest(Role role) {
+    return longest.getOrDefault(role, Duration.ZERO);
+  }
+
+  void forget() {
+    longest.clear();
+  }
+
+  int events() {
+    return events;
+  }
+
+  boolean hasLease() {
+    return cluster.consensus().leaseIds().contains(lease.id().value());
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    connections.forEach(Connection::close);
+  }
+}
