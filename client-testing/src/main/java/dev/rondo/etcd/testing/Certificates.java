@@ -22,18 +22,27 @@ import java.util.function.UnaryOperator;
  * Thread-safe.
  */
 public final class Certificates implements AutoCloseable {
+  /** The DNS name that all members of a CA from {@link #forOneAddress} share. */
+  public static final String SHARED_NAME = "etcd.test";
+
+  private enum MemberNames {
+    ADDRESS,
+    DNS_NAME,
+    ADDRESS_AND_SHARED
+  }
+
   private final TemporaryFolder folder = TemporaryFolder.create("certificates");
   private final X509Bundle authority;
   private final Path ca;
   private final KeyAlgorithm issuedKeys;
-  private final boolean dnsNames;
+  private final MemberNames memberNames;
   private final Map<String, CertificateFiles> made = new HashMap<>(); // guarded by this
 
-  private Certificates(boolean dnsNames, KeyAlgorithm caKey, KeyAlgorithm issuedKeys) {
+  private Certificates(MemberNames memberNames, KeyAlgorithm caKey, KeyAlgorithm issuedKeys) {
     this.authority = authority("Test CA", caKey);
     this.ca = write("ca.pem", authority.getCertificatePEM());
     this.issuedKeys = issuedKeys;
-    this.dnsNames = dnsNames;
+    this.memberNames = memberNames;
   }
 
   /**
@@ -46,7 +55,7 @@ public final class Certificates implements AutoCloseable {
 
   /** As {@link #create}, with these keys for the CA and for the certificates that it issues. */
   public static Certificates withKeys(KeyAlgorithm ca, KeyAlgorithm issued) {
-    return new Certificates(false, ca, issued);
+    return new Certificates(MemberNames.ADDRESS, ca, issued);
   }
 
   /**
@@ -58,7 +67,15 @@ public final class Certificates implements AutoCloseable {
    * For a name that can be resolved, use {@code localhost} with a certificate from {@link #dns}.
    */
   public static Certificates withDnsNames() {
-    return new Certificates(true, KeyAlgorithm.P_256, KeyAlgorithm.P_256);
+    return new Certificates(MemberNames.DNS_NAME, KeyAlgorithm.P_256, KeyAlgorithm.P_256);
+  }
+
+  /**
+   * Creates a CA for members behind one address. Beside its own address, the certificate of each
+   * member contains 127.0.0.1 and {@link #SHARED_NAME}.
+   */
+  public static Certificates forOneAddress() {
+    return new Certificates(MemberNames.ADDRESS_AND_SHARED, KeyAlgorithm.P_256, KeyAlgorithm.P_256);
   }
 
   /** Returns the certificate of the CA. */
@@ -71,7 +88,22 @@ public final class Certificates implements AutoCloseable {
    * uses it as both.
    */
   public CertificateFiles member(int index) {
-    return dnsNames ? dns(memberName(index)) : ip(memberAddress(index));
+    return switch (memberNames) {
+      case ADDRESS -> ip(memberAddress(index));
+      case DNS_NAME -> dns(memberName(index));
+      case ADDRESS_AND_SHARED -> shared(memberAddress(index));
+    };
+  }
+
+  private CertificateFiles shared(String address) {
+    return files(
+        "shared-" + address,
+        builder ->
+            builder
+                .subject("CN=" + address)
+                .addSanIpAddress(address)
+                .addSanIpAddress("127.0.0.1")
+                .addSanDnsName(SHARED_NAME));
   }
 
   /** Returns the DNS name of a member, for a CA from {@link #withDnsNames}. */

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.testing.etcd;
 
+import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.Closing;
 import dev.rondo.etcd.testing.Polling;
 import dev.rondo.etcd.testing.ShutdownHook;
@@ -340,6 +341,18 @@ public final class EtcdCluster implements AutoCloseable {
     }
     members.forEach(EtcdMember::start);
     awaitHealthy(DEFAULT_TIMEOUT);
+  }
+
+  /** Returns the CA and its certificates, if clients connect with TLS. */
+  public Optional<Certificates> certificates() {
+    return settings.certificates();
+  }
+
+  /** Returns the executable of the members, if they are local processes of etcd. */
+  public Optional<Path> executable() {
+    return launcher() instanceof ProcessLauncher local
+        ? Optional.of(local.etcd())
+        : Optional.empty();
   }
 
   Launcher launcher() {

@@ -26,6 +26,7 @@ public enum OutsideProgram {
   GO("https://go.dev/dl"),
   GPG("Debian: gnupg"),
   GRADLE("8.2 or newer"),
+  HAPROXY("Debian: haproxy"),
   IP("Debian: iproute2"),
   IPTABLES("Debian: iptables"),
   LOCALEDEF("Debian: libc-bin"),

@@ -1,0 +1,95 @@
+package dev.rondo.etcd.testing.front;
+
+import dev.rondo.etcd.testing.CertificateFiles;
+import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.program.OutsideProgram;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * An nginx that passes each gRPC call to the next member in turn. With TLS, it ends the client's
+ * session and opens its own to the member.
+ */
+public final class Nginx implements Front {
+  private final FrontProcess process;
+
+  private Nginx(FrontProcess process) {
+    this.process = process;
+  }
+
+  /** Starts an nginx that never passes a call to a second member, as the manual advises. */
+  public static Nginx start(EtcdCluster cluster) {
+    return start(cluster, "off");
+  }
+
+  /**
+   * Starts an nginx, and returns once it listens.
+   *
+   * @param nextUpstream the value of {@code grpc_next_upstream}: when it tries another member
+   * @param serverParameters for each member, such as {@code fail_timeout=1s}
+   */
+  public static Nginx start(EtcdCluster cluster, String nextUpstream, String... serverParameters) {
+    String program = OutsideProgram.NGINX.require();
+    var process = new FrontProcess("nginx", cluster);
+    String config =
+        config(cluster, process.authority(), nextUpstream, String.join(" ", serverParameters));
+    process.start(
+        List.of(program, "-p", process.folder(), "-e", "stderr", "-c", process.configure(config)));
+    return new Nginx(process);
+  }
+
+  private static String config(
+      EtcdCluster cluster, String authority, String nextUpstream, String serverParameters) {
+    String servers =
+        FrontProcess.authorities(cluster).stream()
+            .map(member -> "server %s %s;".formatted(member, serverParameters))
+            .collect(Collectors.joining(" "));
+    Optional<CertificateFiles> own = cluster.certificates().map(all -> all.member(0));
+    String tls =
+        own.map(
+                files ->
+                    "ssl_certificate %s; ssl_certificate_key %s;"
+                        .formatted(files.certificate(), files.key()))
+            .orElse("");
+    return """
+        daemon off;
+        master_process off;
+        pid nginx.pid;
+        events { worker_connections 1000; }
+        http {
+          access_log off;
+          client_body_temp_path body; proxy_temp_path proxy; fastcgi_temp_path fastcgi;
+          scgi_temp_path scgi; uwsgi_temp_path uwsgi;
+          upstream etcd { %s }
+          server {
+            listen %s http2 %s;
+            %s
+            location / { grpc_pass %s://etcd; grpc_next_upstream %s; }
+          }
+        }
+        """
+        .formatted(
+            servers,
+            authority,
+            own.isPresent() ? "ssl" : "",
+            tls,
+            own.isPresent() ? "grpcs" : "grpc",
+            nextUpstream);
+  }
+
+  @Override
+  public String endpoint() {
+    return process.endpoint();
+  }
+
+  @Override
+  public void close() {
+    process.close();
+  }
+
+  @Override
+  public String toString() {
+    return process.toString();
+  }
+}
