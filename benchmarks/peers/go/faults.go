@@ -28,9 +28,7 @@ type callers struct {
 func openFaults(arguments []string) func(string) []string {
 	config := clientv3.Config{Endpoints: strings.Split(arguments[0], ",")}
 	if len(arguments) > 1 {
-		tls, err := transport.TLSInfo{TrustedCAFile: arguments[1]}.ClientConfig()
-		check(err)
-		config.TLS = tls
+		trust(&config, arguments[1])
 	}
 	client := connect(config)
 	clients := map[string]*clientv3.Client{arguments[0]: client}
@@ -66,11 +64,15 @@ func openFaults(arguments []string) func(string) []string {
 		case "failures":
 			return []string{current.lastFailures()}
 		default:
-			current.stopping.Store(true)
-			current.running.Wait()
-			return append([]string{strconv.Itoa(len(current.calls))}, current.calls...)
+			return counted(current.stop())
 		}
 	}
+}
+
+func trust(config *clientv3.Config, ca string) {
+	tls, err := transport.TLSInfo{TrustedCAFile: ca}.ClientConfig()
+	check(err)
+	config.TLS = tls
 }
 
 // watchers are clients with one watch each, and the events that they have had.
@@ -86,7 +88,7 @@ func (all *watchers) add(client *clientv3.Client, key string) {
 	all.count++
 	go func() {
 		var next int64
-		for ; ; time.Sleep(50 * time.Millisecond) {
+		for ; client.Ctx().Err() == nil; time.Sleep(50 * time.Millisecond) {
 			for response := range client.Watch(clientv3.WithRequireLeader(context.Background()), key, clientv3.WithRev(next)) {
 				for _, event := range response.Events {
 					next = event.Kv.ModRevision + 1
@@ -102,7 +104,12 @@ func (all *watchers) add(client *clientv3.Client, key string) {
 func (all *watchers) events() []string {
 	all.mutex.Lock()
 	defer all.mutex.Unlock()
-	return append([]string{strconv.Itoa(len(all.heard))}, all.heard...)
+	return counted(all.heard)
+}
+
+// counted returns the number of the lines, followed by the lines.
+func counted(lines []string) []string {
+	return append([]string{strconv.Itoa(len(lines))}, lines...)
 }
 
 func start(client *clientv3.Client, prefix string, readers, writers int, pause time.Duration, readOptions []clientv3.OpOption) *callers {
@@ -156,6 +163,13 @@ func (all *callers) repeat(operation string, caller int, pause time.Duration, ca
 	all.mutex.Lock()
 	all.calls = append(all.calls, own...)
 	all.mutex.Unlock()
+}
+
+// stop waits for the calls in flight, and returns all calls.
+func (all *callers) stop() []string {
+	all.stopping.Store(true)
+	all.running.Wait()
+	return all.calls
 }
 
 func (all *callers) takeAnswering() string {

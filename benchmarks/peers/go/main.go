@@ -21,6 +21,7 @@ func main() {
 		"cost":    openCost,
 		"watches": openWatches,
 		"faults":  openFaults,
+		"groups":  openGroups,
 		"load":    openLoad,
 	}[os.Args[1]](os.Args[2:])
 	fmt.Println("ready")

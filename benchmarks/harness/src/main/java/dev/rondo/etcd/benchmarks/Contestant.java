@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A program in a comparison, usually a client.
@@ -42,6 +43,7 @@ public record Contestant(String name, Path program, List<String> arguments, bool
   /** The system property that tells {@link #RONDO} the interval of its heartbeat. */
   public static final String HEARTBEAT_MILLIS = "benchmark.heartbeat";
 
+  private static final String BEFORE = RONDO + ", before";
   private static final String ROOT = "dev.rondo.etcd.benchmarks.";
 
   /** Returns a program that runs in a JVM of its own. */
@@ -86,9 +88,14 @@ public record Contestant(String name, Path program, List<String> arguments, bool
 
   /** Returns this program with one more JVM flag, and with {@code title} after its name. */
   public Contestant variant(String title, String flag) {
+    return new Contestant(name + ", " + title, program, withFlag(flag).arguments, isJvm);
+  }
+
+  /** Returns this program with one more JVM flag. */
+  public Contestant withFlag(String flag) {
     List<String> flagged = new ArrayList<>(List.of(flag));
     flagged.addAll(arguments);
-    return new Contestant(name + ", " + title, program, flagged, isJvm);
+    return new Contestant(name, program, flagged, isJvm);
   }
 
   private static String classPath(Path benchmarks, String program, String libraries)
@@ -121,12 +128,37 @@ public record Contestant(String name, Path program, List<String> arguments, bool
   public static List<Contestant> withEarlierRondo(String mainClass, List<Contestant> clients)
       throws IOException {
     List<Contestant> all = new ArrayList<>(clients);
-    String checkout = System.getenv("RONDO_BEFORE");
-    if (checkout != null && !checkout.isEmpty()) {
-      all.add(
-          built(Path.of(checkout, "benchmarks"), RONDO + ", before", "rondo-and-stub", mainClass));
+    Optional<Path> earlier = earlierBenchmarks();
+    if (earlier.isPresent()) {
+      all.add(built(earlier.get(), BEFORE, "rondo-and-stub", mainClass));
     }
     return all;
+  }
+
+  /**
+   * As {@link #withEarlierRondo}, but only the library is from the other checkout, which may
+   * therefore be older than the program.
+   */
+  public static List<Contestant> withEarlierLibrary(
+      Path benchmarks, String mainClass, List<Contestant> clients) throws IOException {
+    List<Contestant> all = new ArrayList<>(clients);
+    Optional<Path> earlier = earlierBenchmarks();
+    if (earlier.isPresent()) {
+      String classPath =
+          String.join(
+              ":",
+              benchmarks.resolve("harness/target/classes").toString(),
+              benchmarks.resolve("rondo-and-stub/target/classes").toString(),
+              classPath(earlier.get(), "rondo-and-stub", "rondo-and-stub"));
+      all.add(java(BEFORE, ROOT + mainClass, classPath));
+    }
+    return all;
+  }
+
+  private static Optional<Path> earlierBenchmarks() {
+    return Optional.ofNullable(System.getenv("RONDO_BEFORE"))
+        .filter(checkout -> !checkout.isEmpty())
+        .map(checkout -> Path.of(checkout, "benchmarks"));
   }
 
   /** Returns the command that starts the program. */

@@ -13,10 +13,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Runs one client in its own JVM, and sends it the commands of {@code FaultWorker}. */
+/**
+ * Runs one client in its own JVM, and sends it the commands of {@code FaultWorker} or {@code
+ * GroupWorker}.
+ */
 public final class ClientProcess implements AutoCloseable {
   /** The JVM flags, which are the same for all clients. */
   private static final List<String> FLAGS = List.of("-Xms256m", "-Xmx256m", "-XX:+UseG1GC");
+
+  /** For many idle clients. The optimising compiler would take the processors for minutes. */
+  private static final List<String> GROUP_FLAGS =
+      List.of("-Xms512m", "-Xmx512m", "-XX:+UseG1GC", "-XX:TieredStopAtLevel=1");
 
   private static final Duration PATIENCE = Duration.ofSeconds(15);
   private static final Duration INTERVAL = Duration.ofMillis(10);
@@ -35,6 +42,21 @@ public final class ClientProcess implements AutoCloseable {
         ca.map(file -> new String[] {endpoints, file.toString()})
             .orElseGet(() -> new String[] {endpoints});
     return new ClientProcess(Child.start(contestant, FLAGS, arguments));
+  }
+
+  /** Starts a {@code GroupWorker}, which is told its endpoints later. */
+  public static ClientProcess startForGroups(Contestant contestant) throws IOException {
+    return new ClientProcess(Child.start(contestant, GROUP_FLAGS));
+  }
+
+  /** Sends a command whose response is a number of lines and these lines, and returns the lines. */
+  public List<String> request(String command) throws IOException {
+    int count = Integer.parseInt(child.ask(command));
+    List<String> lines = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      lines.add(child.answer());
+    }
+    return lines;
   }
 
   /** Returns the name of the client in a table. */
@@ -128,12 +150,7 @@ public final class ClientProcess implements AutoCloseable {
    * Returns the events of those clients so far: the number of the client, the time and the value.
    */
   public List<String> heard() throws IOException {
-    int count = Integer.parseInt(child.ask("heard"));
-    List<String> events = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      events.add(child.answer());
-    }
-    return events;
+    return request("heard");
   }
 
   /** Stops the callers. */

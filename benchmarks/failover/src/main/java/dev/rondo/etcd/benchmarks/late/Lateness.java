@@ -15,7 +15,7 @@ import java.util.Map;
  * @param isComplete whether all events have come
  * @param disorder how many events were skipped, repeated or out of order
  */
-record Lateness(Duration longest, boolean isComplete, int disorder) {
+public record Lateness(Duration longest, boolean isComplete, int disorder) {
   /**
    * Evaluates the events of a round.
    *
@@ -24,7 +24,7 @@ record Lateness(Duration longest, boolean isComplete, int disorder) {
    * @param writes when each write began
    * @param first the index of the first write that counts
    */
-  static Lateness of(List<String> heard, List<Long> writes, int first, long end) {
+  public static Lateness of(List<String> heard, List<Long> writes, int first, long end) {
     Map<String, Integer> next = new HashMap<>(); // by client
     long longest = 0;
     int disorder = 0;
@@ -46,13 +46,13 @@ record Lateness(Duration longest, boolean isComplete, int disorder) {
   }
 
   /** Returns the worse of two rounds. */
-  Lateness worst(Lateness other) {
+  public Lateness worst(Lateness other) {
     Lateness later = longest.compareTo(other.longest) >= 0 ? this : other;
     return new Lateness(later.longest, later.isComplete, disorder + other.disorder);
   }
 
   /** Returns the cell of a table, in seconds. */
-  String cell() {
+  public String cell() {
     double seconds = longest.toMillis() / 1e3;
     String time =
         isComplete || seconds < 3

@@ -72,6 +72,7 @@ final class FaultCallers {
     isStopping = true;
     List<TimedCall> all = new ArrayList<>();
     for (Caller caller : callers) {
+      LockSupport.unpark(caller);
       caller.join();
       all.addAll(caller.timedCalls);
     }
@@ -110,7 +111,7 @@ final class FaultCallers {
         answering.add(member);
         return ended(start, member, TimedCall.TimedCallEnd.SUCCEEDED);
       } catch (Exception e) {
-        lastFailures.put(calledOperation, e.toString().replace('\n', ' '));
+        lastFailures.put(calledOperation, e.toString().replaceAll("\\R", " "));
         return ended(
             start,
             0,

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 /**
  * The blocking calls of one client that knows all members. Each call ends after {@link #LIMIT}.
- * Thread-safe. It is never closed, because the JVM ends with it.
+ * Thread-safe. Most are never closed, because the JVM ends with them.
  */
 public interface FaultTarget {
   /** The timeout of a call, including all retries by the client. */

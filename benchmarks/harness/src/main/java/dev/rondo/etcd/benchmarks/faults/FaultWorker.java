@@ -124,7 +124,8 @@ public final class FaultWorker implements Worker.Service {
     return counted(started().stop());
   }
 
-  private static List<String> counted(List<?> items) {
+  /** Returns the number of the items, followed by a line for each. */
+  static List<String> counted(List<?> items) {
     return Stream.concat(Stream.of(items.size()), items.stream()).map(String::valueOf).toList();
   }
 }

@@ -24,6 +24,7 @@ import java.util.function.Consumer;
  * another heartbeat.
  */
 public final class RondoUnderFaults implements FaultTarget {
+  private final Connection connection;
   private final KvClient kv;
 
   RondoUnderFaults(
@@ -35,7 +36,12 @@ public final class RondoUnderFaults implements FaultTarget {
     Optional.ofNullable(Long.getLong(Contestant.HEARTBEAT_MILLIS))
         .map(Duration::ofMillis)
         .ifPresent(builder::heartbeat);
-    kv = KvClient.over(builder.endpoints(endpoints).build());
+    connection = builder.endpoints(endpoints).build();
+    kv = KvClient.over(connection);
+  }
+
+  Connection connection() {
+    return connection;
   }
 
   public static void main(String[] arguments) {

@@ -32,16 +32,22 @@ public final class JetcdUnderFaults implements FaultTarget {
   private final KV kv;
 
   private JetcdUnderFaults(List<String> endpoints, Optional<Path> ca) throws SSLException {
-    ClientBuilder builder =
-        Client.builder()
-            .endpoints(endpoints.toArray(String[]::new))
-            .keepaliveTime(Duration.ofSeconds(10)) // instead of 30 s
-            .keepaliveTimeout(Duration.ofSeconds(3)); // instead of 10 s
+    this(Client.builder().endpoints(endpoints.toArray(String[]::new)), ca);
+  }
+
+  JetcdUnderFaults(ClientBuilder builder, Optional<Path> ca) throws SSLException {
+    builder
+        .keepaliveTime(Duration.ofSeconds(10)) // instead of 30 s
+        .keepaliveTimeout(Duration.ofSeconds(3)); // instead of 10 s
     if (ca.isPresent()) {
       builder.sslContext(GrpcSslContexts.forClient().trustManager(ca.get().toFile()).build());
     }
     client = builder.build();
     kv = client.getKVClient();
+  }
+
+  Client client() {
+    return client;
   }
 
   public static void main(String[] arguments) {
@@ -84,11 +90,11 @@ public final class JetcdUnderFaults implements FaultTarget {
                                         .toString(StandardCharsets.UTF_8))));
   }
 
-  private static ByteSequence bytes(String text) {
+  static ByteSequence bytes(String text) {
     return ByteSequence.from(text, StandardCharsets.UTF_8);
   }
 
-  private static <T> T within(CompletableFuture<T> answer) throws Exception {
+  static <T> T within(CompletableFuture<T> answer) throws Exception {
     try {
       return answer.get(LIMIT.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
