@@ -13,7 +13,7 @@ import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.member.ClusterSetup;
 import dev.rondo.etcd.simulation.member.LoginSetup;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
-import dev.rondo.etcd.simulation.network.FrontKind;
+import dev.rondo.etcd.simulation.network.Addressing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -67,7 +67,7 @@ final class FaultyCluster implements AutoCloseable {
     return hasLogin ? builder.user("shop", "password".toCharArray()) : builder;
   }
 
-  List<IdleApplication> start(FrontKind front, int count) {
+  List<IdleApplication> start(Addressing front, int count) {
     List<IdleApplication> started =
         Stream.generate(() -> new IdleApplication(cluster, front, this::builder))
             .limit(count)

@@ -13,7 +13,7 @@ import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
-import dev.rondo.etcd.simulation.network.FrontKind;
+import dev.rondo.etcd.simulation.network.Addressing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,7 +38,7 @@ final class IdleApplication implements AutoCloseable {
   final List<SimulatedProcess> processes = new ArrayList<>();
   final List<Throwable> failures = new ArrayList<>();
   private final SimulatedCluster cluster;
-  private final FrontKind front;
+  private final Addressing front;
   private final Supplier<ConnectionBuilder<Connection>> builder;
   private final List<Connection> connections = new ArrayList<>();
   private final Map<Role, Duration> longest = new EnumMap<>(Role.class);
@@ -47,7 +47,7 @@ final class IdleApplication implements AutoCloseable {
   private boolean isClosed;
 
   IdleApplication(
-      SimulatedCluster cluster, FrontKind front, Supplier<ConnectionBuilder<Connection>> builder) {
+      SimulatedCluster cluster, Addressing front, Supplier<ConnectionBuilder<Connection>> builder) {
     this.cluster = cluster;
     this.front = front;
     this.builder = builder;
@@ -64,7 +64,6 @@ final class IdleApplication implements AutoCloseable {
 
   /** Writes a change that all applications watch. Its value is its time. */
   static void change(SimulatedCluster cluster, KvClient writer) {
-    writer.put("config/key", "");
     writer.put("config/time", cluster.now().toString());
   }
 

@@ -8,7 +8,7 @@ import dev.rondo.etcd.simulation.member.ClusterSetup;
 import dev.rondo.etcd.simulation.member.ConsensusModel;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.member.StoreHistory;
-import dev.rondo.etcd.simulation.network.FrontKind;
+import dev.rondo.etcd.simulation.network.Addressing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,11 +84,11 @@ public final class SimulatedCluster implements AutoCloseable {
 
   /** Returns a process for one connection, whose network and threads can have faults. */
   public SimulatedProcess newProcess() {
-    return newProcess(FrontKind.NONE);
+    return newProcess(Addressing.ENDPOINTS);
   }
 
   /** Returns a process that reaches the members through a front of its own. */
-  public SimulatedProcess newProcess(FrontKind front) {
+  public SimulatedProcess newProcess(Addressing front) {
     return new SimulatedProcess(loop, "p" + ++processes, members(), front);
   }
 

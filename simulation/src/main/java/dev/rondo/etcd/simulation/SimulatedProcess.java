@@ -8,8 +8,8 @@ import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.loop.Lane;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.simulation.network.Addressing;
 import dev.rondo.etcd.simulation.network.CallOrder;
-import dev.rondo.etcd.simulation.network.FrontKind;
 import dev.rondo.etcd.simulation.network.NetworkLink;
 import dev.rondo.etcd.simulation.network.OrderlyChannel;
 import dev.rondo.etcd.simulation.network.PromptCancel;
@@ -52,7 +52,7 @@ public final class SimulatedProcess {
   private SplittableRandom entropy;
   private boolean isPaused;
 
-  SimulatedProcess(EventLoop loop, String name, List<SimulatedMember> members, FrontKind kind) {
+  SimulatedProcess(EventLoop loop, String name, List<SimulatedMember> members, Addressing kind) {
     this.loop = loop;
     this.name = name;
     this.entropy = loop.random().split();

@@ -69,7 +69,8 @@ final class AddressAttempt {
     this.connection =
         new EndpointConnection(
             endpoint, subchannel, netty, context.monitor().newHealth(), connector::streamFreed);
-    connection.setOnOtherMember(
+    connection.detectBalancer(
+        connector.mayHideMembers(),
         () -> context.synchronization().execute(() -> connector.balancesRequests(connection)));
     this.monitored =
         new MonitoredConnection(

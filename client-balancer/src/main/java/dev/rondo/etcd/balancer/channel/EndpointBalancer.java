@@ -212,9 +212,9 @@ final class EndpointBalancer extends LoadBalancer {
     updateSearch();
   }
 
-  /** See {@link MemberSearch#parallelAttempts}. */
-  int parallelAttempts() {
-    return search.parallelAttempts();
+  /** See {@link MemberSearch#mayHideMembers}. */
+  boolean mayHideMembers() {
+    return search.mayHideMembers();
   }
 
   /** Returns whether no endpoint was ever reached, and waiting will not change that. */

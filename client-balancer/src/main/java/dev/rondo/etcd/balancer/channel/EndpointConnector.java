@@ -168,6 +168,11 @@ final class EndpointConnector implements ConnectAttempt.Owner {
     return !members().isEmpty();
   }
 
+  /** Returns whether the endpoint may stand for several members. */
+  boolean mayHideMembers() {
+    return balancer.mayHideMembers();
+  }
+
   /** Returns whether this member is connected, behind any endpoint. */
   boolean isReachedAnywhere(long memberId) {
     return balancer.memberKeys().stream().anyMatch(key -> key.memberId() == memberId);
@@ -232,7 +237,8 @@ final class EndpointConnector implements ConnectAttempt.Owner {
   /** If all connections of the last attempt have hung, more of them would only add to the load. */
   private ConnectAttempt newAttempt() {
     boolean hasHung = lastFailure != null && lastFailure.kind() == FailureKind.UNRESPONSIVE;
-    return new ConnectAttempt(this, context, this, hasHung ? 1 : balancer.parallelAttempts());
+    int limit = context.channel().settings().maxConnectionsPerEndpoint();
+    return new ConnectAttempt(this, context, this, mayHideMembers() && !hasHung ? limit : 1);
   }
 
   private void stopTrying(Status why) {
@@ -460,6 +466,9 @@ final class EndpointConnector implements ConnectAttempt.Owner {
       context
           .cluster()
           .reached(member.connection().member(), said.version(), members().size() == 1);
+    }
+    if (said.hasGoneBackFrom(member.report())) {
+      context.leaders().memberRestored();
     }
     member.accept(said);
     publishStatus();

@@ -118,6 +118,11 @@ final class LeaderMonitor {
     probeAll(); // the other members notice first if this one is down
   }
 
+  /** Handles a member that was restored from a backup, while a proxy has kept its connection. */
+  void memberRestored() {
+    tracker.termUnconfirmed();
+  }
+
   /** Handles the Raft term in the response to a probe. */
   void termSeen(long term) {
     if (tracker.isNewTerm(term)) {

@@ -102,7 +102,7 @@ final class LateCallRepeater {
     int number = read.copies() + 1;
     int overdue =
         read.age(context.clock().now())
-            - (pause * Math.min(number, even) << Math.max(0, number - even));
+            - ((pause * Math.min(number, even)) << Math.max(0, number - even));
     if (overdue > 0 && budget > 0 && (hedge.isSmall() || isFaultShown(member, balanced, overdue))) {
       budget--;
       read.copySent();
@@ -117,7 +117,7 @@ final class LateCallRepeater {
     double usual = (call.isWrite() ? context.slowWrites() : context.slowReads()).average();
     int overdue =
         call.age(context.clock().now())
-            - (2 * (late + (int) usual) << Math.min(doublings, MAX_DOUBLINGS));
+            - ((2 * (late + (int) usual)) << Math.min(doublings, MAX_DOUBLINGS));
     if (overdue > 0 && isFaultShown(member, balanced, overdue)) {
       member.prober().skipTurns();
       call.evict(STUCK);

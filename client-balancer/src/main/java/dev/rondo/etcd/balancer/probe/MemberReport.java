@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.probe;
 import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.StatusResponse;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a member has reported about itself and its cluster.
@@ -53,6 +54,17 @@ public record MemberReport(
    */
   public boolean mayRenewWhenDeposed() {
     return RENEWS_WHEN_DEPOSED.matcher(version).matches();
+  }
+
+  /**
+   * Returns whether the same member has reported a higher term before, as only a restore allows.
+   */
+  public boolean hasGoneBackFrom(@Nullable MemberReport earlier) {
+    return earlier != null
+        && memberId != 0
+        && memberId == earlier.memberId
+        && hasLeaderInfo()
+        && term < earlier.term;
   }
 
   /** Returns whether the member has reported its leader, or that it sees none. */

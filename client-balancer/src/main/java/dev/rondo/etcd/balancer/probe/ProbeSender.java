@@ -1,6 +1,5 @@
 package dev.rondo.etcd.balancer.probe;
 
-import dev.rondo.etcd.balancer.health.BalancedRequests;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
@@ -55,8 +54,7 @@ public final class ProbeSender {
       @Nullable Token token,
       Duration limit,
       Consumer<ProbeResponse<R>> then) {
-    BalancedRequests balanced = connection.health().balanced();
-    if (balanced == null) {
+    if (connection.health().balanced() == null && !connection.mayBeBalancer()) {
       sendOnce(connection, method, request, headers, token, limit, then);
       return;
     }
@@ -66,7 +64,7 @@ public final class ProbeSender {
           own.merge(headers);
           sendOnce(connection, method, request, own, token, limit, callback);
         };
-    new RepeatedProbe<>(scheduler, balanced, once, then).start();
+    new RepeatedProbe<>(scheduler, connection.health(), once, then).start();
   }
 
   /** As {@link #send}, but the request is not repeated at a balancer of requests. */

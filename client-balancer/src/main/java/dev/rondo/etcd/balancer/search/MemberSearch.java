@@ -108,10 +108,10 @@ public final class MemberSearch {
     return isNeeded() && pace.isQuick() && !candidates().isEmpty();
   }
 
-  /** Returns how many connections to one address may be tried at once, in case the first hangs. */
-  public int parallelAttempts() {
-    boolean isAlone = roster != null && roster.voters() <= 1;
-    return isNeeded() && !isAlone ? maxConnections : 1;
+  /** Returns false if each endpoint is taken for the address of one member. */
+  public boolean mayHideMembers() {
+    boolean isAlone = roster != null && roster.voters() == 1;
+    return isNeeded() && !isAlone;
   }
 
   /** Stops permanently, because the channel is closed. */

@@ -31,6 +31,9 @@ public final class EndpointConnection {
   /** A message that takes longer to arrive is assumed to saturate the network. */
   private static final int LONG_TRANSFER_TICKS = LivenessSettings.ticks(Duration.ofMillis(200));
 
+  /** So many responses through a balancer of three members are from the same once in 243 times. */
+  private static final int RESPONSES_TO_TELL = 6;
+
   private final Subchannel subchannel;
   private final MemberHealth health;
   private final PickResult pick;
@@ -42,6 +45,7 @@ public final class EndpointConnection {
   private final Runnable onStreamFree;
   private volatile MemberKey member;
   private volatile Runnable onOtherMember = () -> {};
+  private final AtomicInteger responsesToTell = new AtomicInteger();
   private volatile StreamPermits permits = new StreamPermits(Integer.MAX_VALUE);
   private volatile @Nullable Status end; // why the connection has ended; null before
   private volatile boolean isOpen = true; // until the subchannel is shut down
@@ -77,13 +81,27 @@ public final class EndpointConnection {
     return member;
   }
 
-  /** Sets what runs, on any thread, when a response is from another member than the first. */
-  public void setOnOtherMember(Runnable action) {
+  /**
+   * Looks out for a balancer of requests.
+   *
+   * @param isLikely whether to {@linkplain #mayBeBalancer reckon with one} from the start
+   * @param action runs on any thread when a response is from another member than the first
+   */
+  public void detectBalancer(boolean isLikely, Runnable action) {
+    responsesToTell.set(isLikely ? RESPONSES_TO_TELL : 0);
     onOtherMember = action;
+  }
+
+  /** Returns whether too few responses have come to tell that one member gets all requests. */
+  public boolean mayBeBalancer() {
+    return responsesToTell.get() > 0;
   }
 
   /** Handles the member ID in the header of a response; 0 if it has none. */
   public void respondedBy(long memberId) {
+    if (memberId != 0 && mayBeBalancer()) {
+      responsesToTell.decrementAndGet();
+    }
     long known = member.memberId();
     if (memberId != known && memberId != 0 && known != 0) {
       onOtherMember.run();
@@ -251,6 +269,9 @@ public final class EndpointConnection {
    */
   public void becomeReady(long memberId, Duration roundTrip) {
     member = new MemberKey(endpoint(), memberId);
+    if (memberId == 0) {
+      responsesToTell.set(0); // there is nothing to compare
+    }
     isReady = true;
     permits = new StreamPermits(netty.maxStreams());
     health.liveness().observeRoundTrip(roundTrip);

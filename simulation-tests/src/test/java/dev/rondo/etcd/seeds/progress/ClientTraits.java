@@ -3,12 +3,12 @@ package dev.rondo.etcd.seeds.progress;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.simulation.member.ClusterSetup;
 import dev.rondo.etcd.simulation.member.LoginSetup;
-import dev.rondo.etcd.simulation.network.FrontKind;
+import dev.rondo.etcd.simulation.network.Addressing;
 
 /** The settings of a client and its cluster that decide which times of the manual apply. */
 public record ClientTraits(
     ClusterSetup cluster,
-    FrontKind front,
+    Addressing front,
     boolean hasOneFault,
     PickPolicy policy,
     boolean isExactlyOnce) {
@@ -17,7 +17,7 @@ public record ClientTraits(
    * chance decides when the client finds a member again, and which one gets a request.
    */
   boolean hasTimes() {
-    return front == FrontKind.NONE || (hasOneFault && front != FrontKind.REQUESTS);
+    return front == Addressing.ENDPOINTS || (hasOneFault && front != Addressing.REQUESTS);
   }
 
   boolean logsIn() {

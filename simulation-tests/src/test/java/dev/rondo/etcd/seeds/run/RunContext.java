@@ -8,7 +8,7 @@ import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.loop.Lane;
 import dev.rondo.etcd.simulation.member.ClusterSetup;
 import dev.rondo.etcd.simulation.member.StoreHistory;
-import dev.rondo.etcd.simulation.network.FrontKind;
+import dev.rondo.etcd.simulation.network.Addressing;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -63,12 +63,12 @@ public final class RunContext {
   }
 
   /** Returns how the clients reach the members. Those of three seeds in seven have one address. */
-  FrontKind front() {
+  Addressing front() {
     return switch ((int) (seed % 7)) {
-      case 1 -> FrontKind.NAME;
-      case 2 -> FrontKind.CONNECTIONS;
-      case 3 -> FrontKind.REQUESTS;
-      default -> FrontKind.NONE;
+      case 1 -> Addressing.NAME;
+      case 2 -> Addressing.CONNECTIONS;
+      case 3 -> Addressing.REQUESTS;
+      default -> Addressing.ENDPOINTS;
     };
   }
 

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  * many clients seems to, and checks nobody's health.
  */
 public final class SimulatedFront {
-  /** The endpoint of all kinds but {@link FrontKind#NONE}. */
+  /** The endpoint of all kinds but {@link Addressing#ENDPOINTS}. */
   public static final String ENDPOINT = "http://127.0.0.100:2379";
 
   private final EventLoop loop;
-  private final FrontKind kind;
+  private final Addressing kind;
   private final Map<SocketAddress, NetworkLink> links = new LinkedHashMap<>();
   private List<NetworkLink> offered;
   private List<SocketAddress> deadAddresses = List.of();
@@ -32,7 +32,7 @@ public final class SimulatedFront {
   private int dialed;
 
   /** Creates a front that offers all members. */
-  public SimulatedFront(EventLoop loop, FrontKind kind, List<NetworkLink> all) {
+  public SimulatedFront(EventLoop loop, Addressing kind, List<NetworkLink> all) {
     this.loop = loop;
     this.kind = kind;
     this.offered = all;
@@ -47,13 +47,13 @@ public final class SimulatedFront {
     return InetSocketAddress.createUnresolved(host, 2379);
   }
 
-  public FrontKind kind() {
+  public Addressing kind() {
     return kind;
   }
 
   /** Returns the endpoints that a client is given. */
   public List<String> endpoints() {
-    return kind == FrontKind.NONE
+    return kind == Addressing.ENDPOINTS
         ? offered.stream().map(link -> link.member.endpoint()).toList()
         : List.of(ENDPOINT);
   }
@@ -88,7 +88,7 @@ public final class SimulatedFront {
 
   /** Returns the addresses of a host. */
   public List<SocketAddress> lookUp(String host) {
-    if (kind != FrontKind.NAME) {
+    if (kind != Addressing.NAME) {
       return List.of(address(host));
     }
     List<SocketAddress> found = new ArrayList<>(deadAddresses);
@@ -107,7 +107,7 @@ public final class SimulatedFront {
       return new InProcessSocketAddress("nobody");
     }
     return switch (kind) {
-      case NONE, NAME -> Objects.requireNonNull(links.get(address)).accept();
+      case ENDPOINTS, NAME -> Objects.requireNonNull(links.get(address)).accept();
       case CONNECTIONS -> choose(offered).accept();
       case REQUESTS -> new BalancedSocket().listen();
     };

@@ -1,9 +1,9 @@
 package dev.rondo.etcd.simulation.network;
 
 /** How a client addresses the members. */
-public enum FrontKind {
+public enum Addressing {
   /** An endpoint for each member. */
-  NONE,
+  ENDPOINTS,
   /** One name with an address for each member, as a headless service has. */
   NAME,
   /** One address, at which each connection goes to some member, as at a cluster IP. */

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests what clients see of three members and their faults through a front. */
 @Timeout(120)
 @Slow
-class FrontTest {
+class CompanionFrontTest {
   private static final Duration LONG_WAIT = Duration.ofSeconds(30);
   private static final ByteString KEY = ByteString.copyFromUtf8("key");
   private static final PutRequest LARGE_PUT =

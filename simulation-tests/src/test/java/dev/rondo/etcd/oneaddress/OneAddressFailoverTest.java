@@ -1,0 +1,124 @@
+package dev.rondo.etcd.oneaddress;
+
+import static dev.rondo.etcd.oneaddress.FaultyCluster.longest;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.oneaddress.FaultyCluster.Fault;
+import dev.rondo.etcd.oneaddress.IdleApplication.Role;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.simulation.network.Addressing;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Compares on simulated time what faults cost with one address and with three endpoints. */
+class OneAddressFailoverTest {
+  private static final Duration MARGIN = ofMillis(300);
+
+  @ParameterizedTest(name = "{0}, of the leader: {1}, with a login: {2}")
+  @CsvSource({
+    "KILLED, false, false",
+    "FROZEN, false, true",
+    "ISOLATED, false, false",
+    "BEHIND, false, false",
+    "HUNG_DISK, false, false",
+    "KILLED, true, false",
+    "FROZEN, true, false",
+    "ISOLATED, true, true"
+  })
+  void aNameAndABalancerOfConnectionsAreAsGoodAsThreeEndpointsAlsoInASecondFault(
+      Fault fault, boolean isLeader, boolean hasLogin) {
+    try (var faulty = new FaultyCluster(1, hasLogin)) {
+      List<IdleApplication> direct = faulty.start(Addressing.ENDPOINTS, 4);
+      List<IdleApplication> others = new ArrayList<>(faulty.start(Addressing.NAME, 2));
+      others.addAll(faulty.start(Addressing.CONNECTIONS, 3));
+      faulty.settle();
+
+      for (int round = 0; round < 2; round++) {
+        faulty.strike(
+            fault, isLeader ? faulty.cluster.leader() : faulty.cluster.followers().get(round));
+      }
+
+      faulty.assertNothingLost(others);
+      for (Role role : List.of(Role.GET, Role.LIST, Role.WRITE)) {
+        assertThat(longest(others, role))
+            .as("%s", role)
+            .isLessThan(longest(direct, role).plus(MARGIN));
+      }
+      // the moment in the heartbeat decides, so the bound is that of three endpoints
+      assertThat(longest(others, Role.WATCH)).isLessThan(ofMillis(1_450));
+    }
+  }
+
+  @ParameterizedTest(name = "{0}, with a login: {1}")
+  @CsvSource({
+    "KILLED, false",
+    "FROZEN, false",
+    "FROZEN, true",
+    "ISOLATED, true",
+    "BEHIND, false",
+    "HUNG_DISK, false"
+  })
+  void aFaultyFollowerBehindABalancerOfRequestsCostsLittle(Fault fault, boolean hasLogin) {
+    try (var faulty = new FaultyCluster(1, hasLogin)) {
+      List<IdleApplication> all = faulty.start(Addressing.REQUESTS, 6);
+      all.subList(0, 3).forEach(each -> each.processes.forEach(own -> own.front().goRound()));
+      faulty.settle();
+
+      faulty.strike(fault, faulty.cluster.followers().get(0));
+
+      faulty.assertNothingLost(all);
+      assertThat(longest(all, Role.GET)).isLessThan(ofMillis(1_000));
+      assertThat(longest(all, Role.LIST)).isLessThan(ofMillis(1_500));
+      assertThat(longest(all, Role.WATCH)).isLessThan(ofSeconds(5));
+    }
+  }
+
+  @Test
+  void aRollingRestartLosesNothing() {
+    try (var faulty = new FaultyCluster(1, /* hasLogin= */ false)) {
+      List<IdleApplication> all =
+          Stream.of(Addressing.NAME, Addressing.CONNECTIONS, Addressing.REQUESTS)
+              .flatMap(front -> faulty.start(front, 3).stream())
+              .toList();
+      faulty.settle();
+
+      for (SimulatedMember member : faulty.cluster.members()) {
+        member.kill();
+        faulty.run(ofSeconds(3));
+        member.heal();
+        faulty.run(ofSeconds(1));
+      }
+
+      faulty.assertNothingLost(all);
+      assertThat(longest(all, Role.WATCH)).isLessThan(ofSeconds(1));
+    }
+  }
+
+  @ParameterizedTest(name = "{0}, with a login: {1}")
+  @CsvSource({"NAME, true", "CONNECTIONS, true", "REQUESTS, false"})
+  void aClientThatStartsDuringAFaultWorksWithinTwoSeconds(Addressing front, boolean hasLogin) {
+    for (Fault fault : List.of(Fault.KILLED, Fault.FROZEN, Fault.ISOLATED)) {
+      try (var faulty = new FaultyCluster(1, hasLogin)) {
+        fault.begin(faulty.cluster.followers().get(0));
+        faulty.run(ofSeconds(3));
+
+        for (int client = 0; client < 15; client++) {
+          try (Connection connection = faulty.cluster.newProcess(front).connect(faulty.builder())) {
+            Duration took = faulty.cluster.time(() -> KvClient.over(connection).get("key"));
+
+            assertThat(took).as("%s, client %s", fault, client).isLessThan(ofSeconds(2));
+          }
+        }
+      }
+    }
+  }
+}

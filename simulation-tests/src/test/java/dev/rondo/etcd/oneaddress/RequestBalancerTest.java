@@ -1,0 +1,203 @@
+package dev.rondo.etcd.oneaddress;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.kv.watch.Watch;
+import dev.rondo.etcd.kv.watch.WatchEvent;
+import dev.rondo.etcd.lease.LeaseClient;
+import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.SimulatedProcess;
+import dev.rondo.etcd.simulation.member.ConsensusModel;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.simulation.network.Addressing;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests on simulated time what a client does behind a balancer of requests, and what it leaves. */
+class RequestBalancerTest {
+  private final SimulatedCluster cluster = new SimulatedCluster(1);
+  private final SimulatedProcess process = cluster.newProcess(Addressing.REQUESTS);
+  private final List<ConnectionEvent> events = new ArrayList<>();
+  private final Connection connection =
+      cluster.connect(process, Connection.builder().listener(events::add));
+  private final KvClient kv = KvClient.over(connection);
+  private final KvClient writer = KvClient.over(cluster.connect());
+
+  @BeforeEach
+  void recognizeTheBalancer() {
+    while (!status().balancesRequests()) {
+      kv.get("key");
+    }
+    cluster.advance(ofSeconds(1));
+    events.clear();
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  private EndpointStatus status() {
+    return connection.endpoints().get(0);
+  }
+
+  private int reads() {
+    return cluster.members().stream().mapToInt(member -> member.load().reads()).sum();
+  }
+
+  private void changeFor(Duration time) {
+    for (long left = time.toMillis(); left > 0; left -= 400) {
+      writer.put("other", "value");
+      cluster.advance(ofMillis(400));
+    }
+  }
+
+  private SimulatedMember watched() {
+    return cluster.members().stream()
+        .filter(member -> !member.watchedKeys().isEmpty())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
+  void theEndpointNamesNoMemberAndIsNotSearched() {
+    int dialed = process.front().dialed();
+
+    cluster.advance(ofMinutes(30));
+
+    assertThat(status().member()).isEmpty();
+    assertThat(status().members()).isEmpty();
+    assertThat(process.front().dialed()).isEqualTo(dialed);
+  }
+
+  @Test
+  void withoutAFaultNoStreamMovesAndAQuietWatchIsKnownToBeCurrent() {
+    Watch watch = kv.watch(KeyRange.prefix("config/"), batch -> {});
+    var unused = LeaseClient.over(connection).keep(ofSeconds(5));
+
+    changeFor(ofMinutes(1));
+
+    assertThat(events).isEmpty();
+    assertThat(watch.staleness()).isLessThan(ofSeconds(2));
+  }
+
+  @Test
+  void norDoesAWatchMoveThatBeginsInTheFuture() {
+    var unused =
+        kv.watch(
+            KeyRange.prefix("config/"),
+            watch -> watch.startRevision(Revision.of(1_000)),
+            batch -> {});
+
+    changeFor(ofSeconds(20));
+
+    assertThat(events).isEmpty();
+  }
+
+  @Test
+  void aWatchLeavesAFrozenMemberThatTheBalancerHasTakenOut() {
+    List<WatchEvent> received = new ArrayList<>();
+    process.front().offer(cluster.followers());
+    var unused = kv.watch(KeyRange.prefix("config/"), batch -> received.addAll(batch.events()));
+    SimulatedMember frozen = watched();
+    process.front().offer(List.of(cluster.leader()));
+    frozen.freeze();
+
+    writer.put("config/key", "value");
+
+    assertThat(
+            cluster.runUntil(
+                "it arrives", () -> received.stream().anyMatch(WatchEvent.Put.class::isInstance)))
+        .isLessThan(ofSeconds(2));
+  }
+
+  @Test
+  void aLargeReadThatIsSlowEverywhereIsNotCopied() {
+    cluster.members().forEach(member -> member.load().setWork(key -> ofSeconds(3)));
+    int before = reads();
+
+    kv.get(KeyRange.prefix("large/"));
+
+    assertThat(reads() - before).isOne();
+  }
+
+  @Test
+  void ifAllSmallReadsAreSlowTheirCopiesSoonEnd() {
+    cluster.members().forEach(member -> member.load().setWork(key -> ofMillis(600)));
+    readInParallel(10, 10);
+    int before = reads();
+
+    readInParallel(10, 20);
+
+    assertThat(reads() - before).isLessThan(200 * 115 / 100);
+  }
+
+  @Test
+  void aWriteThatIsSlowEverywhereIsSentOnce() {
+    KvClient once = kv.with(call -> call.exactlyOnce(true));
+    once.put("key", "first");
+    cluster.members().forEach(member -> member.slowDisk(ofMillis(700)));
+
+    for (int i = 0; i < 10; i++) {
+      once.put("key", "value");
+    }
+
+    assertThat(events).isEmpty();
+  }
+
+  @Test
+  void theBudgetCarriesManyCallersPastAFrozenMember() {
+    cluster.followers().get(0).freeze();
+    int before = reads();
+
+    Duration slowest = readInParallel(100, 10);
+
+    assertThat(slowest).isLessThan(ofMillis(1_500));
+    assertThat(reads() - before).as("at the others").isLessThan(1_100);
+    cluster.advance(ofMillis(300));
+    assertThat(status().inFlight()).as("left at the frozen member").isZero();
+  }
+
+  /** Returns the time of the slowest round. */
+  private Duration readInParallel(int callers, int rounds) {
+    Duration slowest = Duration.ZERO;
+    for (int round = 0; round < rounds; round++) {
+      var reads =
+          Stream.generate(() -> kv.async().get("key"))
+              .limit(callers)
+              .toArray(CompletableFuture[]::new);
+      Duration took = cluster.time(() -> cluster.await(CompletableFuture.allOf(reads)));
+      slowest = took.compareTo(slowest) > 0 ? took : slowest;
+    }
+    return slowest;
+  }
+
+  @Test
+  void writesGoOnAfterARestoreThatHasNotBrokenTheConnection() {
+    SimulatedProcess sidecar = cluster.newProcess(Addressing.REQUESTS);
+    sidecar.front().offer(List.of(cluster.leader()));
+    KvClient direct = KvClient.over(cluster.connect(sidecar, Connection.builder()));
+    ConsensusModel.Backup backup = cluster.consensus().backup();
+    direct.put("key", "before");
+    cluster.members().forEach(SimulatedMember::kill);
+    cluster.consensus().restore(backup);
+    cluster.members().forEach(SimulatedMember::heal);
+
+    assertThat(cluster.time(() -> direct.put("key", "after"))).isLessThan(ofSeconds(5));
+  }
+}
