@@ -64,6 +64,7 @@ final class IdleApplication implements AutoCloseable {
 
   /** Writes a change that all applications watch. Its value is its time. */
   static void change(SimulatedCluster cluster, KvClient writer) {
+    writer.put("config/key", ""); // waits for an election, which is not the fault of the watch
     writer.put("config/time", cluster.now().toString());
   }
 

@@ -76,7 +76,7 @@ class OneAddressFailoverTest {
       faulty.strike(fault, faulty.cluster.followers().get(0));
 
       faulty.assertNothingLost(all);
-      assertThat(longest(all, Role.GET)).isLessThan(ofMillis(1_000));
+      assertThat(longest(all, Role.GET)).isLessThan(ofSeconds(1));
       assertThat(longest(all, Role.LIST)).isLessThan(ofMillis(1_500));
       assertThat(longest(all, Role.WATCH)).isLessThan(ofSeconds(5));
     }

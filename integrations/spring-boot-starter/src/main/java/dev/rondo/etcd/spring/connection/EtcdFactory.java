@@ -88,6 +88,10 @@ public final class EtcdFactory {
     }
     builder.allowNewCluster(properties.allowNewCluster());
     set("http-proxy", properties.httpProxy(), builder::httpProxy);
+    set(
+        "max-connections-per-endpoint",
+        properties.maxConnectionsPerEndpoint(),
+        builder::maxConnectionsPerEndpoint);
     set("policy", properties.policy(), builder::policy);
     set(
         "liveness",

@@ -27,6 +27,8 @@ import org.springframework.util.unit.DataSize;
  * @param maxTxnOps The servers' limit of operations in a transaction. By default, 128.
  * @param maxResponseSize Size of the largest response to accept. By default, just under 2GB.
  * @param policy How calls are distributed over the endpoints. By default, "quickest".
+ * @param maxConnectionsPerEndpoint Most connections for an endpoint that stands for several
+ *     members. By default, 7.
  */
 @ConfigurationProperties(EtcdProperties.PREFIX)
 public record EtcdProperties(
@@ -51,7 +53,8 @@ public record EtcdProperties(
     @Nullable PickPolicy policy,
     @DefaultValue Liveness liveness,
     @DefaultValue HealthCheck health,
-    @DefaultValue Config config) {
+    @DefaultValue Config config,
+    @Nullable Integer maxConnectionsPerEndpoint) {
   public static final String PREFIX = "rondo.etcd";
 
   /** Shows no value, because even a URL may contain a password. */
