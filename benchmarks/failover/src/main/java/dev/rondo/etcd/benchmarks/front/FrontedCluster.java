@@ -70,14 +70,12 @@ final class FrontedCluster implements AutoCloseable {
   }
 
   private ConnectionBuilder<Etcd> anonymous() {
-    ConnectionBuilder<Etcd> builder =
-        Etcd.builder()
-            .endpoints(cluster.members().stream().map(EtcdMember::directEndpoint).toList());
+    ConnectionBuilder<Etcd> builder = Etcd.builder().endpoints(cluster.endpoints());
     cluster.certificates().ifPresent(all -> builder.tls(Tls.builder().trust(all.ca()).build()));
     return builder;
   }
 
-  /** Returns a new client that reaches each member directly, and writes exactly once. */
+  /** Returns a new client that has an endpoint for each member, and writes exactly once. */
   Etcd directClient() {
     ConnectionBuilder<Etcd> builder = anonymous().exactlyOnce();
     return (cluster.certificates().isPresent() ? builder.user(ROOT, ROOT) : builder).build();
