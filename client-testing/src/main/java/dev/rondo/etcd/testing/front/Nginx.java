@@ -30,21 +30,35 @@ public final class Nginx implements Front {
    * @param serverParameters for each member, such as {@code fail_timeout=1s}
    */
   public static Nginx start(EtcdCluster cluster, String nextUpstream, String... serverParameters) {
+    return launch(cluster, nextUpstream, upstream(cluster, serverParameters));
+  }
+
+  /**
+   * As {@link #start(EtcdCluster, String, String...)}, but nginx reuses its connections to the
+   * members. By default it opens one for each call.
+   */
+  public static Nginx startWithKeepAlive(
+      EtcdCluster cluster, String nextUpstream, String... serverParameters) {
+    return launch(cluster, nextUpstream, upstream(cluster, serverParameters) + " keepalive 64;");
+  }
+
+  private static Nginx launch(EtcdCluster cluster, String nextUpstream, String upstream) {
     String program = OutsideProgram.NGINX.require();
     var process = new FrontProcess("nginx", cluster);
-    String config =
-        config(cluster, process.authority(), nextUpstream, String.join(" ", serverParameters));
+    String config = config(cluster, process.authority(), nextUpstream, upstream);
     process.start(
         List.of(program, "-p", process.folder(), "-e", "stderr", "-c", process.configure(config)));
     return new Nginx(process);
   }
 
+  private static String upstream(EtcdCluster cluster, String... serverParameters) {
+    return FrontProcess.authorities(cluster).stream()
+        .map(member -> "server %s %s;".formatted(member, String.join(" ", serverParameters)))
+        .collect(Collectors.joining(" "));
+  }
+
   private static String config(
-      EtcdCluster cluster, String authority, String nextUpstream, String serverParameters) {
-    String servers =
-        FrontProcess.authorities(cluster).stream()
-            .map(member -> "server %s %s;".formatted(member, serverParameters))
-            .collect(Collectors.joining(" "));
+      EtcdCluster cluster, String authority, String nextUpstream, String upstream) {
     Optional<CertificateFiles> own = cluster.certificates().map(all -> all.member(0));
     String tls =
         own.map(
@@ -70,7 +84,7 @@ public final class Nginx implements Front {
         }
         """
         .formatted(
-            servers,
+            upstream,
             authority,
             own.isPresent() ? "ssl" : "",
             tls,

@@ -33,7 +33,7 @@ enum FrontKind {
       case DNS -> Optional.of(DnsName.start(cluster));
       case HAPROXY -> Optional.of(Haproxy.start(cluster));
       case GATEWAY -> Optional.of(EtcdGateway.start(cluster, "--retry-delay=1s"));
-      case NGINX -> Optional.of(Nginx.start(cluster, "off", "fail_timeout=1s"));
+      case NGINX -> Optional.of(Nginx.startWithKeepAlive(cluster, "off", "fail_timeout=1s"));
     };
   }
 

@@ -20,7 +20,7 @@ final class FrontSettings {
         --clients=NAME,NAME     Rondo, jetcd, Go
         --rounds=1              how often each cell of the faults is measured
         --seconds=8             for how long a member is faulty
-        --per-role=4            how many clients each contestant has for each front and role
+        --per-role=3            how many clients each contestant has for each front and role
         --start-seconds=5       for how long connections count as those of a client's start
         --idle-seconds=10       for how long connections are counted after that
         --show-failures         prints the last failures of the calls to standard error
@@ -39,7 +39,7 @@ final class FrontSettings {
   private List<Contestant> contestants;
   private int rounds = 1;
   private Duration length = Duration.ofSeconds(8);
-  private int clientsPerRole = 4;
+  private int clientsPerRole = 3;
   private Duration start = Duration.ofSeconds(5);
   private Duration idle = Duration.ofSeconds(10);
   private boolean showsFailures;
