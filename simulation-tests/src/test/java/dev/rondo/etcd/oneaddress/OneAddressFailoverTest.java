@@ -104,12 +104,11 @@ class OneAddressFailoverTest {
   }
 
   @ParameterizedTest(name = "{0}, with a login: {1}")
-  @CsvSource({"NAME, true", "CONNECTIONS, true", "REQUESTS, false"})
+  @CsvSource({"ENDPOINTS, true", "NAME, true", "CONNECTIONS, true", "REQUESTS, false"})
   void aClientThatStartsDuringAFaultWorksWithinTwoSeconds(Addressing front, boolean hasLogin) {
-    for (Fault fault : List.of(Fault.KILLED, Fault.FROZEN, Fault.ISOLATED)) {
+    for (Fault fault : Fault.values()) {
       try (var faulty = new FaultyCluster(1, hasLogin)) {
         fault.begin(faulty.cluster.followers().get(0));
-        faulty.run(ofSeconds(3));
 
         for (int client = 0; client < 15; client++) {
           try (Connection connection = faulty.cluster.newProcess(front).connect(faulty.builder())) {

@@ -1,5 +1,5 @@
 /**
- * The gRPC channel over all endpoints: load balancer and one subchannel for each endpoint. Not for
+ * The gRPC channel over all endpoints: load balancer and one subchannel for each member. Not for
  * users.
  *
  * <p>{@link dev.rondo.etcd.balancer.channel.EndpointChannel} assembles it. {@link
@@ -11,6 +11,7 @@
  *   <li>Why was an endpoint dropped? Its {@code ConnectorPhase} changes in {@code
  *       EndpointConnector}, for a {@code ConnectFailure}. {@code FailureKind} has the advice, which
  *       {@code MistakesTest} prints.
+ *   <li>Which members are connected behind an endpoint? Its {@code EndpointPool}.
  *   <li>Which cluster is used? {@code ClusterAdmission}, {@code ClusterVote}, {@code KnownCluster};
  *       see {@code docs/decisions/choosing-the-cluster.md}.
  *   <li>Which member leads? {@code LeaderTracker}, {@code LeaderMonitor}; see {@code
