@@ -145,8 +145,12 @@ class CompanionFrontTest {
   @EnumSource
   void aKillEndsOnlyTheStreamsAtThatMember(CompanionFront kind) throws Exception {
     start(kind);
-    var watches = Stream.generate(() -> new ManualWatch(next())).limit(3).toList();
-    assertThat(watches.stream().map(ManualWatch::create)).isEqualTo(ids(0, 1, 2));
+    List<ManualWatch> watches = new ArrayList<>();
+    for (long id : ids(0, 1, 2)) { // one after the other, so that they connect in this order
+      ManualWatch watch = new ManualWatch(next());
+      assertThat(watch.create()).isEqualTo(id);
+      watches.add(watch);
+    }
 
     cluster.member(1).kill();
 

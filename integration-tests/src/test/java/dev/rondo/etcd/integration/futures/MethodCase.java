@@ -7,6 +7,7 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.OutageWait;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.cluster.AsyncClusterClient;
@@ -208,6 +209,10 @@ record MethodCase(
             AsyncMaintenanceClient.class,
             "status alarms disarm defragment hashKv moveLeader snapshot",
             caller -> caller.etcd.maintenance().async()),
+        on(
+            AsyncMaintenanceClient.class,
+            "statusOfMember defragmentMember hashKvOfMember snapshotOfMember",
+            caller -> caller.with(MemberId.of(caller.member.id())).etcd.maintenance().async()),
         on(
             AsyncAuthClient.class,
             "enable disable status addUser addUserWithoutPassword deleteUser changePassword user"
