@@ -257,7 +257,7 @@ class MemberSearchTest {
     int dialed = client.dialed();
 
     cluster.advance(ofSeconds(59));
-    assertThat(client.dialed() - dialed).isLessThanOrEqualTo(30);
+    assertThat(client.dialed() - dialed).isLessThanOrEqualTo(30 + 30);
 
     cluster.advance(ofMinutes(5));
     assertThat(client.members()).hasSize(3);
@@ -277,7 +277,7 @@ class MemberSearchTest {
   }
 
   @Test
-  void aBalancerThatKeepsClosingConnectionsGetsAtMostThirtyTriesAMinute() {
+  void aBalancerThatKeepsClosingConnectionsGetsABurstOfTriesAndThenOneInTwoSeconds() {
     Client client = start(CONNECTIONS);
     int cuts = 120;
 
@@ -286,7 +286,7 @@ class MemberSearchTest {
       client.process().links().forEach(NetworkLink::cut);
     }
 
-    assertThat(client.dialed()).isLessThanOrEqualTo(1 + cuts + 30);
+    assertThat(client.dialed()).isLessThanOrEqualTo(1 + cuts + 30 + 30);
     KvClient.over(client.connection()).get("key");
   }
 

@@ -276,7 +276,9 @@ final class EndpointBalancer extends LoadBalancer {
    */
   List<EndpointStatus> statuses() {
     long leader = leaders.leaderId();
-    return connectors.values().stream().map(connector -> connector.status(leader)).toList();
+    return connectors.values().stream()
+        .map(connector -> connector.connectorStatus().describe(connector.endpoint(), leader))
+        .toList();
   }
 
   /** Returns the kind of the last failure of each endpoint that has one. Called on any thread. */

@@ -11,11 +11,7 @@ import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
-import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
-import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
-import dev.rondo.etcd.balancer.endpoint.ReachedMember;
-import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
@@ -30,7 +26,6 @@ import dev.rondo.etcd.balancer.transport.FailureReason;
 import io.grpc.Status;
 import java.net.SocketAddress;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -43,8 +38,8 @@ import org.slf4j.Logger;
  * last member was disconnected or became unresponsive, and after a {@linkplain #MAX_BACKOFF
  * backoff} if the endpoint could not be reached.
  *
- * <p>Runs in gRPC's synchronization context, except for {@link #status}, {@link #connectorStatus}
- * and {@link #members}.
+ * <p>Runs in gRPC's synchronization context, except for {@link #connectorStatus} and {@link
+ * #members}.
  */
 final class EndpointConnector implements ConnectAttempt.Owner {
   private static final Logger log = ConnectionLog.get();
@@ -67,19 +62,6 @@ final class EndpointConnector implements ConnectAttempt.Owner {
       Status.CANCELLED.withDescription("the endpoint was removed from the endpoint list");
   private static final ConnectFailure NO_RESPONSE =
       ConnectFailure.of(FailureKind.OTHER, "unresponsive: no response to a probe");
-
-  /**
-   * The status of the endpoint, as one immutable value for readers on other threads.
-   *
-   * @param lastFailure since the last successful attempt
-   * @param description that of {@code lastFailure}
-   */
-  record ConnectorStatus(
-      State state,
-      Instant since,
-      Optional<ConnectFailure> lastFailure,
-      Optional<EndpointFailure> description,
-      List<ConnectedMember> members) {}
 
   private final Endpoint endpoint;
   private final BalancerContext context;
@@ -123,36 +105,6 @@ final class EndpointConnector implements ConnectAttempt.Owner {
 
   ConnectorStatus connectorStatus() {
     return connectorStatus;
-  }
-
-  /** Returns what users see of the endpoint, while the member with this ID leads. */
-  EndpointStatus status(long leader) {
-    ConnectorStatus now = connectorStatus;
-    List<ConnectedMember> members = now.members();
-    List<ReachedMember> reached =
-        members.stream().flatMap(member -> member.status(leader).stream()).toList();
-    ConnectedMember first = members.isEmpty() ? null : members.get(0);
-    Optional<ReachedMember> named = first == null ? Optional.empty() : first.status(leader);
-    MemberHealth health = first == null ? null : first.connection().health();
-    MemberVerdict verdict = health == null ? MemberVerdict.NOT_CONNECTED : health.verdict();
-    String reason =
-        health == null
-            ? now.description().map(EndpointFailure::reason).orElse("still connecting")
-            : health.reason(verdict);
-    return new EndpointStatus(
-        endpoint,
-        now.state(),
-        now.since(),
-        now.description(),
-        members.stream().mapToInt(member -> member.connection().inFlight()).sum(),
-        named.map(ReachedMember::id),
-        first != null && !first.isVoter(),
-        named.map(ReachedMember::isLeader).orElse(false),
-        health == null ? Optional.empty() : health.slowBy(),
-        verdict,
-        reason,
-        reached,
-        health != null && health.balanced() != null);
   }
 
   EndpointPool pool() {

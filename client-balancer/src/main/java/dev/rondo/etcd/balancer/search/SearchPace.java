@@ -23,22 +23,22 @@ final class SearchPace {
   private static final Duration FIRST_SLOW_PAUSE = Duration.ofSeconds(1);
 
   /** The bound for a balancer that closes connections as fast as they are found. */
-  private static final int MAX_TRIES_IN_WINDOW = 30;
+  private static final int MAX_BURST = 30;
 
-  private static final Duration WINDOW = Duration.ofMinutes(1);
+  /** After a burst, each further try has to be earned by this time. */
+  private static final Duration TIME_PER_TRY = Duration.ofSeconds(2);
 
   private final Scheduler scheduler;
   private int tries; // since the last restart
   private int quickTries = QUICK_TRIES;
   private long lastAt; // the latest try or restart
   private double jitter = 1;
-  private long windowStart;
-  private int triesInWindow;
+  private long earnedAt; // when all tries so far will have been earned
 
   SearchPace(Scheduler scheduler) {
     this.scheduler = scheduler;
     this.lastAt = scheduler.nanoTime();
-    this.windowStart = lastAt;
+    this.earnedAt = lastAt;
   }
 
   /** Begins again with the quick tries. */
@@ -63,11 +63,8 @@ final class SearchPace {
    * @param counts false for an address that was never tried, which says nothing about the others
    */
   void tryStarted(boolean counts) {
-    if (scheduler.since(windowStart).compareTo(WINDOW) >= 0) {
-      windowStart = scheduler.nanoTime();
-      triesInWindow = 0;
-    }
-    triesInWindow++;
+    long now = scheduler.nanoTime();
+    earnedAt = (earnedAt - now > 0 ? earnedAt : now) + TIME_PER_TRY.toNanos();
     tries += counts ? 1 : 0;
     beginPause();
   }
@@ -99,11 +96,8 @@ final class SearchPace {
   }
 
   private Duration until(Duration pause) {
-    Duration windowLeft =
-        triesInWindow < MAX_TRIES_IN_WINDOW
-            ? Duration.ZERO
-            : WINDOW.minus(scheduler.since(windowStart));
-    return Collections.max(
-        List.of(Duration.ZERO, pause.minus(scheduler.since(lastAt)), windowLeft));
+    Duration unearned =
+        scheduler.since(earnedAt).plus(TIME_PER_TRY.multipliedBy(MAX_BURST - 1)).negated();
+    return Collections.max(List.of(Duration.ZERO, pause.minus(scheduler.since(lastAt)), unearned));
   }
 }
