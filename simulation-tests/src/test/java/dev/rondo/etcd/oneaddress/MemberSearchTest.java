@@ -172,6 +172,17 @@ class MemberSearchTest {
   }
 
   @Test
+  void membersThatAreSlowToConnectGetOneTryAtATimeWithPauses() {
+    cluster.members().forEach(member -> member.delayClients(ofMillis(400)));
+    Client client =
+        start(CONNECTIONS, front -> front.offer(List.of(cluster.leader())), Connection.builder());
+
+    cluster.advance(ofSeconds(3));
+
+    assertThat(client.dialed()).isBetween(2, 3);
+  }
+
+  @Test
   void fiveMembersAreFound() {
     useCluster(5, Optional.empty());
     Client client = start(CONNECTIONS);

@@ -127,6 +127,21 @@ class RequestBalancerTest {
   }
 
   @Test
+  void refusalsByAMemberWithoutALeaderCauseNoProbes() {
+    cluster.followers().get(0).isolate();
+    cluster.advance(ofSeconds(3));
+    int before = probes();
+
+    readInParallel(10, 10);
+
+    assertThat(probes() - before).isLessThan(10);
+  }
+
+  private int probes() {
+    return cluster.members().stream().mapToInt(member -> member.load().probes()).sum();
+  }
+
+  @Test
   void aLargeReadThatIsSlowEverywhereIsNotCopied() {
     cluster.members().forEach(member -> member.load().setWork(key -> ofSeconds(3)));
     int before = reads();

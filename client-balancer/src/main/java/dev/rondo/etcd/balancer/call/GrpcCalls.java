@@ -167,7 +167,8 @@ public record GrpcCalls(
   @Override
   public Calls at(MemberId member) {
     if (member.isNone()) {
-      throw new IllegalArgumentException("member must be the id of a member, was 0");
+      throw new IllegalArgumentException(
+          "member must be the id of a member, was 0, as in the list of etcd's grpc-proxy");
     }
     if (memberWithId(member.value()).isEmpty()) {
       context.channel().lookAgain();

@@ -52,6 +52,7 @@ final class AddressAttempt {
   private final MonitoredConnection monitored;
   private final Duration limit;
   private final ConnectTimeout timeout;
+  private final long startedAt;
   private Phase phase = Phase.CONNECTING;
 
   AddressAttempt(
@@ -63,6 +64,7 @@ final class AddressAttempt {
     this.address = address;
     this.context = context;
     this.owner = owner;
+    this.startedAt = context.scheduler().nanoTime();
     Endpoint endpoint = connector.endpoint();
     NettyView netty = new NettyView();
     Subchannel subchannel = subchannel(endpoint, context.transport().dial(address), netty);
@@ -70,7 +72,7 @@ final class AddressAttempt {
         new EndpointConnection(
             endpoint, subchannel, netty, context.monitor().newHealth(), connector::streamFreed);
     connection.detectBalancer(
-        connector.mayHideMembers(),
+        connector.mayHideMembers() && !connector.isConnected(),
         () -> context.synchronization().execute(() -> connector.balancesRequests(connection)));
     this.monitored =
         new MonitoredConnection(
@@ -185,6 +187,7 @@ final class AddressAttempt {
     if (!isOver()) {
       end(Phase.IN_PLACE);
       connector.connectTimeout().requestEnded(/* hasExpired= */ false);
+      connector.pool().setConnectTime(context.scheduler().since(startedAt));
       connection.becomeReady(said == null ? 0 : said.memberId(), probeTime);
       owner.connected(this, said);
     }
@@ -208,8 +211,13 @@ final class AddressAttempt {
 
   /** Cancels the attempt. */
   void cancel(Status why) {
+    boolean isHandshakeOver = phase == Phase.IDENTIFYING; // etcd logs one that is broken off
     end(Phase.ABANDONED);
-    connection.drain(why);
+    if (isHandshakeOver) {
+      connection.discard(why);
+    } else {
+      connection.drain(why);
+    }
   }
 
   private boolean isOver() {

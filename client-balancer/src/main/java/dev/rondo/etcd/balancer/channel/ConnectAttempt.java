@@ -32,6 +32,9 @@ final class ConnectAttempt {
   /** The delay before the next address is tried in parallel. */
   private static final Duration ATTEMPT_DELAY = Duration.ofMillis(250);
 
+  /** Likewise for the same address. Longer, because its server may only be busy. */
+  private static final Duration REPEAT_DELAY = Duration.ofMillis(350);
+
   /** If one member of three is frozen, so many connections all meet it once in 243 times. */
   private static final int MAX_PER_ADDRESS = 5;
 
@@ -150,7 +153,11 @@ final class ConnectAttempt {
     Timer.stop(next);
     SocketAddress address = untried.remove();
     if (!untried.isEmpty()) {
-      next = context.timers().schedule(this::tryNext, ATTEMPT_DELAY);
+      next =
+          context
+              .timers()
+              .schedule(
+                  this::tryNext, address.equals(untried.peek()) ? REPEAT_DELAY : ATTEMPT_DELAY);
     }
     AddressAttempt attempt = new AddressAttempt(connector, address, context, this);
     tried.add(attempt);

@@ -164,7 +164,7 @@ final class ConnectedMember implements MemberProber.Listener {
   /**
    * Handles a refusal by the member. If it contradicts the last report, the member is probed again:
    * a leader that is disconnected from its peers stays connected to us, and nothing else reveals
-   * that.
+   * that. Behind a balancer of requests, the probe would reach any member.
    */
   @Override
   public void onRefusal(Code code) {
@@ -172,7 +172,7 @@ final class ConnectedMember implements MemberProber.Listener {
       connection.health().setLeaderless(true);
     }
     MemberReport said = report;
-    if (said != null && contradicts(code, said)) {
+    if (said != null && connection.health().balanced() == null && contradicts(code, said)) {
       prober.status();
     }
   }

@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.search.SearchedEndpoint;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import io.grpc.Status;
 import java.net.SocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +37,7 @@ final class EndpointPool implements SearchedEndpoint {
   private final AddressRotation addresses = new AddressRotation();
   private final List<FurtherAttempt> attempts = new ArrayList<>(); // in flight
   private volatile List<ConnectedMember> members = List.of(); // the oldest first
+  private Duration connectTime = Duration.ZERO;
   private long firstId; // of the first member that has named itself
   private boolean hasShownSeveralMembers;
   private boolean isOtherClusterLogged;
@@ -92,6 +94,15 @@ final class EndpointPool implements SearchedEndpoint {
     return hasShownSeveralMembers;
   }
 
+  void setConnectTime(Duration took) {
+    connectTime = took;
+  }
+
+  @Override
+  public Duration connectTime() {
+    return connectTime;
+  }
+
   @Override
   public boolean hasUntriedAddress() {
     return addresses.hasUntried();
@@ -135,7 +146,7 @@ final class EndpointPool implements SearchedEndpoint {
         log.debug("found member {} behind {}", Long.toHexString(said.memberId()), endpoint());
         connector.join(made, said);
       } else {
-        made.connection().drain(NOT_NEEDED);
+        made.connection().discard(NOT_NEEDED);
       }
     }
 

@@ -13,6 +13,8 @@ public final class BalancedRequests {
   /** How long it counts that one member has failed a probe which another has answered. */
   private static final Duration FAULT_MEMORY = Duration.ofSeconds(3);
 
+  private static final int AVERAGED_PROBES = 3;
+
   private final TickClock clock;
   private volatile Duration answerTime = Duration.ZERO;
   private volatile long faultUntil;
@@ -23,9 +25,10 @@ public final class BalancedRequests {
     this.faultUntil = clock.nanoTime();
   }
 
-  /** Records how long a member took to answer a probe. */
-  public void probeAnswered(Duration took) {
-    answerTime = took;
+  /** Records how long a probe of the quorum has taken. There is only one at a time. */
+  public void quorumConfirmedIn(Duration took) {
+    Duration before = answerTime;
+    answerTime = before.plus(took.minus(before).dividedBy(AVERAGED_PROBES));
   }
 
   /** Records that one member has failed a probe which another has answered. */

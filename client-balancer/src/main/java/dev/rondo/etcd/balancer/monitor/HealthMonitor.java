@@ -139,14 +139,25 @@ public final class HealthMonitor {
     for (MonitoredConnection member : members.values()) {
       calls.check(member.connection(), listener.targets(), tick);
       streams.check(member, tick);
-      BalancedRequests balanced = member.health().balanced();
-      if (balanced != null) {
-        lateCalls.check(member, balanced, tick);
-        stuckStreams.check(member, balanced, tick);
+      if (member.health().balanced() != null) {
+        checkBalanced(member, tick);
       }
     }
     silence.disconnect();
     removeEnded();
+  }
+
+  private void checkBalanced(MonitoredConnection member, int tick) {
+    MonitoredConnection open =
+        member.connection().isReady()
+            ? member
+            : members.values().stream()
+                .filter(other -> other.connection().isReady() && other.health().balanced() != null)
+                .findFirst()
+                .orElse(member);
+    BalancedRequests balanced = Objects.requireNonNull(open.health().balanced());
+    lateCalls.check(member.connection(), open, balanced, tick);
+    stuckStreams.check(member, balanced, tick);
   }
 
   private void judge() {

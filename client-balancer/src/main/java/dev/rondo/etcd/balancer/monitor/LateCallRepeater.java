@@ -6,6 +6,7 @@ import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.Hedge;
 import io.grpc.Status;
 import java.time.Duration;
@@ -24,12 +25,14 @@ final class LateCallRepeater {
   private static final int MAX_BUDGET = 200;
   private static final int REFILL_TICKS = LivenessSettings.ticks(Duration.ofSeconds(1));
 
-  /** So many copies follow each other evenly. After them, each waits twice as long. */
+  /** So many copies follow each other evenly. Those after them are less frequent. */
   private static final int EVEN_SMALL_COPIES = 12;
 
   private static final int EVEN_LARGE_COPIES = 6;
 
-  /** Likewise for evictions, after which the wait doubles with every second one. */
+  private static final int LATER_COPIES = 4; // times as far apart
+
+  /** After so many evictions, the wait doubles with every second one. */
   private static final int EVEN_EVICTIONS = 6;
 
   private static final int MAX_DOUBLINGS = 4;
@@ -59,15 +62,25 @@ final class LateCallRepeater {
     this.scheduler = scheduler;
   }
 
-  void check(MonitoredConnection member, BalancedRequests balanced, int tick) {
+  /**
+   * Looks at the calls on one connection.
+   *
+   * @param member the same connection, or its successor if it takes no more probes. nginx retires a
+   *     connection after 1,000 requests
+   */
+  void check(
+      EndpointConnection connection,
+      MonitoredConnection member,
+      BalancedRequests balanced,
+      int tick) {
     refill(tick);
-    if (!member.connection().isFree() || member.connection().isTransferring()) {
+    if (connection.health().isDefragmenting() || connection.isReceiving()) {
       return;
     }
     int late =
         member.health().liveness().within(balanced.lateAfter(), 2)
             + context.throughput().ticksInFlight();
-    for (AttemptStream call : member.connection().attempts()) {
+    for (AttemptStream call : connection.attempts()) {
       CallAttempt attempt = call.attempt();
       boolean isLogin = call.kind() == CallAttempt.Kind.LOGIN;
       if (call.age(tick) <= late || call.isEvicted() || !(call.mayMove(tick) || isLogin)) {
@@ -97,12 +110,12 @@ final class LateCallRepeater {
       AttemptStream read,
       Hedge hedge,
       int late) {
-    int pause = hedge.isSmall() ? late : 2 * (late + (int) context.slowReads().average());
+    int pause = (hedge.isSmall() ? 1 : 2) * (late + (int) context.slowReads().average());
     int even = hedge.isSmall() ? EVEN_SMALL_COPIES : EVEN_LARGE_COPIES;
     int number = read.copies() + 1;
     int overdue =
         read.age(context.clock().now())
-            - ((pause * Math.min(number, even)) << Math.max(0, number - even));
+            - pause * (number + (LATER_COPIES - 1) * Math.max(0, number - even));
     if (overdue > 0 && budget > 0 && (hedge.isSmall() || isFaultShown(member, balanced, overdue))) {
       budget--;
       read.copySent();

@@ -16,7 +16,7 @@ import java.util.Map;
  * reach the revision of other responses. It moves once a later probe has been answered.
  *
  * <p>The next stream may meet the same member, so some moves follow each other quickly. After
- * those, the wait doubles with each.
+ * those, the wait doubles with each, unless probes show a faulty member.
  *
  * <p>Runs in gRPC's synchronization context.
  */
@@ -27,6 +27,7 @@ final class StuckStreamMover {
   /** One move is forgotten in this time. */
   private static final int CALM_TICKS = LivenessSettings.ticks(Duration.ofSeconds(20));
 
+  private static final int PROBE_TICKS = LivenessSettings.ticks(Duration.ofMillis(200));
   private static final int ADVICE_TICKS = LivenessSettings.ticks(Duration.ofSeconds(1));
 
   /** A stream whose owner would rather stay leaves after this time. */
@@ -61,16 +62,19 @@ final class StuckStreamMover {
     if (balanced.isProxy() || !member.connection().isFree()) {
       return;
     }
-    int late =
-        (balanced.hasFaultyMember() ? 1 : 2)
-            * member.health().liveness().within(balanced.lateAfter(), 2);
-    int limit = late << Math.min(Math.max(0, moves - QUICK_MOVES), MAX_DOUBLINGS);
+    int late = member.health().liveness().within(balanced.lateAfter(), 2);
+    int doublings = Math.min(Math.max(0, moves - QUICK_MOVES), MAX_DOUBLINGS);
+    int limit = balanced.hasFaultyMember() ? late : (2 * late) << doublings;
     for (AttemptStream attempt : member.connection().attempts()) {
       MonitoredStream stream = attempt.attempt().monitoredStream();
-      if (stream != null
-          && stuckTicks(member, attempt, stream, tick) > limit
-          && !member.connection().isTransferring()) {
+      int stuck = stream == null ? -1 : stuckTicks(member, attempt, stream, tick);
+      if (stream == null || stuck <= late || member.connection().isReceiving()) {
+        continue;
+      }
+      if (stuck > limit) {
         move(member, attempt, stream, tick);
+      } else if (doublings > 0 && tick % PROBE_TICKS == 0) {
+        member.prober().quorum();
       }
     }
   }
@@ -120,7 +124,8 @@ final class StuckStreamMover {
   private static void awaitProbe(MonitoredConnection member, Episode episode, int tick) {
     if (member.health().quorum().successfulProbeStart() >= episode.start) {
       episode.nextAdvice = tick + 1;
-    } else if (tick - episode.start < ADVICE_TICKS || tick % 4 == 0) { // an election takes a while
+    } else if (tick - episode.start < ADVICE_TICKS
+        || tick % PROBE_TICKS == 0) { // an election takes a while
       member.prober().quorum();
     }
   }

@@ -7,6 +7,7 @@ import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.MemberProbe;
+import dev.rondo.etcd.wire.RangeRequest;
 import io.grpc.Channel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -64,7 +65,8 @@ public final class ProbeSender {
           own.merge(headers);
           sendOnce(connection, method, request, own, token, limit, callback);
         };
-    new RepeatedProbe<>(scheduler, connection.health(), once, then).start();
+    new RepeatedProbe<>(scheduler, connection.health(), request instanceof RangeRequest, once, then)
+        .start();
   }
 
   /** As {@link #send}, but the request is not repeated at a balancer of requests. */

@@ -27,6 +27,8 @@ final class RepeatedProbe<R> {
   private final MemberHealth health;
   private final Consumer<Consumer<ProbeResponse<R>>> request;
   private final Consumer<ProbeResponse<R>> then;
+  private final boolean isOfQuorum;
+  private final long start;
 
   // guarded by this
   private int sent;
@@ -37,17 +39,21 @@ final class RepeatedProbe<R> {
   /**
    * Creates a probe that was not sent.
    *
+   * @param isOfQuorum whether it is a linearizable read, whose time says how slow the cluster is
    * @param request sends one request, and passes on its response
    */
   RepeatedProbe(
       Scheduler scheduler,
       MemberHealth health,
+      boolean isOfQuorum,
       Consumer<Consumer<ProbeResponse<R>>> request,
       Consumer<ProbeResponse<R>> then) {
     this.scheduler = scheduler;
     this.health = health;
     this.request = request;
     this.then = then;
+    this.isOfQuorum = isOfQuorum;
+    this.start = scheduler.nanoTime();
   }
 
   void start() {
@@ -66,7 +72,8 @@ final class RepeatedProbe<R> {
       unanswered.set(sent++);
     }
     scheduler.after(
-        balanced == null ? LATE_IF_SUSPECTED : balanced.lateAfter(), () -> sendAfter(earlier + 1));
+        balanced == null ? LATE_IF_SUSPECTED.multipliedBy(earlier + 1L) : balanced.lateAfter(),
+        () -> sendAfter(earlier + 1));
     request.accept(response -> ended(earlier, response));
   }
 
@@ -79,13 +86,17 @@ final class RepeatedProbe<R> {
       if (isOver) {
         return;
       }
-      isLast = result != ProbeResult.REFUSED || balanced == null || ++refused == MAX_REFUSALS;
+      boolean isRefused = result == ProbeResult.REFUSED && response.message() == null;
+      isLast = !isRefused || balanced == null || ++refused == MAX_REFUSALS;
       isOver = isLast;
     }
     if (result == ProbeResult.ANSWERED && balanced != null) {
-      balanced.probeAnswered(response.took());
-      if (earlier > 0) {
-        scheduler.after(balanced.lateAfter(), () -> reportFaultBefore(earlier, balanced));
+      Duration sinceFirst = scheduler.since(start);
+      Runnable report = () -> report(balanced, earlier, response.took(), sinceFirst);
+      if (earlier == 0) {
+        report.run();
+      } else {
+        scheduler.after(balanced.lateAfter(), report);
       }
     }
     if (isLast) {
@@ -95,9 +106,15 @@ final class RepeatedProbe<R> {
     }
   }
 
-  private synchronized void reportFaultBefore(int answered, BalancedRequests balanced) {
-    if (unanswered.previousSetBit(answered - 1) >= 0) {
+  /** If no member is faulty, the time of the last request would understate a stall of all. */
+  private synchronized void report(
+      BalancedRequests balanced, int answered, Duration took, Duration sinceFirst) {
+    boolean isFaultShown = unanswered.previousSetBit(answered - 1) >= 0;
+    if (isFaultShown) {
       balanced.memberFailed();
+    }
+    if (isOfQuorum) {
+      balanced.quorumConfirmedIn(isFaultShown ? took : sinceFirst);
     }
   }
 }

@@ -6,6 +6,7 @@ import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.MemberRoster;
 import dev.rondo.etcd.balancer.routing.RoutingRules;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -201,7 +202,9 @@ public final class MemberSearch {
 
   private Duration untilNextTry() {
     if (pace.isQuick() || candidates().stream().anyMatch(SearchedEndpoint::hasUntriedAddress)) {
-      return pace.untilQuickTry(triesInFlight > 0);
+      Duration connectTime =
+          Collections.max(candidates().stream().map(SearchedEndpoint::connectTime).toList());
+      return pace.untilQuickTry(triesInFlight > 0, connectTime.multipliedBy(isStranded() ? 1 : 3));
     }
     return pace.untilSlowTry(isStranded() ? MAX_STRANDED_PAUSE : MAX_PAUSE);
   }

@@ -83,9 +83,14 @@ final class SearchPace {
     return tries >= QUICK_TRIES + SLOW_TRIES;
   }
 
-  /** Returns the time until the next try, if that is a quick one. */
-  Duration untilQuickTry(boolean isTryInFlight) {
-    return until(isTryInFlight ? QUICK_PAUSE : Duration.ZERO);
+  /**
+   * Returns the time until the next try, if that is a quick one.
+   *
+   * @param usual the time that a try should get. It grows when many clients start at once
+   */
+  Duration untilQuickTry(boolean isTryInFlight, Duration usual) {
+    return until(
+        isTryInFlight ? Collections.max(List.of(QUICK_PAUSE, usual.multipliedBy(2))) : usual);
   }
 
   /** Returns the time until the next try, if that is a slow one. */

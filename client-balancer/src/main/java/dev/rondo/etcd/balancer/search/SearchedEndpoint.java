@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.search;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
+import java.time.Duration;
 import java.util.List;
 
 /** An endpoint, as the {@link MemberSearch} sees it. Called in gRPC's synchronization context. */
@@ -13,6 +14,9 @@ public interface SearchedEndpoint {
 
   /** Returns whether the endpoint has ever led to two members. */
   boolean hasShownSeveralMembers();
+
+  /** Returns how long it took to make the latest connection. */
+  Duration connectTime();
 
   /** Returns whether the latest lookup of the host had an address that was never tried. */
   boolean hasUntriedAddress();

@@ -40,6 +40,7 @@ public final class AttemptStream extends ClientStreamTracer {
   public record OpenRequest(int tick, long nanoTime) {}
 
   private static final int GRACE_TICKS = 20;
+  private static final int STUCK_PART_TICKS = 20;
 
   private final CallAttempt attempt;
   private final EndpointConnection connection;
@@ -50,6 +51,7 @@ public final class AttemptStream extends ClientStreamTracer {
   private volatile Progress progress = Progress.STARTED;
   private volatile int requestBytes; // 0 once the response begins
   private volatile int receivingSince = -1; // when the current message began to arrive; -1 for none
+  private volatile int lastPartAt; // when the latest part of a message arrived
   private volatile @Nullable OpenRequest openRequest; // of a long-lived stream
   private int evictions; // used in the synchronization context
   private int copies; // likewise
@@ -145,6 +147,11 @@ public final class AttemptStream extends ClientStreamTracer {
     return evictions > 0;
   }
 
+  /** Returns whether a large message is arriving, and has not got stuck on its way. */
+  public boolean isReceiving(int now) {
+    return receivingTicks(now) > 1 && now - lastPartAt < STUCK_PART_TICKS;
+  }
+
   /** Returns for how many ticks a message has been arriving; -1 for none. */
   int receivingTicks(int now) {
     int since = receivingSince;
@@ -218,6 +225,10 @@ public final class AttemptStream extends ClientStreamTracer {
 
   @Override
   public void inboundWireSize(long bytes) { // called for each part of a message
+    int now = connection.now();
+    if (lastPartAt != now) {
+      lastPartAt = now;
+    }
     health.dataReceived();
   }
 

@@ -219,6 +219,12 @@ public final class EndpointConnection {
     return false;
   }
 
+  /** Returns whether a large message is arriving, behind which others may have to wait. */
+  public boolean isReceiving() {
+    int now = now();
+    return attempts.stream().anyMatch(attempt -> attempt.isReceiving(now));
+  }
+
   /** Returns whether the member would respond to a probe if it were alive. */
   public boolean isFree() {
     return isReady && !health.isDefragmenting();
@@ -280,6 +286,12 @@ public final class EndpointConnection {
   /** Accepts no more attempts, and evicts streams. Other attempts may complete. */
   public void drain(Status why) {
     end(why, false);
+  }
+
+  /** Ends a connection that has never been offered to attempts, and frees its socket at once. */
+  public void discard(Status why) {
+    drain(why);
+    netty.closeSocket();
   }
 
   /**

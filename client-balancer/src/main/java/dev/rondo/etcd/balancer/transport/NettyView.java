@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.transport;
 import io.grpc.Attributes;
 import io.grpc.ChannelCredentials;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerAdapter;
 import io.netty.channel.ChannelHandlerContext;
@@ -20,6 +21,7 @@ public final class NettyView {
 
   private volatile @Nullable Http2Connection connection;
   private volatile @Nullable Executor eventLoop;
+  private volatile @Nullable Channel socket;
 
   /**
    * Returns the same credentials, for channels whose addresses have a view to fill. If a version of
@@ -57,6 +59,14 @@ public final class NettyView {
     return connection != null && eventLoop == null;
   }
 
+  /** Closes the socket once its streams have ended. gRPC itself would wait for five seconds. */
+  void closeSocket() {
+    Channel open = socket;
+    if (open != null && !open.eventLoop().isShuttingDown()) {
+      var unused = open.close();
+    }
+  }
+
   private static ChannelHandler observe(GrpcHttp2ConnectionHandler grpc, ChannelHandler next) {
     MessageMemory.configure(grpc);
     NettyView view = grpc.getEagAttributes().get(KEY);
@@ -67,6 +77,7 @@ public final class NettyView {
     return new ChannelHandlerAdapter() {
       @Override
       public void handlerAdded(ChannelHandlerContext context) {
+        view.socket = context.channel();
         view.eventLoop = context.executor();
         context.pipeline().replace(this, null, next);
       }
