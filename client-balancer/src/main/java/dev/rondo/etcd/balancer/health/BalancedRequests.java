@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.health;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * What is known about a connection whose requests go to several members, as those to nginx do. The
@@ -15,7 +16,10 @@ public final class BalancedRequests {
 
   private static final int AVERAGED_PROBES = 3;
 
+  private static final int MAX_REPEATS = 12;
+
   private final TickClock clock;
+  private final AtomicInteger repeats = new AtomicInteger(MAX_REPEATS);
   private volatile Duration answerTime = Duration.ZERO;
   private volatile long faultUntil;
   private volatile boolean isProxy;
@@ -29,6 +33,23 @@ public final class BalancedRequests {
   public void quorumConfirmedIn(Duration took) {
     Duration before = answerTime;
     answerTime = before.plus(took.minus(before).dividedBy(AVERAGED_PROBES));
+  }
+
+  /**
+   * Returns whether a probe may be sent once more than it would be to a single member. Answers earn
+   * that, so a balancer that is overloaded and answers nothing gets no further requests.
+   */
+  public boolean tryRepeatProbe() {
+    return repeats.getAndUpdate(left -> Math.max(0, left - 1)) > 0;
+  }
+
+  /**
+   * Records a probe that was answered.
+   *
+   * @param wasRepeated whether the answer is to a repetition, which earns more
+   */
+  public void probeAnswered(boolean wasRepeated) {
+    repeats.updateAndGet(left -> Math.min(MAX_REPEATS, left + (wasRepeated ? 3 : 1)));
   }
 
   /** Records that one member has failed a probe which another has answered. */

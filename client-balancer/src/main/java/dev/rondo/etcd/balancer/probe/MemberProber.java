@@ -262,6 +262,9 @@ public final class MemberProber {
 
   /** Checks whether the process of the member responds, although its status is late. */
   public void healthCheck() {
+    if (health.balanced() != null) {
+      return; // it would reach any member
+    }
     send(
         HealthCheck.METHOD,
         HealthCheck.WHOLE_SERVER,

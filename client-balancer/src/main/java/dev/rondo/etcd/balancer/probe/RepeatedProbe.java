@@ -60,13 +60,16 @@ final class RepeatedProbe<R> {
     sendAfter(0);
   }
 
-  /** Sends the request that follows so many others, unless it was sent or is not needed. */
+  /**
+   * Sends the request that follows so many others, unless it was sent or is not needed. The second
+   * request of a probe is always allowed, or a probe at a frozen member could earn none.
+   */
   private void sendAfter(int earlier) {
     BalancedRequests balanced = health.balanced();
     synchronized (this) {
-      if (isOver
-          || sent != earlier
-          || sent >= (balanced == null ? MAX_IF_SUSPECTED : MAX_REQUESTS)) {
+      boolean isDue =
+          !isOver && sent == earlier && sent < (balanced == null ? MAX_IF_SUSPECTED : MAX_REQUESTS);
+      if (!isDue || (sent > 1 && balanced != null && !balanced.tryRepeatProbe())) {
         return;
       }
       unanswered.set(sent++);
@@ -91,6 +94,7 @@ final class RepeatedProbe<R> {
       isOver = isLast;
     }
     if (result == ProbeResult.ANSWERED && balanced != null) {
+      balanced.probeAnswered(/* wasRepeated= */ earlier > 0);
       Duration sinceFirst = scheduler.since(start);
       Runnable report = () -> report(balanced, earlier, response.took(), sinceFirst);
       if (earlier == 0) {
@@ -102,8 +106,20 @@ final class RepeatedProbe<R> {
     if (isLast) {
       then.accept(response);
     } else {
-      scheduler.execute(() -> sendAfter(earlier + 1));
+      scheduler.execute(() -> afterRefusal(earlier, response));
     }
+  }
+
+  /** The refusal counts if no other request is under way, and none may follow. */
+  private void afterRefusal(int earlier, ProbeResponse<R> refusal) {
+    sendAfter(earlier + 1);
+    synchronized (this) {
+      if (isOver || sent > refused) {
+        return;
+      }
+      isOver = true;
+    }
+    then.accept(refusal);
   }
 
   /** If no member is faulty, the time of the last request would understate a stall of all. */
