@@ -92,6 +92,7 @@ final class CallMover {
   private static boolean isStrandedLogin(AttemptStream call, EndpointConnection connection) {
     return call.kind() == CallAttempt.Kind.LOGIN
         && call.attempt().earlierEvictions() == 0
+        && connection.isReady() // one that was disconnected does not respond in time
         && connection.health().verdict() == MemberVerdict.ISOLATED
         && connection.health().freshness().awaitedTicks() >= LOGIN_TICKS;
   }
