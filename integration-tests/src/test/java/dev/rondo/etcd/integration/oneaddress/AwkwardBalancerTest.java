@@ -1,7 +1,6 @@
 package dev.rondo.etcd.integration.oneaddress;
 
 import static dev.rondo.etcd.integration.oneaddress.Fronts.awaitMembers;
-import static dev.rondo.etcd.integration.oneaddress.Fronts.builder;
 import static dev.rondo.etcd.integration.oneaddress.Fronts.members;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -41,7 +40,7 @@ class AwkwardBalancerTest {
   void withSessionAffinityOneConnectionStays() {
     try (EtcdCluster cluster = backend.cluster().members(3).proxied().start();
         Haproxy front = Haproxy.start(cluster, HaproxyOptions::sourceAffinity);
-        Etcd etcd = builder(front).listener(events::add).build()) {
+        Etcd etcd = Fronts.builder(front).listener(events::add).build()) {
       etcd.kv().put("key", "");
       TcpProxy chosen = cluster.memberWithId(members(etcd).get(0)).proxy();
       long before = chosen.accepted();
@@ -57,7 +56,7 @@ class AwkwardBalancerTest {
   void connectionsThatWaitForTheLimitOfTheBalancerDisturbNoCall() {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         Haproxy front = Haproxy.start(cluster, options -> options.maxConnections(1));
-        Etcd etcd = builder(front).listener(events::add).build()) {
+        Etcd etcd = Fronts.builder(front).listener(events::add).build()) {
       renewTwice(etcd);
 
       assertThat(members(etcd)).hasSize(1);
@@ -71,7 +70,7 @@ class AwkwardBalancerTest {
         Haproxy front =
             Haproxy.start(
                 cluster, options -> options.roundRobin().idleTimeout(Duration.ofSeconds(2)));
-        Etcd etcd = builder(front).build()) {
+        Etcd etcd = Fronts.builder(front).build()) {
       awaitMembers(etcd, cluster.members());
       long before = accepted(cluster);
 

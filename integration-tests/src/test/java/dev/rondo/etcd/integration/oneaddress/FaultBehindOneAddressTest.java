@@ -1,6 +1,5 @@
 package dev.rondo.etcd.integration.oneaddress;
 
-import static dev.rondo.etcd.integration.oneaddress.Fronts.builder;
 import static dev.rondo.etcd.integration.oneaddress.Fronts.members;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -79,7 +78,7 @@ class FaultBehindOneAddressTest {
       EtcdMember follower = cluster.followers().get(0);
       try {
         for (int i = 0; i < CLIENTS; i++) {
-          Etcd etcd = builder(front).exactlyOnce().build();
+          Etcd etcd = Fronts.builder(front).exactlyOnce().build();
           clients.add(etcd);
           etcd.kv().watch(KeyRange.key("config"), batch -> record(batch.events(), changes));
           await().until(() -> hasChoice(etcd));

@@ -1,7 +1,6 @@
 package dev.rondo.etcd.integration.oneaddress;
 
 import static dev.rondo.etcd.integration.oneaddress.Fronts.awaitMembers;
-import static dev.rondo.etcd.integration.oneaddress.Fronts.builder;
 import static dev.rondo.etcd.integration.oneaddress.Fronts.members;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -50,7 +49,8 @@ class MembersBehindANameTest {
     try (Certificates certificates = Certificates.forOneAddress();
         EtcdCluster cluster = backend.cluster().members(3).tls(certificates).start();
         DnsName name = DnsName.start(cluster);
-        Etcd etcd = builder(name).tls(Tls.builder().trust(certificates.ca()).build()).build()) {
+        Etcd etcd =
+            Fronts.builder(name).tls(Tls.builder().trust(certificates.ca()).build()).build()) {
       awaitMembers(etcd, cluster.members());
 
       assertThat(etcd.connection().endpoints()).hasSize(1);
@@ -71,7 +71,7 @@ class MembersBehindANameTest {
         name.remove(cluster.member(2));
         name.addAddresses(List.of("127.0.0.9", "127.0.0.10", "127.0.0.11"));
 
-        try (Etcd etcd = builder(name).build()) {
+        try (Etcd etcd = Fronts.builder(name).build()) {
           await().until(() -> second.accepted() > 0 && name.proxy(first).accepted() > 0);
           name.add(cluster.member(2));
 
@@ -89,7 +89,7 @@ class MembersBehindANameTest {
         DnsName name = DnsName.start(cluster)) {
       name.remove(cluster.member(2));
       EtcdMember stranger = other.member(0);
-      try (Etcd etcd = builder(name).allowNewCluster(true).build();
+      try (Etcd etcd = Fronts.builder(name).allowNewCluster(true).build();
           Etcd check = Etcd.builder().endpoints(other.endpoints()).build()) {
         awaitMembers(etcd, cluster.members().subList(0, 2));
 
@@ -117,7 +117,7 @@ class MembersBehindANameTest {
       learner.awaitReady();
       name.add(learner);
       name.remove(voter);
-      try (Etcd etcd = builder(name).build()) {
+      try (Etcd etcd = Fronts.builder(name).build()) {
         await().until(() -> Fronts.status(etcd).isLearner());
 
         name.add(voter);
@@ -132,7 +132,9 @@ class MembersBehindANameTest {
     try (Guarded guarded = Guarded.start(backend.cluster().members(3));
         DnsName name = DnsName.start(guarded.cluster);
         Etcd etcd =
-            builder(name).user(Guarded.ALICE, Guarded.ALICE_PASSWORD.toCharArray()).build()) {
+            Fronts.builder(name)
+                .user(Guarded.ALICE, Guarded.ALICE_PASSWORD.toCharArray())
+                .build()) {
       etcd.kv().put("a/key", "");
 
       awaitMembers(etcd, guarded.cluster.members());
@@ -144,7 +146,8 @@ class MembersBehindANameTest {
     try (Certificates certificates = Certificates.forOneAddress();
         EtcdCluster cluster = backend.cluster().members(3).tls(certificates).start();
         DnsName name = DnsName.start(cluster);
-        Etcd etcd = builder(name).tls(Tls.builder().trust(certificates.ca()).build()).build()) {
+        Etcd etcd =
+            Fronts.builder(name).tls(Tls.builder().trust(certificates.ca()).build()).build()) {
       awaitMembers(etcd, cluster.members());
 
       etcd.connection().replaceTls(Tls.builder().trust(certificates.ca()).build());
@@ -163,7 +166,7 @@ class MembersBehindANameTest {
   void callsForOneMemberNameItByItsId(@TempDir Path folder) {
     try (EtcdCluster cluster = backend.cluster().members(3).start();
         DnsName name = DnsName.start(cluster);
-        Etcd etcd = builder(name).build()) {
+        Etcd etcd = Fronts.builder(name).build()) {
       MaintenanceClient maintenance = etcd.maintenance();
 
       for (EtcdMember member : cluster.members()) { // without waiting for the search
