@@ -65,7 +65,13 @@ final class FaultDraw {
     if (loop.chance(0.1)) {
       run.reach("close");
       Application closing = loop.oneOf(run.applications);
-      closing.process.after(momentWithin(length), closing::close);
+      closing.process.after(
+          momentWithin(length),
+          () -> {
+            if (run.isWorking()) { // a pause may hold this back until the checks of the recovery
+              closing.close();
+            }
+          });
     }
   }
 
