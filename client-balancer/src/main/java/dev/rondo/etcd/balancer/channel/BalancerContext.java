@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.balancer.health.ContextTimers;
+import dev.rondo.etcd.balancer.health.MonitoredContext;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.monitor.HealthMonitor;
 import dev.rondo.etcd.balancer.probe.ProbeSender;

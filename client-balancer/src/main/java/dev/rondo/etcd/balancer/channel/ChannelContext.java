@@ -6,6 +6,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.probe.ProbeCredentials;
+import dev.rondo.etcd.balancer.transport.ContextClassLoaderGuard;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 

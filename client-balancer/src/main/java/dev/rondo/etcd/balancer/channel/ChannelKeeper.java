@@ -8,6 +8,7 @@ import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.probe.ProbeSender;
+import dev.rondo.etcd.balancer.transport.ContextClassLoaderGuard;
 import dev.rondo.etcd.balancer.transport.InterceptedChannel;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;

@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.MemberKey;
+import dev.rondo.etcd.balancer.transport.ContextClassLoaderGuard;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import io.grpc.CallOptions;
 import io.grpc.Channel;

@@ -256,17 +256,21 @@ final class EndpointConnector implements ConnectAttempt.Owner {
     return member;
   }
 
-  /** Handles a response of another member on a connection. One connection then reaches them all. */
+  /**
+   * Handles a response of another member on a connection. One connection then reaches them all, so
+   * the others are closed, unless streams would have to move for that.
+   */
   void balancesRequests(EndpointConnection connection) {
     if (pool.memberOf(connection).isEmpty() || connection.health().balanced() != null) {
       return;
     }
     log.debug("{} spreads the requests of one connection over several members", endpoint);
     List<ConnectedMember> before = members();
-    List<ConnectedMember> spare = before.subList(1, before.size());
+    List<ConnectedMember> spare =
+        before.stream().skip(1).filter(member -> !member.connection().hasStreams()).toList();
     pool.stopLooking(EndpointPool.NOT_NEEDED);
     pool.remove(spare);
-    before.get(0).becomeBalancer();
+    members().forEach(ConnectedMember::becomeBalancer);
     publishStatus();
     balancer.changed();
     spare.forEach(member -> member.connection().drain(EndpointPool.NOT_NEEDED));

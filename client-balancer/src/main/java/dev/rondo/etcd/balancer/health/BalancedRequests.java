@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.health;
 
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -22,11 +23,13 @@ public final class BalancedRequests {
   private final AtomicInteger repeats = new AtomicInteger(MAX_REPEATS);
   private volatile Duration answerTime = Duration.ZERO;
   private volatile long faultUntil;
+  private volatile long blindProbeAt; // the start of the latest probe that showed no revision
   private volatile boolean isProxy;
 
   BalancedRequests(TickClock clock) {
     this.clock = clock;
     this.faultUntil = clock.nanoTime();
+    this.blindProbeAt = faultUntil;
   }
 
   /** Records how long a probe of the quorum has taken. There is only one at a time. */
@@ -66,6 +69,16 @@ public final class BalancedRequests {
   /** Returns whether probes have just shown that some members fail while others work. */
   public boolean hasFaultyMember() {
     return faultUntil - clock.nanoTime() > 0;
+  }
+
+  /** Records the start of a probe that was refused for its user, and so has shown no revision. */
+  public void probeWasBlind(long start) {
+    blindProbeAt = start;
+  }
+
+  /** Returns the time of a confirmation, unless that may have shown no revision. */
+  public OptionalLong withRevision(OptionalLong confirmedAt) {
+    return confirmedAt.stream().filter(time -> time - blindProbeAt > 0).findFirst();
   }
 
   public void setProxy(boolean given) {

@@ -46,7 +46,7 @@ public final class StreamProgress {
    * Counts a tick.
    *
    * @param latest the highest revision in any response
-   * @param confirmedAt a time before which no change is missing from that revision
+   * @param confirmedAt a time before which no change is missing from that revision, if one is known
    */
   public void tick(int now, long latest, OptionalLong confirmedAt) {
     long reached = revision;
@@ -61,7 +61,7 @@ public final class StreamProgress {
     if (behindSince >= 0 && reached >= Math.min(target, latest)) { // a restore lowers the latest
       nextTargetAt = behindSince == now ? now : now + PAUSE_TICKS;
       behindSince = -1;
-      currentAt = targetTime;
+      currentAt = targetTime.isPresent() ? targetTime : currentAt;
     }
   }
 

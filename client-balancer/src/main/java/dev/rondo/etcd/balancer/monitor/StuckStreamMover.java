@@ -67,7 +67,7 @@ final class StuckStreamMover {
     int limit = balanced.hasFaultyMember() ? late : (2 * late) << doublings;
     for (AttemptStream attempt : member.connection().attempts()) {
       MonitoredStream stream = attempt.attempt().monitoredStream();
-      int stuck = stream == null ? -1 : stuckTicks(member, attempt, stream, tick);
+      int stuck = stream == null ? -1 : stuckTicks(member, balanced, attempt, stream, tick);
       if (stream == null || stuck <= late || member.connection().isReceiving()) {
         continue;
       }
@@ -81,7 +81,11 @@ final class StuckStreamMover {
 
   /** Returns for how many ticks a stream has been stuck; -1 if it is not. */
   private static int stuckTicks(
-      MonitoredConnection member, AttemptStream attempt, MonitoredStream stream, int tick) {
+      MonitoredConnection member,
+      BalancedRequests balanced,
+      AttemptStream attempt,
+      MonitoredStream stream,
+      int tick) {
     StreamProgress progress = stream.progress();
     if (stream.isRenewal() || !progress.hasBegun()) {
       AttemptStream.OpenRequest open = attempt.openRequest();
@@ -91,7 +95,10 @@ final class StuckStreamMover {
       progress.stopComparing();
       return -1;
     }
-    progress.tick(tick, member.prober().latestRevision(), member.freshness().settledAt());
+    progress.tick(
+        tick,
+        member.prober().latestRevision(),
+        balanced.withRevision(member.freshness().settledAt()));
     int behind = progress.behindTicks(tick);
     if (behind > 0 && (Integer.bitCount(behind) == 1 || behind % ADVICE_TICKS == 0)) {
       stream.requestProgress(); // a healthy member may be a moment behind the first time

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.probe;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.balancer.health.BalancedRequests;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.internal.ReadableKey;
@@ -341,6 +342,10 @@ public final class MemberProber {
     quorumTimeout = Collections.max(List.of(twice, MIN_QUORUM_TIMEOUT));
     health.quorumProbeCompleted(response.result());
     RangeResponse range = response.message();
+    BalancedRequests balanced = health.balanced();
+    if (balanced != null && response.isAuthRefusal()) {
+      balanced.probeWasBlind(start);
+    }
     if (range != null) {
       listener.onTerm(range.getHeader().getRaftTerm());
     }

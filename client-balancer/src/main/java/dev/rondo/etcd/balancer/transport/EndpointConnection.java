@@ -174,6 +174,11 @@ public final class EndpointConnection {
     return attempts;
   }
 
+  /** Returns whether a long-lived stream is among the attempts. */
+  public boolean hasStreams() {
+    return attempts.stream().anyMatch(attempt -> attempt.kind() == CallAttempt.Kind.STREAM);
+  }
+
   /** Returns whether a stream of watches is among the attempts. */
   public boolean hasWatches() {
     for (AttemptStream attempt : attempts) {

@@ -15,6 +15,7 @@ import dev.rondo.etcd.balancer.Tls;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
+import dev.rondo.etcd.balancer.endpoint.ReachedMember;
 import dev.rondo.etcd.balancer.observer.CallObserver;
 import dev.rondo.etcd.cluster.ClusterClient;
 import dev.rondo.etcd.cluster.Member;
@@ -409,6 +410,17 @@ class GuideTest {
     assertThat(shown)
         .hasSameSizeAs(endpoints)
         .anyMatch(line -> line.toString().endsWith(" is HEALTHY: nothing speaks against it"));
+  }
+
+  @Test
+  void kubernetes() {
+    await().until(() -> !etcd.connection().endpoints().get(0).members().isEmpty());
+
+    for (ReachedMember member : etcd.connection().endpoints().get(0).members()) {
+      show(member.id() + " is " + member.verdict());
+    }
+
+    assertThat(shown).singleElement().asString().matches("[0-9a-f]+ is [A-Z_]+");
   }
 
   @Test

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.health;
 
 import io.grpc.SynchronizationContext;
 import java.util.concurrent.Executor;
@@ -8,11 +8,11 @@ import java.util.concurrent.Executor;
  * work half done. gRPC means to give the channel up then, but logs the failure first. If the heap
  * is full, that throws too, and the channel stays. Thread-safe.
  */
-final class MonitoredContext implements Executor {
+public final class MonitoredContext implements Executor {
   private final SynchronizationContext context;
   private volatile boolean hasFailed;
 
-  MonitoredContext(SynchronizationContext context) {
+  public MonitoredContext(SynchronizationContext context) {
     this.context = context;
   }
 
@@ -30,11 +30,11 @@ final class MonitoredContext implements Executor {
   }
 
   /** Records the failure of a task that gRPC has called itself. Needs no memory. */
-  void taskFailed() {
+  public void taskFailed() {
     hasFailed = true;
   }
 
-  boolean hasFailed() {
+  public boolean hasFailed() {
     return hasFailed;
   }
 }

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.transport;
 
 import io.grpc.ManagedChannel;
 import java.util.function.Supplier;
@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * thread that starts them. If a server has one Rondo for several web applications, the classes of
  * an undeployed one could not be unloaded as long as others have connections.
  */
-final class ContextClassLoaderGuard {
+public final class ContextClassLoaderGuard {
   private ContextClassLoaderGuard() {}
 
   /** Runs an action that may start shared threads, and returns its result. */
@@ -26,7 +26,7 @@ final class ContextClassLoaderGuard {
   }
 
   /** Runs an action that may start shared threads. */
-  static void start(Runnable action) {
+  public static void start(Runnable action) {
     start(
         () -> {
           action.run();
