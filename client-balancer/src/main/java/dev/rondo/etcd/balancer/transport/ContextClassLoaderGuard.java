@@ -14,7 +14,7 @@ public final class ContextClassLoaderGuard {
   private ContextClassLoaderGuard() {}
 
   /** Runs an action that may start shared threads, and returns its result. */
-  static <T> T start(Supplier<T> action) {
+  public static <T> T start(Supplier<T> action) {
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
     thread.setContextClassLoader(ManagedChannel.class.getClassLoader());
