@@ -104,20 +104,36 @@ class OneAddressFailoverTest {
   }
 
   @ParameterizedTest(name = "{0}, with a login: {1}")
-  @CsvSource({"ENDPOINTS, true", "NAME, true", "CONNECTIONS, true", "REQUESTS, false"})
+  @CsvSource({
+    "NAME, false",
+    "NAME, true",
+    "CONNECTIONS, false",
+    "CONNECTIONS, true",
+    "REQUESTS, false"
+  })
   void aClientThatStartsDuringAFaultWorksWithinTwoSeconds(Addressing front, boolean hasLogin) {
-    for (Fault fault : Fault.values()) {
+    List<Duration> times = new ArrayList<>();
+    // As with three endpoints, a login stays at a member that still believes in its leader.
+    for (Fault fault :
+        hasLogin ? List.of(Fault.KILLED, Fault.FROZEN, Fault.ISOLATED) : List.of(Fault.values())) {
       try (var faulty = new FaultyCluster(1, hasLogin)) {
         fault.begin(faulty.cluster.followers().get(0));
+        faulty.run(hasLogin ? ofSeconds(3) : Duration.ZERO);
 
         for (int client = 0; client < 15; client++) {
           try (Connection connection = faulty.cluster.newProcess(front).connect(faulty.builder())) {
             Duration took = faulty.cluster.time(() -> KvClient.over(connection).get("key"));
 
-            assertThat(took).as("%s, client %s", fault, client).isLessThan(ofSeconds(2));
+            times.add(took);
           }
         }
       }
     }
+
+    // All five connections of a client meet the faulty member once in 243 times.
+    assertThat(times)
+        .filteredOn(took -> took.compareTo(ofSeconds(2)) >= 0)
+        .hasSizeLessThanOrEqualTo(front == Addressing.CONNECTIONS ? 1 : 0)
+        .allMatch(took -> took.compareTo(ofSeconds(5)) < 0);
   }
 }

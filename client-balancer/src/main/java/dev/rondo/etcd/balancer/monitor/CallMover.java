@@ -26,8 +26,6 @@ final class CallMover {
   /** The next leader may still commit a write, and the member may still learn of that. */
   private static final int TICKS_AFTER_ELECTION = LivenessSettings.ticks(Duration.ofSeconds(1));
 
-  private static final int LOGIN_TICKS = LivenessSettings.ticks(Duration.ofMillis(500));
-
   private static final Status SILENT =
       Status.UNAVAILABLE.withDescription(
           "the member has not responded to a probe yet, but another endpoint has");
@@ -60,8 +58,7 @@ final class CallMover {
 
   /** Returns what an attempt counts as; null if it stays whatever the verdict. */
   private @Nullable Traffic traffic(AttemptStream call, EndpointConnection connection, int tick) {
-    if ((isStuck(call, tick) || isStrandedLogin(call, connection))
-        && !connection.isSaturated(tick)) {
+    if (isStuck(call, tick) && !connection.isSaturated(tick)) {
       return Traffic.STUCK_CALL;
     }
     CallAttempt attempt = call.attempt();
@@ -85,22 +82,10 @@ final class CallMover {
         && write.ticksSinceElection(tick) >= TICKS_AFTER_ELECTION;
   }
 
-  /**
-   * A login leaves a member that responds, but has no quorum. It does so only once, because etcd
-   * goes on hashing the password, and a member that is busy with that may look the same.
-   */
-  private static boolean isStrandedLogin(AttemptStream call, EndpointConnection connection) {
-    return call.kind() == CallAttempt.Kind.LOGIN
-        && call.attempt().earlierEvictions() == 0
-        && connection.isReady() // one that was disconnected does not respond in time
-        && connection.health().verdict() == MemberVerdict.ISOLATED
-        && connection.health().freshness().awaitedTicks() >= LOGIN_TICKS;
-  }
-
   private static Status reason(MemberVerdict verdict, AttemptStream call) {
     if (verdict == MemberVerdict.SILENT) {
       return SILENT;
     }
-    return call.isWrite() || call.kind() == CallAttempt.Kind.LOGIN ? NO_QUORUM : CANNOT_READ;
+    return call.isWrite() ? NO_QUORUM : CANNOT_READ;
   }
 }
