@@ -217,6 +217,24 @@ class MemberSearchTest {
   }
 
   @Test
+  void aMemberThatHasTakenOverTheAddressOfARemovedOneGetsAFewTriesAndThenQuiet() {
+    SimulatedMember removed = cluster.followers().get(0);
+    SimulatedMember successor = cluster.followers().get(1);
+    Client client =
+        start(CONNECTIONS, front -> front.offer(List.of(removed)), Connection.builder());
+    cluster.advance(ofMinutes(5));
+
+    client.process().front().offer(List.of(successor));
+    removed.remove();
+    cluster.advance(ofMinutes(5));
+    int dialed = client.dialed();
+    cluster.advance(ofHours(1));
+
+    assertThat(client.members()).containsExactly(successor.id());
+    assertThat(client.dialed()).isEqualTo(dialed);
+  }
+
+  @Test
   void aClientLeavesItsOnlyMemberOnceTheBalancerHasTakenThatOut() {
     SimulatedMember follower = cluster.followers().get(0);
     Client client =

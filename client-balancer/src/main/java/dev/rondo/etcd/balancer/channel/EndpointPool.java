@@ -13,8 +13,11 @@ import io.grpc.Status;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,10 +39,9 @@ final class EndpointPool implements SearchedEndpoint {
   private final BalancerContext context;
   private final AddressRotation addresses = new AddressRotation();
   private final List<FurtherAttempt> attempts = new ArrayList<>(); // in flight
+  private final Set<Long> shownMembers = new HashSet<>();
   private volatile List<ConnectedMember> members = List.of(); // the oldest first
   private Duration connectTime = Duration.ZERO;
-  private long firstId; // of the first member that has named itself
-  private boolean hasShownSeveralMembers;
   private boolean isOtherClusterLogged;
 
   EndpointPool(EndpointConnector connector, BalancerContext context) {
@@ -61,8 +63,9 @@ final class EndpointPool implements SearchedEndpoint {
 
   void add(ConnectedMember member) {
     long id = member.connection().member().memberId();
-    firstId = firstId == 0 ? id : firstId;
-    hasShownSeveralMembers |= id != 0 && id != firstId;
+    if (id != 0) {
+      shownMembers.add(id);
+    }
     members = Stream.concat(members.stream(), Stream.of(member)).toList();
   }
 
@@ -90,8 +93,8 @@ final class EndpointPool implements SearchedEndpoint {
   }
 
   @Override
-  public boolean hasShownSeveralMembers() {
-    return hasShownSeveralMembers;
+  public Set<Long> shownMembers() {
+    return Collections.unmodifiableSet(shownMembers);
   }
 
   void setConnectTime(Duration took) {

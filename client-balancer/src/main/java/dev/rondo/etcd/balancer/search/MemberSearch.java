@@ -79,8 +79,10 @@ public final class MemberSearch {
     }
     noteGainsAndLosses();
     noteLeader();
-    if (isWorthATry()) {
-      nextTry = timers.schedule(() -> tryAnother(/* isForNewAddress= */ false), untilNextTry());
+    List<SearchedEndpoint> candidates = candidates();
+    if (isWorthATry(candidates)) {
+      nextTry =
+          timers.schedule(() -> tryAnother(/* isForNewAddress= */ false), untilNextTry(candidates));
     }
   }
 
@@ -154,7 +156,7 @@ public final class MemberSearch {
     if (roster == null || !next.equals(MemberRoster.UNKNOWN)) {
       roster = next;
     }
-    if (pace.isExhausted() && !isWorthATry()) {
+    if (pace.isExhausted() && !isWorthATry(candidates())) {
       tryAnother(/* isForNewAddress= */ true);
     }
     onChange.run();
@@ -189,8 +191,7 @@ public final class MemberSearch {
   }
 
   /** Before the list has come, only a member that fails is a reason to look. */
-  private boolean isWorthATry() {
-    List<SearchedEndpoint> candidates = candidates();
+  private boolean isWorthATry(List<SearchedEndpoint> candidates) {
     if (candidates.isEmpty() || isStranded()) {
       return !candidates.isEmpty();
     }
@@ -200,10 +201,10 @@ public final class MemberSearch {
             || candidates.stream().anyMatch(SearchedEndpoint::hasUntriedAddress));
   }
 
-  private Duration untilNextTry() {
-    if (pace.isQuick() || candidates().stream().anyMatch(SearchedEndpoint::hasUntriedAddress)) {
+  private Duration untilNextTry(List<SearchedEndpoint> candidates) {
+    if (pace.isQuick() || candidates.stream().anyMatch(SearchedEndpoint::hasUntriedAddress)) {
       Duration connectTime =
-          Collections.max(candidates().stream().map(SearchedEndpoint::connectTime).toList());
+          Collections.max(candidates.stream().map(SearchedEndpoint::connectTime).toList());
       return pace.untilQuickTry(triesInFlight > 0, connectTime.multipliedBy(isStranded() ? 1 : 3));
     }
     return pace.untilSlowTry(isStranded() ? MAX_STRANDED_PAUSE : MAX_PAUSE);
@@ -247,12 +248,17 @@ public final class MemberSearch {
     return !connections.isEmpty()
         && connections.size() < maxConnections
         && isOneMember(connections.get(0))
-        && (endpoint.hasShownSeveralMembers()
+        && (isBalanced(endpoint)
             || !assumed().isOwnAddress(memberId(connections.get(0)), endpoint.endpoint()));
   }
 
   private boolean isAnyBalanced() {
-    return endpoints.get().stream().anyMatch(SearchedEndpoint::hasShownSeveralMembers);
+    return endpoints.get().stream().anyMatch(this::isBalanced);
+  }
+
+  /** A member that has been replaced does not count, because its successor may have its address. */
+  private boolean isBalanced(SearchedEndpoint endpoint) {
+    return assumed().votersAmong(endpoint.shownMembers()) > 1;
   }
 
   private boolean hasMajority() {

@@ -4,6 +4,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
 /** An endpoint, as the {@link MemberSearch} sees it. Called in gRPC's synchronization context. */
 public interface SearchedEndpoint {
@@ -12,8 +13,8 @@ public interface SearchedEndpoint {
   /** Returns the connections that serve, the oldest first. */
   List<MonitoredConnection> connections();
 
-  /** Returns whether the endpoint has ever led to two members. */
-  boolean hasShownSeveralMembers();
+  /** Returns the IDs of all members to which the endpoint has ever led. */
+  Set<Long> shownMembers();
 
   /** Returns how long it took to make the latest connection. */
   Duration connectTime();

@@ -60,6 +60,7 @@ public final class SimulatedMember {
 
   private Life life = Life.RUNNING;
   private boolean isIsolated;
+  private boolean isListed = true;
   private Duration lag = Duration.ZERO;
   private Duration diskDelay = Duration.ZERO;
   private Duration clientDelay = Duration.ZERO;
@@ -108,6 +109,12 @@ public final class SimulatedMember {
       List.copyOf(onKill).forEach(Runnable::run);
       loop.wake();
     }
+  }
+
+  /** Kills this member, and takes it off the member list. The quorum stays what it was. */
+  public void remove() {
+    kill();
+    isListed = false;
   }
 
   /** Stops the process. Its connections stay open, and requests wait in them. */
@@ -296,10 +303,12 @@ public final class SimulatedMember {
   MemberListResponse memberList() {
     var list = MemberListResponse.newBuilder().setHeader(copy.headers.now());
     for (SimulatedMember member : consensus.members()) {
-      list.addMembersBuilder()
-          .setID(member.id)
-          .setName(member.toString())
-          .addClientURLs(member.endpoint());
+      if (member.isListed) {
+        list.addMembersBuilder()
+            .setID(member.id)
+            .setName(member.toString())
+            .addClientURLs(member.endpoint());
+      }
     }
     return list.build();
   }
