@@ -29,16 +29,11 @@ import java.util.Set;
 final class StreamMover {
   private static final int CALM_TICKS = LivenessSettings.ticks(Duration.ofMinutes(1));
 
-  private static final int ADVICE_TICKS = LivenessSettings.ticks(Duration.ofSeconds(1));
-
-  /** A stream whose owner would rather stay leaves a member that confirms nothing for this long. */
-  private static final int HUNG_TICKS = LivenessSettings.ticks(Duration.ofSeconds(10));
-
   /** The time in which a member that has had streams is overtaken. */
   private static final class Episode {
     final int start;
     final int patience;
-    final Map<AttemptStream, Integer> advisedAt = new HashMap<>();
+    final MoveAdvice advice = new MoveAdvice();
 
     Episode(int start, int patience) {
       this.start = start;
@@ -93,22 +88,17 @@ final class StreamMover {
     Status why =
         Status.UNAVAILABLE.withDescription(
             "moved away from the member: " + health.reason(health.verdict()));
-    if (episode.advisedAt.isEmpty()) {
+    if (!episode.advice.wasGiven()) {
       growPatience(tick);
     }
-    Integer last = episode.advisedAt.get(attempt);
-    if (last == null || tick - last >= ADVICE_TICKS) {
-      episode.advisedAt.put(attempt, tick);
-      stream.adviseMove(
-          () -> {
-            if (RoutingRules.isOvertaken(health.verdict())) { // the owner may have taken its time
-              attempt.attempt().evict(why);
-            }
-          });
-    }
-    if (member.freshness().awaitedTicks() >= HUNG_TICKS) {
-      attempt.evict(why);
-    }
+    Runnable move =
+        () -> {
+          if (RoutingRules.isOvertaken(health.verdict())) { // the owner may have taken its time
+            attempt.attempt().evict(why);
+          }
+        };
+    episode.advice.give(attempt, stream, tick, move);
+    MoveAdvice.enforce(attempt, member.freshness().awaitedTicks(), why);
   }
 
   /** A verdict outlasts the stall that has caused it, and this client may have caused the stall. */
@@ -133,7 +123,7 @@ final class StreamMover {
   /** An episode that was much shorter than the patience shows that the patience is enough. */
   private void recovered(EndpointConnection connection, int tick) {
     Episode over = episodes.remove(connection);
-    if (over != null && over.advisedAt.isEmpty() && 2 * (tick - over.start) >= patience) {
+    if (over != null && !over.advice.wasGiven() && 2 * (tick - over.start) >= patience) {
       growPatience(tick);
     }
   }

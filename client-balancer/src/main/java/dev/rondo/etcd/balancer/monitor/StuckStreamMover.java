@@ -28,10 +28,7 @@ final class StuckStreamMover {
   private static final int CALM_TICKS = LivenessSettings.ticks(Duration.ofSeconds(20));
 
   private static final int PROBE_TICKS = LivenessSettings.ticks(Duration.ofMillis(200));
-  private static final int ADVICE_TICKS = LivenessSettings.ticks(Duration.ofSeconds(1));
-
-  /** A stream whose owner would rather stay leaves after this time. */
-  private static final int HUNG_TICKS = LivenessSettings.ticks(Duration.ofSeconds(10));
+  private static final int SECOND_TICKS = LivenessSettings.ticks(Duration.ofSeconds(1));
 
   private static final Status STUCK =
       Status.UNAVAILABLE.withDescription(
@@ -40,9 +37,9 @@ final class StuckStreamMover {
   /** The time in which a stream is stuck for longer than it may be. */
   private static final class Episode {
     final int start;
-    int nextAdvice = -1; // -1 until a probe has overtaken the stream
+    final MoveAdvice advice = new MoveAdvice();
+    boolean isOvertaken; // by a probe
     int seenAt;
-    boolean isCounted;
 
     Episode(int start) {
       this.start = start;
@@ -100,7 +97,7 @@ final class StuckStreamMover {
         member.prober().latestRevision(),
         balanced.withRevision(member.freshness().settledAt()));
     int behind = progress.behindTicks(tick);
-    if (behind > 0 && (Integer.bitCount(behind) == 1 || behind % ADVICE_TICKS == 0)) {
+    if (behind > 0 && (Integer.bitCount(behind) == 1 || behind % SECOND_TICKS == 0)) {
       stream.requestProgress(); // a healthy member may be a moment behind the first time
     }
     return progress.stuckTicks(tick);
@@ -110,28 +107,26 @@ final class StuckStreamMover {
       MonitoredConnection member, AttemptStream attempt, MonitoredStream stream, int tick) {
     Episode episode = episodes.computeIfAbsent(attempt, absent -> new Episode(tick));
     episode.seenAt = tick;
-    if (episode.nextAdvice < 0) {
+    if (!episode.isOvertaken) {
       awaitProbe(member, episode, tick);
-    } else if (tick >= episode.nextAdvice) {
-      episode.nextAdvice = tick + ADVICE_TICKS;
-      moves += episode.isCounted ? 0 : 1;
-      episode.isCounted = true;
-      calmSince = tick;
-      stream.adviseMove(
-          () -> {
-            member.prober().skipTurns();
-            attempt.attempt().evict(STUCK);
-          });
-    } else if (tick - episode.start >= HUNG_TICKS && episode.isCounted) {
-      attempt.evict(STUCK);
+      return;
     }
+    moves += episode.advice.wasGiven() ? 0 : 1;
+    calmSince = tick;
+    Runnable move =
+        () -> {
+          member.prober().skipTurns();
+          attempt.attempt().evict(STUCK);
+        };
+    episode.advice.give(attempt, stream, tick, move);
+    MoveAdvice.enforce(attempt, tick - episode.start, STUCK);
   }
 
   /** The stream gets one more tick, because members answer in any order after a stall. */
   private static void awaitProbe(MonitoredConnection member, Episode episode, int tick) {
     if (member.health().quorum().successfulProbeStart() >= episode.start) {
-      episode.nextAdvice = tick + 1;
-    } else if (tick - episode.start < ADVICE_TICKS
+      episode.isOvertaken = true;
+    } else if (tick - episode.start < SECOND_TICKS
         || tick % PROBE_TICKS == 0) { // an election takes a while
       member.prober().quorum();
     }
