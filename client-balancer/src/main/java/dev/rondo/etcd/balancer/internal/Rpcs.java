@@ -95,6 +95,7 @@ import dev.rondo.etcd.wire.StatusResponse;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
 import dev.rondo.etcd.wire.WatchGrpc;
+import dev.rondo.etcd.wire.WatchProgressRequest;
 import dev.rondo.etcd.wire.WatchRequest;
 import dev.rondo.etcd.wire.WatchResponse;
 import io.grpc.MethodDescriptor;
@@ -230,6 +231,21 @@ public final class Rpcs {
   public static final class Watch {
     public static final Rpc<WatchRequest, WatchResponse> STREAM =
         rpc("watch", WatchGrpc.getWatchMethod(), WatchResponse::getHeader, READ, LEADER);
+
+    /**
+     * The first id to request for a watch. etcd uses the ids that are requested. Its gRPC proxy
+     * counts from 0, and never gets here.
+     */
+    public static final long FIRST_ID = 1L << 40;
+
+    /**
+     * Requests a progress notification for all watches of a stream. Never sent to that proxy: it
+     * does not respond, and before 3.4.19 it crashes.
+     */
+    public static final WatchRequest PROGRESS =
+        WatchRequest.newBuilder()
+            .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+            .build();
 
     private Watch() {}
   }

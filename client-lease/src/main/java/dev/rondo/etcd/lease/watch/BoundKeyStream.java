@@ -15,7 +15,6 @@ import dev.rondo.etcd.lease.watch.BoundKeyWatcher.KeyListener;
 import dev.rondo.etcd.wire.Event;
 import dev.rondo.etcd.wire.WatchCancelRequest;
 import dev.rondo.etcd.wire.WatchCreateRequest;
-import dev.rondo.etcd.wire.WatchProgressRequest;
 import dev.rondo.etcd.wire.WatchRequest;
 import dev.rondo.etcd.wire.WatchResponse;
 import java.time.Duration;
@@ -34,15 +33,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class BoundKeyStream implements StreamListener<WatchResponse> {
 
-  /** etcd uses the ids that are requested. Its gRPC proxy counts from 0, and never gets here. */
-  private static final long FIRST_ID = 1L << 40;
-
-  /** Never sent to that proxy: it does not respond, and before 3.4.19 it crashes. */
-  private static final WatchRequest PROGRESS =
-      WatchRequest.newBuilder()
-          .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-          .build();
-
   private final BoundKeyWatcher watcher;
   private final Duration creationTimeout;
   private final RpcStream<WatchRequest> rpc;
@@ -51,7 +41,7 @@ final class BoundKeyStream implements StreamListener<WatchResponse> {
   private final Set<Long> ids = new HashSet<>(); // the same ones
   private @Nullable Bytes requested; // null if no response is due
   private @Nullable Timer timeout;
-  private long nextId = FIRST_ID;
+  private long nextId = Rpcs.Watch.FIRST_ID;
   private boolean isClosed;
 
   BoundKeyStream(BoundKeyWatcher watcher, Calls calls, Duration creationTimeout) {
@@ -128,7 +118,8 @@ final class BoundKeyStream implements StreamListener<WatchResponse> {
       idsByKey.put(key, response.getWatchId());
       ids.add(response.getWatchId());
       rpc.setReadableKey(new ReadableKey(Wire.bytes(key), /* isProxied= */ false));
-      rpc.setProgressRequest(response.getWatchId() >= FIRST_ID ? PROGRESS : null);
+      rpc.setProgressRequest(
+          response.getWatchId() >= Rpcs.Watch.FIRST_ID ? Rpcs.Watch.PROGRESS : null);
       watcher.created(key);
     } else {
       cancel(response.getWatchId());

@@ -23,16 +23,13 @@ import java.util.Set;
  * by tasks of the {@link WatchManager}.
  */
 final class WatchCreations {
-  /** The first requested id, which a server that counts its watches never reaches by chance. */
-  static final long FIRST_ID = 1L << 40;
-
   /** A watch, and the response to its creation. */
   record Result(WatchPlacement placement, WatchResponse response) {}
 
   private final Set<WatchPlacement> waiting = new LinkedHashSet<>(); // not requested yet
   private final Map<Long, WatchPlacement> requested = new LinkedHashMap<>(); // by requested id
   private final List<WatchResponse> refusals = new ArrayList<>(); // without an id
-  private long nextId = FIRST_ID;
+  private long nextId = Rpcs.Watch.FIRST_ID;
   private boolean usesRequestedIds;
 
   void add(WatchPlacement placement) {

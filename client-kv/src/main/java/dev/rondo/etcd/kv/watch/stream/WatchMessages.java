@@ -10,7 +10,6 @@ import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.wire.Event;
 import dev.rondo.etcd.wire.WatchCancelRequest;
 import dev.rondo.etcd.wire.WatchCreateRequest;
-import dev.rondo.etcd.wire.WatchProgressRequest;
 import dev.rondo.etcd.wire.WatchRequest;
 import java.util.Optional;
 
@@ -19,12 +18,6 @@ import java.util.Optional;
  * namespace.
  */
 final class WatchMessages {
-  /** Requests a progress notification for all watches of a stream. */
-  static final WatchRequest PROGRESS =
-      WatchRequest.newBuilder()
-          .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-          .build();
-
   private static final String OPERATION = "watch";
 
   private final Namespace namespace;

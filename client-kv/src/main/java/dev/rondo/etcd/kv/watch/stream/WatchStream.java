@@ -411,7 +411,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
         new ReadableKey(Wire.bytes(watch.firstKey().start()), !creations.usesRequestedIds()));
     hasFutureWatch |= watch.next() > manager.calls().history().latest().revision() + 1;
     rpc.setProgressRequest(
-        creations.usesRequestedIds() && !hasFutureWatch ? WatchMessages.PROGRESS : null);
+        creations.usesRequestedIds() && !hasFutureWatch ? Rpcs.Watch.PROGRESS : null);
     if (refreshProgress == null) {
       scheduleRefreshProgress();
     }
@@ -473,7 +473,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     withFixes(
         known -> {
           if (known.isProgressOrdered() && !created.isEmpty()) {
-            rpc.send(WatchMessages.PROGRESS);
+            rpc.send(Rpcs.Watch.PROGRESS);
           }
         });
   }

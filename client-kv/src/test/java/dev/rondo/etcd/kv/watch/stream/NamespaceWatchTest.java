@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchOptions;
@@ -124,7 +125,7 @@ class NamespaceWatchTest {
     given.store.put("b/1");
 
     liar.put(
-        liar.message(WatchCreations.FIRST_ID)
+        liar.message(Rpcs.Watch.FIRST_ID)
             .addAllEvents(given.store.from(given.store.revision(), false).lastEntry().getValue())
             .build());
     given.advance(ofSeconds(1));

@@ -1,8 +1,8 @@
 package dev.rondo.etcd.kv.watch.stream;
 
+import static dev.rondo.etcd.balancer.internal.Rpcs.Watch.FIRST_ID;
 import static dev.rondo.etcd.kv.watch.stream.FakeWatchServer.A;
 import static dev.rondo.etcd.kv.watch.stream.FakeWatchServer.B;
-import static dev.rondo.etcd.kv.watch.stream.WatchCreations.FIRST_ID;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
