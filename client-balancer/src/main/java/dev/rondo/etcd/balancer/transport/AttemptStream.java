@@ -148,7 +148,7 @@ public final class AttemptStream extends ClientStreamTracer {
   }
 
   /** Returns whether a large message is arriving, and has not got stuck on its way. */
-  public boolean isReceiving(int now) {
+  boolean isReceiving(int now) {
     return receivingTicks(now) > 1 && now - lastPartAt < STUCK_PART_TICKS;
   }
 

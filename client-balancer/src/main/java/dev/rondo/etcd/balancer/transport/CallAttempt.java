@@ -57,7 +57,7 @@ public final class CallAttempt {
   private boolean confirmsRevision; // set before the attempt starts
   private @Nullable MonitoredStream monitoredStream; // set before the attempt starts
   private @Nullable Hedge hedge; // set before the attempt starts
-  private @Nullable Hedge original; // of a copy; set before the attempt starts
+  private boolean isCopy; // set before the attempt starts
   private volatile @Nullable EndpointConnection streamSource;
   private volatile @Nullable AttemptStream stream; // the last one; null until a transport has it
   private volatile @Nullable Status evictionReason;
@@ -145,21 +145,22 @@ public final class CallAttempt {
 
   /** Returns how to copy this attempt; null if that is not allowed, or if a copy has won. */
   public @Nullable Hedge hedge() {
-    return hedge == null || hedge.isOver() ? null : hedge;
+    return isCopy || isSuperseded() ? null : hedge;
   }
 
   /** Makes this the copy of a read. */
   public void setOriginal(Hedge read) {
-    original = read;
+    hedge = read;
+    isCopy = true;
   }
 
   public boolean isCopy() {
-    return original != null;
+    return isCopy;
   }
 
   /** Returns whether another request has answered this read, so that nobody waits for it. */
   public boolean isSuperseded() {
-    return (hedge != null && hedge.isOver()) || (original != null && original.isOver());
+    return hedge != null && hedge.isOver();
   }
 
   /** Returns options that carry this attempt to the balancer. */

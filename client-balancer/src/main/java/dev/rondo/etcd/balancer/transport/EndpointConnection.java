@@ -209,7 +209,7 @@ public final class EndpointConnection {
     return false;
   }
 
-  /** Returns whether a large message has been on its way for more than a tick. */
+  /** Returns whether a large message is being sent, or {@linkplain #isReceiving is arriving}. */
   public boolean isTransferring() {
     int now = now();
     for (AttemptStream attempt : attempts) {
@@ -217,7 +217,7 @@ public final class EndpointConnection {
           attempt.kind() != CallAttempt.Kind.STREAM
               && attempt.requestBytes() >= RequestThroughput.LARGE
               && attempt.age(now) > 1;
-      if (isSending || attempt.receivingTicks(now) > 1) {
+      if (isSending || attempt.isReceiving(now)) {
         return true;
       }
     }
