@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 final class FrontResults {
   private final Set<FrontKind> fronts;
   private final Map<String, Map<RemoteGroup, GroupFigures>> rows = new LinkedHashMap<>();
+  private final ExtraWaits extraWaits = new ExtraWaits();
 
   FrontResults(Set<FrontKind> fronts) {
     this.fronts = fronts;
@@ -18,6 +19,7 @@ final class FrontResults {
   void add(String row, Map<RemoteGroup, GroupFigures> round) {
     Map<RemoteGroup, GroupFigures> all = rows.computeIfAbsent(row, any -> new LinkedHashMap<>());
     round.forEach((group, figures) -> all.merge(group, figures, GroupFigures::plus));
+    extraWaits.add(row, round);
   }
 
   /** Returns a table for each figure. A cell has the contestants in the order of the rounds. */
@@ -31,7 +33,8 @@ final class FrontResults {
             .under("Lost leases, lost locks")
         + table(RemoteGroup::isRondo, figures -> figures.firstReads().cell())
             .under(
-                "The longest first read of a Rondo client that is built during the fault, in seconds (failed reads)");
+                "The longest first read of a Rondo client that is built during the fault, in seconds (failed reads)")
+        + extraWaits.table();
   }
 
   private FrontTable table(Function<GroupFigures, String> figure) {

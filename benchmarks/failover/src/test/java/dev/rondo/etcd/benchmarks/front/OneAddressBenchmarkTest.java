@@ -25,6 +25,7 @@ class OneAddressBenchmarkTest {
         .contains(
             "| fault | an endpoint for each member | DNS name | HAProxy | etcd gateway | nginx |")
         .containsPattern("\\| a follower is frozen; TLS, login( \\| \\d+\\.\\d\\d[^|]*){5} \\|")
+        .containsPattern("TLS, login( \\| [-+][.\\d]+ / [-+][.\\d]+ / [-+][.\\d]+){4} \\|")
         .doesNotContain("lost or doubled");
   }
 

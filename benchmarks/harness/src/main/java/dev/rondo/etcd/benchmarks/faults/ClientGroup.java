@@ -54,6 +54,7 @@ public final class ClientGroup {
               "calls/" + name + "/" + i,
               /* readers= */ 1,
               /* writers= */ 1,
+              nextTurn(i, count),
               PAUSE.toMillis(),
               /* isSerializable= */ false));
     }
@@ -63,6 +64,16 @@ public final class ClientGroup {
     for (int i = 0; i < count; i++) {
       watch(open(), i);
     }
+  }
+
+  /**
+   * Spreads the callers of a group over the pause. If they called together, the longest call would
+   * depend on how long before that moment a fault begins.
+   */
+  private static long nextTurn(int caller, int callers) {
+    long now = System.nanoTime();
+    long pause = PAUSE.toNanos();
+    return now + Math.floorMod(pause * caller / callers - now, pause);
   }
 
   /** Opens {@code count} clients that read once, and then only watch. */

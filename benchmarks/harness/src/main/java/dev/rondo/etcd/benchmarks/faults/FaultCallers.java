@@ -13,6 +13,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class FaultCallers {
   private final FaultTarget target;
+  private final long startAt;
   private final long pauseNanos;
   private final boolean isSerializable;
   private final List<Caller> callers = new ArrayList<>();
@@ -20,7 +21,8 @@ final class FaultCallers {
   private final Map<TimedCall.CalledOperation, String> lastFailures = new ConcurrentHashMap<>();
   private volatile boolean isStopping;
 
-  private FaultCallers(FaultTarget target, long pauseMillis, boolean isSerializable) {
+  private FaultCallers(FaultTarget target, long startAt, long pauseMillis, boolean isSerializable) {
+    this.startAt = startAt;
     this.target = target;
     this.isSerializable = isSerializable;
     this.pauseNanos = pauseMillis * 1_000_000;
@@ -29,15 +31,18 @@ final class FaultCallers {
   /**
    * Starts the threads. Readers use the key {@code prefix + "/read"}, writers use {@code prefix}, a
    * slash and their number.
+   *
+   * @param startAt the {@link System#nanoTime} of the first calls
    */
   static FaultCallers start(
       FaultTarget target,
       String prefix,
       int readers,
       int writers,
+      long startAt,
       long pauseMillis,
       boolean isSerializable) {
-    FaultCallers faultCallers = new FaultCallers(target, pauseMillis, isSerializable);
+    FaultCallers faultCallers = new FaultCallers(target, startAt, pauseMillis, isSerializable);
     for (int i = 0; i < readers; i++) {
       faultCallers.begin(
           faultCallers.new Caller(TimedCall.CalledOperation.READ, i, prefix + "/read"));
@@ -95,6 +100,7 @@ final class FaultCallers {
 
     @Override
     public void run() {
+      LockSupport.parkNanos(startAt - System.nanoTime());
       while (!isStopping) {
         timedCalls.add(next());
         LockSupport.parkNanos(pauseNanos);

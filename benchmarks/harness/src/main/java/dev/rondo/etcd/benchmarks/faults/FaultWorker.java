@@ -97,6 +97,7 @@ public final class FaultWorker implements Worker.Service {
             words[1],
             Integer.parseInt(words[2]),
             Integer.parseInt(words[3]),
+            System.nanoTime(),
             Long.parseLong(words[4]),
             words.length > 5 && words[5].equals("serializable"));
     return List.of("started");
