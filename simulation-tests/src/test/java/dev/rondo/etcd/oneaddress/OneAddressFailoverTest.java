@@ -105,6 +105,7 @@ class OneAddressFailoverTest {
 
   @ParameterizedTest(name = "{0}, with a login: {1}")
   @CsvSource({
+    "ENDPOINTS, true",
     "NAME, false",
     "NAME, true",
     "CONNECTIONS, false",
@@ -113,12 +114,9 @@ class OneAddressFailoverTest {
   })
   void aClientThatStartsDuringAFaultWorksWithinTwoSeconds(Addressing front, boolean hasLogin) {
     List<Duration> times = new ArrayList<>();
-    // As with three endpoints, a login stays at a member that still believes in its leader.
-    for (Fault fault :
-        hasLogin ? List.of(Fault.KILLED, Fault.FROZEN, Fault.ISOLATED) : List.of(Fault.values())) {
+    for (Fault fault : Fault.values()) {
       try (var faulty = new FaultyCluster(1, hasLogin)) {
         fault.begin(faulty.cluster.followers().get(0));
-        faulty.run(hasLogin ? ofSeconds(3) : Duration.ZERO);
 
         for (int client = 0; client < 15; client++) {
           try (Connection connection = faulty.cluster.newProcess(front).connect(faulty.builder())) {

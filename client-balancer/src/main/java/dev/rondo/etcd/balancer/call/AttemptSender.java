@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class AttemptSender<Q, R> {
   private static final int MAX_DOUBLINGS = 6;
   private static final Duration LOGIN_PATIENCE = Duration.ofSeconds(4);
+  private static final Duration LONE_LOGIN_PATIENCE = Duration.ofSeconds(30);
 
   private final GrpcCalls calls;
   private final Rpc<Q, R> rpc;
@@ -116,16 +117,15 @@ final class AttemptSender<Q, R> {
   }
 
   /**
-   * A login gets twice the time after each member that it has left, which may only be busy. It does
-   * not leave the only connection, because the next one may lead to the same member.
+   * A login gets twice the time after each member that it has left, which may only be busy. It gets
+   * much more at the only connection, because the next one may lead to the same member.
    */
   private @Nullable Duration patience() {
     if (rpc.kind() != Rpc.Idempotency.LOGIN) {
       return calls.patience();
     }
-    return hasSeveralMembers()
-        ? LOGIN_PATIENCE.multipliedBy(1L << evictions)
-        : Duration.ofNanos(calls.timeoutNanos());
+    return (hasSeveralMembers() ? LOGIN_PATIENCE : LONE_LOGIN_PATIENCE)
+        .multipliedBy(1L << evictions);
   }
 
   private boolean hasSeveralMembers() {

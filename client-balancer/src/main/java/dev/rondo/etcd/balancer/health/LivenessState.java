@@ -30,6 +30,7 @@ public final class LivenessState {
 
   private final LivenessSettings limits;
   private @Nullable Duration roundTrip; // the shortest so far; null before the first one
+  private @Nullable Long promptProbeAt; // when the latest began; null if its response was late
   private int quietTicks; // ticks with calls in flight and no data
   private int ticksSinceProbe = -1; // -1 while no probe is in flight
   private int silentFrom; // in ticks since the probe; each health check that succeeds puts it off
@@ -52,6 +53,17 @@ public final class LivenessState {
     if (roundTrip == null || observed.compareTo(roundTrip) < 0) {
       roundTrip = observed;
     }
+  }
+
+  /** Records the response to a probe that began at this time. */
+  public void probeAnswered(long startNanos, Duration took) {
+    observeRoundTrip(took);
+    promptProbeAt = LivenessSettings.ticks(took) < within(SUSPICION, 3) ? startNanos : null;
+  }
+
+  /** Returns whether the latest probe that was answered began after this time, and was prompt. */
+  public boolean isPromptSince(long nanoTime) {
+    return promptProbeAt != null && promptProbeAt - nanoTime >= 0;
   }
 
   /** Returns a limit in ticks, which is extended to a number of round trips. */

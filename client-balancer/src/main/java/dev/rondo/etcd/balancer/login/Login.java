@@ -51,7 +51,7 @@ public final class Login implements TokenSource {
   private final Set<CompletableFuture<Token>> waiting = new LinkedHashSet<>();
   private final Backoff backoff;
   private final GrowingTimeout timeout =
-      new GrowingTimeout(Duration.ofSeconds(30), Duration.ofMinutes(4));
+      new GrowingTimeout(Duration.ofMinutes(2), Duration.ofMinutes(4));
   private boolean isInFlight; // or scheduled
   private long nextLoginAt; // at the earliest
   private @Nullable EtcdException refusal; // of the last login

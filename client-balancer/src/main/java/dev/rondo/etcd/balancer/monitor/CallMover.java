@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.monitor;
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.health.HealthContext;
 import dev.rondo.etcd.balancer.health.LivenessSettings;
+import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.PendingWrite;
 import dev.rondo.etcd.balancer.routing.PickTargets;
 import dev.rondo.etcd.balancer.routing.RoutingRules;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class CallMover {
   /** The next leader may still commit a write, and the member may still learn of that. */
   private static final int TICKS_AFTER_ELECTION = LivenessSettings.ticks(Duration.ofSeconds(1));
+
+  private static final int LOGIN_TICKS = LivenessSettings.ticks(Duration.ofMillis(500));
 
   private static final Status SILENT =
       Status.UNAVAILABLE.withDescription(
@@ -58,7 +61,8 @@ final class CallMover {
 
   /** Returns what an attempt counts as; null if it stays whatever the verdict. */
   private @Nullable Traffic traffic(AttemptStream call, EndpointConnection connection, int tick) {
-    if (isStuck(call, tick) && !connection.isSaturated(tick)) {
+    if ((isStuck(call, tick) || isStrandedLogin(call, connection.health()))
+        && !connection.isSaturated(tick)) {
       return Traffic.STUCK_CALL;
     }
     CallAttempt attempt = call.attempt();
@@ -82,10 +86,23 @@ final class CallMover {
         && write.ticksSinceElection(tick) >= TICKS_AFTER_ELECTION;
   }
 
+  /**
+   * A login leaves a member that responds promptly, but has no quorum. It does so only once,
+   * because etcd goes on hashing the password, and a member that is busy with that may look the
+   * same.
+   */
+  private static boolean isStrandedLogin(AttemptStream call, MemberHealth health) {
+    return call.kind() == CallAttempt.Kind.LOGIN
+        && call.attempt().earlierEvictions() == 0
+        && health.verdict() == MemberVerdict.ISOLATED
+        && health.freshness().awaitedTicks() >= LOGIN_TICKS
+        && health.liveness().isPromptSince(health.freshness().behindSince());
+  }
+
   private static Status reason(MemberVerdict verdict, AttemptStream call) {
     if (verdict == MemberVerdict.SILENT) {
       return SILENT;
     }
-    return call.isWrite() ? NO_QUORUM : CANNOT_READ;
+    return call.isWrite() || call.kind() == CallAttempt.Kind.LOGIN ? NO_QUORUM : CANNOT_READ;
   }
 }

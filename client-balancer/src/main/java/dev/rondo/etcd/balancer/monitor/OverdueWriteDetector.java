@@ -1,20 +1,25 @@
 package dev.rondo.etcd.balancer.monitor;
 
 import dev.rondo.etcd.balancer.health.HealthContext;
+import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.QuorumState;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
+import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import java.time.Duration;
 import java.util.Collection;
 
 /**
- * Puts the quorum of a member in doubt when a write is overdue there, until a probe is answered.
- * The balancer holds new writes back from such a leader.
+ * Puts the quorum of a member in doubt when a write or a login is overdue there, until a probe is
+ * answered. The balancer holds new writes back from such a leader.
  *
  * <p>Runs in gRPC's synchronization context.
  */
 final class OverdueWriteDetector {
   /** A write is overdue after this fraction of the time after which it is stuck. */
   private static final int OVERDUE_DIVISOR = 4;
+
+  private static final int LOGIN_TICKS = LivenessSettings.ticks(Duration.ofMillis(400));
 
   private final HealthContext context;
   private final Collection<EndpointConnection> connections; // a live view
@@ -41,8 +46,24 @@ final class OverdueWriteDetector {
         }
       }
     }
+    if (member.prober().canConfirmQuorum() && hasOverdueLogin(connection, quorum, tick)) {
+      quorum.doubt();
+    }
     if (quorum.isInDoubt()) {
       member.prober().quorum();
     }
+  }
+
+  /** A login is worth one probe. Without a token, nothing else shows that its member is cut off. */
+  private static boolean hasOverdueLogin(
+      EndpointConnection connection, QuorumState quorum, int tick) {
+    for (AttemptStream stream : connection.attempts()) {
+      if (stream.kind() == CallAttempt.Kind.LOGIN
+          && stream.age(tick) == LOGIN_TICKS
+          && tick - quorum.confirmedAt() >= LOGIN_TICKS) {
+        return true;
+      }
+    }
+    return false;
   }
 }

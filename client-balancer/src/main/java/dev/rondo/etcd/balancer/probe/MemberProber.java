@@ -155,7 +155,7 @@ public final class MemberProber {
         (said, status) -> {
           isStatusInFlight = false;
           if (said != null) {
-            health.liveness().observeRoundTrip(scheduler.since(start));
+            health.liveness().probeAnswered(start, scheduler.since(start));
             complete(said);
           }
         });

@@ -22,7 +22,7 @@ public final class CallAttempt {
     READ,
     /** Expects a response; has an unknown outcome if it is disconnected. */
     WRITE,
-    /** Expects a response; is moved only from a member that stays silent while others respond. */
+    /** Expects a response; is moved only from a member that stays silent or has no quorum. */
     LOGIN,
     /** Blocks its member, which responds to no other request meanwhile; is never evicted. */
     BLOCKING,

@@ -183,7 +183,7 @@ class LoginTest {
 
   @Test
   void eachLoginThatTimesOutGivesTheNextOneMoreTime() {
-    for (int i = 0; i < 5; i++) {
+    for (int i = 0; i < 3; i++) {
       var unused = login.next();
       fakeAuthenticator.fail(failure(Code.DEADLINE_EXCEEDED));
       time.advance(Duration.ofSeconds(8));
@@ -191,7 +191,7 @@ class LoginTest {
 
     assertThat(fakeAuthenticator.timeouts)
         .map(Duration::toSeconds)
-        .containsExactly(30L, 60L, 120L, 240L, 240L);
+        .containsExactly(120L, 240L, 240L);
   }
 
   @Test

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.loop.Lane;
+import dev.rondo.etcd.wire.AuthenticateRequest;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.StatusRequest;
 import java.time.Duration;
@@ -18,6 +19,7 @@ public final class MemberLoad {
   private Duration turn = Duration.ZERO;
   private Function<String, Duration> work = key -> Duration.ZERO;
   private Consumer<MessageLite> listener = request -> {};
+  private Duration loginWork = Duration.ZERO;
   private long busyUntil;
   private int reads;
   private int probes;
@@ -34,6 +36,11 @@ public final class MemberLoad {
   /** Has each read take the time for its first key, without delaying other requests. */
   public void setWork(Function<String, Duration> byKey) {
     work = byKey;
+  }
+
+  /** Has each login take this time, without delaying other requests. */
+  public void setLoginWork(Duration time) {
+    loginWork = time;
   }
 
   /** Calls {@code given} with each unary request that arrives, in place of an earlier listener. */
@@ -61,6 +68,8 @@ public final class MemberLoad {
     } else if (request instanceof RangeRequest || request instanceof StatusRequest) {
       probes++;
       time = queue();
+    } else if (request instanceof AuthenticateRequest) {
+      time = loginWork;
     }
     if (time.isZero()) {
       serve.run();

@@ -1,0 +1,112 @@
+package dev.rondo.etcd.balancing;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.SimulatedProcess;
+import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.simulation.member.ClusterSetup;
+import dev.rondo.etcd.simulation.member.LoginSetup;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.simulation.network.Addressing;
+import dev.rondo.etcd.wire.AuthenticateRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests on simulated time what a client adds to the load while its login takes long. */
+class WaitingLoginTest {
+  private static final LoginSetup LOGINS =
+      new LoginSetup(ofMinutes(5), /* isJwt= */ false, /* isStrict= */ true);
+
+  @AutoClose
+  private final SimulatedCluster cluster =
+      new SimulatedCluster(
+          new EventLoop(1), new ClusterSetup("3.7.4", 3, Integer.MAX_VALUE, Optional.of(LOGINS)));
+
+  private final List<SimulatedMember> logins = new ArrayList<>(); // who has got them
+
+  @BeforeEach
+  void countLogins() {
+    for (SimulatedMember member : cluster.members()) {
+      member
+          .load()
+          .onRequest(
+              request -> {
+                if (request instanceof AuthenticateRequest) {
+                  logins.add(member);
+                }
+              });
+    }
+  }
+
+  private CompletableFuture<?> read(SimulatedProcess process) {
+    var builder = Connection.builder().user("shop", "password".toCharArray());
+    builder.calls(call -> call.timeout(ofMinutes(2)));
+    return KvClient.over(process.connect(builder)).async().get("key");
+  }
+
+  private int probes() {
+    return cluster.members().stream().mapToInt(member -> member.load().probes()).sum();
+  }
+
+  @Test
+  void ifAllMembersAreSlowItStaysAndCostsFewProbes() {
+    cluster.members().forEach(member -> member.lag(ofSeconds(6)));
+    CompletableFuture<?> read = read(cluster.newProcess());
+    cluster.advance(ofSeconds(1));
+    int before = probes();
+
+    cluster.advance(ofSeconds(4));
+
+    assertThat(probes() - before).isLessThan(20);
+    cluster.await(read);
+    assertThat(logins).hasSize(1);
+  }
+
+  @Test
+  void itStaysAtAMemberThatIsSlowInEverything() {
+    cluster.members().forEach(member -> member.load().setLoginWork(ofSeconds(5)));
+    CompletableFuture<?> read = read(cluster.newProcess());
+    cluster.runUntil("the login has arrived", () -> !logins.isEmpty());
+
+    logins.get(0).delayClients(ofMillis(400));
+    logins.get(0).delayPeers(ofSeconds(1));
+
+    cluster.await(read);
+    assertThat(logins).hasSize(1);
+  }
+
+  @Test
+  void itLeavesTheOnlyMemberAfterHalfAMinuteOfSilenceIfABalancerHasAnother() {
+    SimulatedMember follower = cluster.followers().get(0);
+    follower.load().setLoginWork(ofSeconds(1));
+    SimulatedProcess process = cluster.newProcess(Addressing.CONNECTIONS);
+    process.front().offer(List.of(follower));
+    CompletableFuture<?> read = read(process);
+    cluster.runUntil("the login has arrived", () -> !logins.isEmpty());
+
+    follower.freeze();
+    process.front().offer(List.of(cluster.leader()));
+
+    assertThat(cluster.time(() -> cluster.await(read))).isBetween(ofSeconds(30), ofSeconds(35));
+  }
+
+  @Test
+  void itIsNotSentAgainWhileABusyClusterNeedsAMinuteForIt() {
+    cluster.members().forEach(member -> member.load().setLoginWork(ofMinutes(1)));
+
+    cluster.await(read(cluster.newProcess()));
+
+    assertThat(logins).hasSize(1);
+  }
+}
