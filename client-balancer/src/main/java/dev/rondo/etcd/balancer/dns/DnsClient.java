@@ -52,6 +52,7 @@ public final class DnsClient implements AutoCloseable {
   private static final String NO_RESPONSE = "did not answer";
   private static final String CLOSED = "the connection was closed";
   private static final Duration MAX_DURATION = QUERY_TIMEOUT.multipliedBy(2);
+  private static final Duration RESOLVER_LIFE = Duration.ofSeconds(10);
 
   /** Protects the DNS servers: a disconnected endpoint looks up its host several times a second. */
   private static final int MAX_TTL_SECONDS = 1;
@@ -65,6 +66,8 @@ public final class DnsClient implements AutoCloseable {
   private final FailedLookups failedLookups = new FailedLookups();
   private final LongSupplier nanoTime;
   private @Nullable EventLoopGroup loops; // guarded by this
+  private @Nullable DnsNameResolver resolver; // guarded by this
+  private long resolverMadeAt; // guarded by this
   private boolean isClosed; // guarded by this
   private final Set<Future<?>> pendingQueries = ConcurrentHashMap.newKeySet();
 
@@ -239,19 +242,33 @@ public final class DnsClient implements AutoCloseable {
     if (loops == null) {
       loops = EventLoops.one("rondo-dns");
     }
-    DnsNameResolver resolver = resolver(loops);
-    Future<T> answer = question.apply(resolver);
-    answer.addListener(done -> resolver.close());
+    Future<T> answer = question.apply(recentResolver(loops));
     pendingQueries.add(answer);
     return answer;
   }
 
   /**
-   * Returns a resolver for a single query, so that each one is sent from another random port. This
-   * makes forged responses harder.
+   * Returns a resolver that is not too old. Each one sends from another random port, which makes
+   * forged responses harder. But Netty draws 16,384 secure random numbers for it, which is too much
+   * for each query.
    */
+  private DnsNameResolver recentResolver(EventLoopGroup loops) {
+    long now = nanoTime.getAsLong();
+    DnsNameResolver old = resolver;
+    if (old != null && now - resolverMadeAt < RESOLVER_LIFE.toNanos()) {
+      return old;
+    }
+    DnsNameResolver made = newResolver(loops);
+    resolver = made;
+    resolverMadeAt = now;
+    if (old != null) { // its queries may go on
+      var unused = loops.schedule(old::close, MAX_DURATION.toNanos(), TimeUnit.NANOSECONDS);
+    }
+    return made;
+  }
+
   @SuppressWarnings("deprecation") // the replacement of channelType is missing in Netty 4.1.110
-  private DnsNameResolver resolver(EventLoopGroup loops) {
+  private DnsNameResolver newResolver(EventLoopGroup loops) {
     DnsNameResolverBuilder builder =
         new DnsNameResolverBuilder(loops.next())
             .channelType(NioDatagramChannel.class)
@@ -275,6 +292,10 @@ public final class DnsClient implements AutoCloseable {
     isClosed = true;
     awaitSockets();
     pendingQueries.forEach(answer -> answer.cancel(false)); // before the threads end
+    if (resolver != null) {
+      resolver.close();
+      resolver = null;
+    }
     EventLoops.close(loops);
     EventLoops.awaitEnd(loops);
     loops = null;

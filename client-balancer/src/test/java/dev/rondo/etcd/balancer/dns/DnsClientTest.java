@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.dns;
 
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,11 +9,17 @@ import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.FakeTime;
 import dev.rondo.etcd.testing.dns.DnsRecords;
 import dev.rondo.etcd.testing.dns.DnsServer;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,6 +55,35 @@ class DnsClientTest {
       }
     }
     assertThat(log.text()).isEmpty();
+  }
+
+  /** A new port takes a new resolver, which costs ten times as much as a query. */
+  @Test
+  void queriesShareAPortForTenSeconds() throws IOException {
+    try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getLoopbackAddress());
+        DnsClient client =
+            new DnsClient(
+                List.of((InetSocketAddress) silent.getLocalSocketAddress()), time::nanoTime)) {
+      int first = portOfQuery(client, "first.test", silent);
+
+      time.advance(Duration.ofSeconds(9));
+      assertThat(portOfQuery(client, "second.test", silent)).isEqualTo(first);
+
+      time.advance(Duration.ofSeconds(1));
+      assertThat(portOfQuery(client, "third.test", silent)).isNotEqualTo(first);
+    }
+  }
+
+  private static int portOfQuery(DnsClient client, String host, DatagramSocket server)
+      throws IOException {
+    new Thread(new FutureTask<>(() -> client.addresses(host))).start();
+    server.setSoTimeout((int) PATIENCE.toMillis());
+    String label = host.substring(0, host.indexOf('.'));
+    DatagramPacket query = new DatagramPacket(new byte[512], 512);
+    do {
+      server.receive(query);
+    } while (!new String(query.getData(), 0, query.getLength(), ISO_8859_1).contains(label));
+    return query.getPort();
   }
 
   @ParameterizedTest
