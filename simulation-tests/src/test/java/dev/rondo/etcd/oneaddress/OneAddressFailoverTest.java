@@ -128,7 +128,7 @@ class OneAddressFailoverTest {
       }
     }
 
-    // All five connections of a client meet the faulty member once in 243 times.
+    // All six connections of a client meet the faulty member once in 729 times.
     assertThat(times)
         .filteredOn(took -> took.compareTo(ofSeconds(2)) >= 0)
         .hasSizeLessThanOrEqualTo(front == Addressing.CONNECTIONS ? 1 : 0)

@@ -35,8 +35,11 @@ final class ConnectAttempt {
   /** Likewise for the same address. Longer, because its server may only be busy. */
   private static final Duration REPEAT_DELAY = Duration.ofMillis(350);
 
-  /** If one member of three is frozen, so many connections all meet it once in 243 times. */
-  private static final int MAX_PER_ADDRESS = 5;
+  /**
+   * So many connections begin within two seconds. If one member of three is frozen, they all meet
+   * it once in 729 times.
+   */
+  private static final int MAX_PER_ADDRESS = 6;
 
   private static final ConnectFailure NOTHING_TO_TRY =
       ConnectFailure.of(FailureKind.OTHER, "the host has no new address");
