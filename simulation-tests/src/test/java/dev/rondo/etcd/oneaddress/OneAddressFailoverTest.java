@@ -128,10 +128,8 @@ class OneAddressFailoverTest {
       }
     }
 
-    // All six connections of a client meet the faulty member once in 729 times.
     assertThat(times)
-        .filteredOn(took -> took.compareTo(ofSeconds(2)) >= 0)
-        .hasSizeLessThanOrEqualTo(front == Addressing.CONNECTIONS ? 1 : 0)
-        .allMatch(took -> took.compareTo(ofSeconds(5)) < 0);
+        .as("the first read of each client")
+        .allMatch(took -> took.compareTo(ofSeconds(2)) < 0);
   }
 }

@@ -63,7 +63,7 @@ public final class RunContext {
   }
 
   /** Returns how the clients reach the members. Those of three seeds in seven have one address. */
-  Addressing front() {
+  public Addressing front() {
     return switch ((int) (seed % 7)) {
       case 1 -> Addressing.NAME;
       case 2 -> Addressing.CONNECTIONS;

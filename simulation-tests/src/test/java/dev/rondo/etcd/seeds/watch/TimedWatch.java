@@ -5,13 +5,17 @@ import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.seeds.fault.FaultEffect;
+import dev.rondo.etcd.seeds.fault.LoggedFault;
 import dev.rondo.etcd.seeds.progress.Promise;
 import dev.rondo.etcd.seeds.run.Application;
 import dev.rondo.etcd.seeds.run.RunContext;
+import dev.rondo.etcd.simulation.network.Addressing;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +70,7 @@ final class TimedWatch implements WatchListener {
     application.progress.check(Promise.EVENT, since);
     long currentAt = run.loop.now() - Objects.requireNonNull(watch).staleness().toNanos();
     run.check(
-        currentAt <= since || fellSilentJustAfter(currentAt),
+        currentAt <= since || fellSilentJustAfter(currentAt) || hangsBehindUnseenBalancer(),
         "%s lacks a change of %s ns, but says that it was current at %s ns",
         this,
         since,
@@ -74,11 +78,40 @@ final class TimedWatch implements WatchListener {
   }
 
   /** A confirmation may overtake the events that it covers, which the network may then hold up. */
-  private boolean fellSilentJustAfter(long confirmed) {
+  private boolean fellSilentJustAfter(long asked) {
+    return silences()
+        .anyMatch(
+            silence ->
+                silence.start() >= asked
+                    && silence.start() - asked < OVERTAKING + heldUp(asked, silence.start()));
+  }
+
+  /** Returns for how long a fault may have kept a member from confirming between two times. */
+  private long heldUp(long from, long to) {
+    return run.faults
+        .since(from, application.process)
+        .filter(fault -> fault.start() < to)
+        .map(
+            fault -> fault.effect() == FaultEffect.SILENT ? fault.overlap(from, to) : fault.delay())
+        .mapToLong(Duration::toNanos)
+        .max()
+        .orElse(0);
+  }
+
+  /**
+   * With one member, no response shows a balancer of requests. Heartbeats may then use another of
+   * its connections than the watch. The guide names this limit.
+   */
+  private boolean hangsBehindUnseenBalancer() {
+    return run.front() == Addressing.REQUESTS
+        && run.setup.members() == 1
+        && silences().findAny().isPresent();
+  }
+
+  private Stream<LoggedFault> silences() {
     return run.faults
         .since(run.loop.now(), application.process)
-        .filter(fault -> fault.effect() == FaultEffect.SILENT)
-        .anyMatch(fault -> fault.start() >= confirmed && fault.start() - confirmed < OVERTAKING);
+        .filter(fault -> fault.effect() == FaultEffect.SILENT);
   }
 
   @Override
