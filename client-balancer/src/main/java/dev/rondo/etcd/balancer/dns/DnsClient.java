@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The JDK's own lookup caches addresses for 30 seconds, which is too long if a host has moved,
  * and does not return the time to live. The client creates no thread and no socket before the first
- * query.
+ * query. From then on it keeps one UDP socket until it is closed.
  */
 public final class DnsClient implements AutoCloseable {
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(2);
@@ -302,8 +302,9 @@ public final class DnsClient implements AutoCloseable {
   }
 
   /**
-   * Waits until the socket of each query is open, because Netty logs a failure with a stack trace
-   * if the query is cancelled before. That takes the event loop two tasks, one after the other.
+   * Waits until the socket of a new resolver is open, because Netty logs a failure with a stack
+   * trace if its query is cancelled before. That takes the event loop two tasks, one after the
+   * other.
    */
   private void awaitSockets() {
     for (int task = 0; task < 2 && loops != null; task++) {

@@ -27,8 +27,6 @@ final class CallMover {
   /** The next leader may still commit a write, and the member may still learn of that. */
   private static final int TICKS_AFTER_ELECTION = LivenessSettings.ticks(Duration.ofSeconds(1));
 
-  private static final int LOGIN_TICKS = LivenessSettings.ticks(Duration.ofMillis(500));
-
   private static final Status SILENT =
       Status.UNAVAILABLE.withDescription(
           "the member has not responded to a probe yet, but another endpoint has");
@@ -95,7 +93,7 @@ final class CallMover {
     return call.kind() == CallAttempt.Kind.LOGIN
         && call.attempt().earlierEvictions() == 0
         && health.verdict() == MemberVerdict.ISOLATED
-        && health.freshness().awaitedTicks() >= LOGIN_TICKS
+        && health.freshness().awaitedTicks() >= LoginPatience.MOVE
         && health.liveness().isPromptSince(health.freshness().behindSince());
   }
 

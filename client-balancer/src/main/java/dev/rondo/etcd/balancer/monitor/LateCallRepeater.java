@@ -37,9 +37,6 @@ final class LateCallRepeater {
 
   private static final int MAX_DOUBLINGS = 4;
 
-  /** Each login costs its member a password hash, so it gets more time than other calls. */
-  private static final int LOGIN_TICKS = LivenessSettings.ticks(Duration.ofMillis(500));
-
   /** For this long a late call is worth a probe at each tick, and then at one in four. */
   private static final int PROBING_TICKS = LivenessSettings.ticks(Duration.ofSeconds(1));
 
@@ -93,7 +90,7 @@ final class LateCallRepeater {
       } else if (hedge != null) {
         copyIfDue(member, balanced, call, hedge, late);
       } else if (!attempt.isCopy()) {
-        evictIfDue(member, balanced, call, Math.max(late, isLogin ? LOGIN_TICKS / 2 : 0));
+        evictIfDue(member, balanced, call, Math.max(late, isLogin ? LoginPatience.MOVE / 2 : 0));
       }
     }
   }

@@ -1,12 +1,10 @@
 package dev.rondo.etcd.balancer.monitor;
 
 import dev.rondo.etcd.balancer.health.HealthContext;
-import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.QuorumState;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
-import java.time.Duration;
 import java.util.Collection;
 
 /**
@@ -18,8 +16,6 @@ import java.util.Collection;
 final class OverdueWriteDetector {
   /** A write is overdue after this fraction of the time after which it is stuck. */
   private static final int OVERDUE_DIVISOR = 4;
-
-  private static final int LOGIN_TICKS = LivenessSettings.ticks(Duration.ofMillis(400));
 
   private final HealthContext context;
   private final Collection<EndpointConnection> connections; // a live view
@@ -59,8 +55,8 @@ final class OverdueWriteDetector {
       EndpointConnection connection, QuorumState quorum, int tick) {
     for (AttemptStream stream : connection.attempts()) {
       if (stream.kind() == CallAttempt.Kind.LOGIN
-          && stream.age(tick) == LOGIN_TICKS
-          && tick - quorum.confirmedAt() >= LOGIN_TICKS) {
+          && stream.age(tick) == LoginPatience.QUORUM_PROBE
+          && tick - quorum.confirmedAt() >= LoginPatience.QUORUM_PROBE) {
         return true;
       }
     }

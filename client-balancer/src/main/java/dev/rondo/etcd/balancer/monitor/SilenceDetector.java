@@ -1,13 +1,11 @@
 package dev.rondo.etcd.balancer.monitor;
 
 import dev.rondo.etcd.balancer.health.HealthContext;
-import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.LivenessState;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -21,15 +19,6 @@ import java.util.Set;
  * <p>Runs in gRPC's synchronization context.
  */
 final class SilenceDetector {
-  /**
-   * A login is worth one probe in this time. It takes seconds when a fleet starts, and all those
-   * clients would probe the members that are busy with their passwords.
-   */
-  private static final int LOGIN_PERIOD_TICKS = LivenessSettings.ticks(Duration.ofSeconds(2));
-
-  /** The first probe comes when one password would have been hashed. */
-  private static final int LOGIN_TICKS = LivenessSettings.ticks(Duration.ofMillis(250));
-
   private final HealthContext context;
   private final Collection<MonitoredConnection> members; // a live view
   private final Set<EndpointConnection> responsive = new HashSet<>(); // since the last tick
@@ -95,7 +84,8 @@ final class SilenceDetector {
     for (AttemptStream stream : connection.attempts()) {
       if (stream.kind() != CallAttempt.Kind.LOGIN) {
         hasCalls |= stream.kind() != CallAttempt.Kind.STREAM;
-      } else if (stream.age(connection.now()) % LOGIN_PERIOD_TICKS == LOGIN_TICKS) {
+      } else if (stream.age(connection.now()) % LoginPatience.STATUS_PROBE_PERIOD
+          == LoginPatience.STATUS_PROBE) {
         health.expectResponse();
       }
     }
