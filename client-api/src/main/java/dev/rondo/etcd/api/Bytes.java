@@ -1,6 +1,7 @@
 package dev.rondo.etcd.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.api.internal.BytesAccess;
 import java.nio.ByteBuffer;
@@ -44,16 +45,18 @@ public final class Bytes implements Comparable<Bytes> {
 
   /** Returns a copy of {@code bytes}. */
   public static Bytes of(byte... bytes) {
+    requireNonNull(bytes, "bytes");
     return bytes.length == 0 ? EMPTY : new Bytes(bytes.clone());
   }
 
   /** Returns a copy of {@code array}, like {@link #of(byte...)}. Kotlin needs no {@code *} here. */
   public static Bytes copyOf(byte[] array) {
-    return of(array);
+    return of(requireNonNull(array, "array"));
   }
 
   /** Returns a copy of the remaining bytes of {@code buffer}, whose position does not change. */
   public static Bytes of(ByteBuffer buffer) {
+    requireNonNull(buffer, "buffer");
     byte[] copy = new byte[buffer.remaining()];
     buffer.duplicate().get(copy);
     return copy.length == 0 ? EMPTY : new Bytes(copy);
@@ -61,6 +64,7 @@ public final class Bytes implements Comparable<Bytes> {
 
   /** Returns {@code text} encoded in UTF-8. */
   public static Bytes utf8(String text) {
+    requireNonNull(text, "text");
     return text.isEmpty() ? EMPTY : new Bytes(text.getBytes(UTF_8));
   }
 
@@ -85,12 +89,14 @@ public final class Bytes implements Comparable<Bytes> {
 
   /** Returns whether these bytes begin with {@code prefix}. */
   public boolean startsWith(Bytes prefix) {
+    requireNonNull(prefix, "prefix");
     return array.length >= prefix.array.length
         && Arrays.equals(array, 0, prefix.array.length, prefix.array, 0, prefix.array.length);
   }
 
   /** Returns these bytes followed by {@code tail}. */
   public Bytes append(Bytes tail) {
+    requireNonNull(tail, "tail");
     byte[] joined = Arrays.copyOf(array, array.length + tail.array.length);
     System.arraycopy(tail.array, 0, joined, array.length, tail.array.length);
     return new Bytes(joined);
@@ -133,11 +139,13 @@ public final class Bytes implements Comparable<Bytes> {
    * @throws DecodingException if {@code codec} fails
    */
   public <T> T as(Codec<T> codec) {
+    requireNonNull(codec, "codec");
     return DecodingException.decode(codec, this, null);
   }
 
   /** Does the same as {@link #as}, whose name is a keyword in Kotlin. */
   public <T> T decode(Codec<T> codec) {
+    requireNonNull(codec, "codec");
     return as(codec);
   }
 
@@ -148,6 +156,7 @@ public final class Bytes implements Comparable<Bytes> {
 
   @Override
   public int compareTo(Bytes other) {
+    requireNonNull(other, "other");
     return Arrays.compareUnsigned(array, other.array);
   }
 

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.api;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.internal.Internal;
 import java.time.Duration;
 import java.util.Optional;
@@ -51,6 +53,7 @@ public final class CallSettings {
 
   /** Returns a copy of these settings with changes. */
   public CallSettings with(Consumer<Builder> changes) {
+    requireNonNull(changes, "changes");
     Builder builder = new Builder();
     builder.timeout = timeout;
     builder.idempotent = idempotent;
@@ -159,6 +162,7 @@ public final class CallSettings {
      * @param timeout from one millisecond to 365 days; 10 seconds by default
      */
     public Builder timeout(Duration timeout) {
+      requireNonNull(timeout, "timeout");
       if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(LONGEST) > 0) {
         throw new IllegalArgumentException(
             "timeout must be between PT0.001S and " + LONGEST + ", was " + timeout);

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.api;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.internal.KeyText;
 import java.util.Arrays;
 
@@ -20,6 +22,8 @@ public record KeyRange(Bytes start, Bytes end) {
 
   /** Checks that {@code start} is not empty and that {@code end} comes after it. */
   public KeyRange {
+    requireNonNull(start, "start");
+    requireNonNull(end, "end");
     if (start.isEmpty()) {
       throw new IllegalArgumentException(
           "a key must have at least one byte, was empty (for all keys use KeyRange.all())");
@@ -37,16 +41,18 @@ public record KeyRange(Bytes start, Bytes end) {
 
   /** Returns the range of a single key. */
   public static KeyRange key(Bytes key) {
+    requireNonNull(key, "key");
     return new KeyRange(key, Bytes.EMPTY);
   }
 
   /** Returns the range of a single key, encoded in UTF-8. */
   public static KeyRange key(String key) {
-    return key(Bytes.utf8(key));
+    return key(Bytes.utf8(requireNonNull(key, "key")));
   }
 
   /** Returns the range of all keys that begin with {@code prefix}; all keys if it is empty. */
   public static KeyRange prefix(Bytes prefix) {
+    requireNonNull(prefix, "prefix");
     return prefix.isEmpty() ? ALL : new KeyRange(prefix, endOfPrefix(prefix));
   }
 
@@ -55,11 +61,13 @@ public record KeyRange(Bytes start, Bytes end) {
    * is empty.
    */
   public static KeyRange prefix(String prefix) {
-    return prefix(Bytes.utf8(prefix));
+    return prefix(Bytes.utf8(requireNonNull(prefix, "prefix")));
   }
 
   /** Returns the range of keys from {@code start}, inclusive, to {@code end}, exclusive. */
   public static KeyRange interval(Bytes start, Bytes end) {
+    requireNonNull(start, "start");
+    requireNonNull(end, "end");
     if (end.isEmpty()) {
       throw new IllegalArgumentException(
           "the end of an interval must have at least one byte, was empty");
@@ -73,7 +81,8 @@ public record KeyRange(Bytes start, Bytes end) {
    * encoded in UTF-8.
    */
   public static KeyRange interval(String start, String end) {
-    return interval(Bytes.utf8(start), Bytes.utf8(end));
+    return interval(
+        Bytes.utf8(requireNonNull(start, "start")), Bytes.utf8(requireNonNull(end, "end")));
   }
 
   /** Returns the range of {@code start} and all keys after it. */
@@ -83,7 +92,7 @@ public record KeyRange(Bytes start, Bytes end) {
 
   /** Returns the range of {@code start}, encoded in UTF-8, and all keys after it. */
   public static KeyRange from(String start) {
-    return from(Bytes.utf8(start));
+    return from(Bytes.utf8(requireNonNull(start, "start")));
   }
 
   /** Returns the range of all keys. */
@@ -103,6 +112,7 @@ public record KeyRange(Bytes start, Bytes end) {
 
   /** Returns whether {@code key} is in this range. */
   public boolean contains(Bytes key) {
+    requireNonNull(key, "key");
     if (isSingleKey()) {
       return key.equals(start);
     }

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.api;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.internal.KeyText;
 
 /**
@@ -25,6 +27,7 @@ public record KeyValue(
    * @throws DecodingException if {@code codec} fails; the exception has the key and its revision
    */
   public <T> T value(Codec<T> codec) {
+    requireNonNull(codec, "codec");
     return DecodingException.decode(codec, value, this);
   }
 

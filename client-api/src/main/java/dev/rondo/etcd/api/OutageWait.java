@@ -1,5 +1,7 @@
 package dev.rondo.etcd.api;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.internal.Internal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +37,8 @@ public final class OutageWait {
    */
   public OutageWait(BooleanSupplier isOutage, ScheduledExecutorService scheduler) {
     this((delay, check) -> schedule(scheduler, delay, check), isOutage);
+    requireNonNull(isOutage, "isOutage");
+    requireNonNull(scheduler, "scheduler");
   }
 
   private OutageWait(BiConsumer<Duration, Runnable> timers, BooleanSupplier isOutage) {
@@ -59,6 +63,7 @@ public final class OutageWait {
    * outage. The call continues then.
    */
   public CompletableFuture<?> start(CompletableFuture<?> call) {
+    requireNonNull(call, "call");
     CompletableFuture<?> wait = call.copy();
     timers.accept(Duration.ZERO, () -> check(call, wait, 0));
     return wait;
@@ -83,5 +88,10 @@ public final class OutageWait {
     } catch (RejectedExecutionException e) {
       // The wait ends with the call.
     }
+  }
+
+  @Override
+  public String toString() {
+    return "OutageWait[hasOverdueCall=" + !overdue.isDone() + "]";
   }
 }

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.api;
 
+import static java.util.Objects.requireNonNull;
+
 /**
  * A revision of the store. Each request that changes keys increases it by one.
  *
@@ -28,6 +30,7 @@ public record Revision(long value) implements Comparable<Revision> {
 
   @Override
   public int compareTo(Revision other) {
+    requireNonNull(other, "other");
     return Long.compare(value, other.value);
   }
 

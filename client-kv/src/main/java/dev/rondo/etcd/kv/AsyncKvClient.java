@@ -1,5 +1,7 @@
 package dev.rondo.etcd.kv;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Codec;
@@ -12,6 +14,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.kv.GetOptions.ChosenGet;
 import dev.rondo.etcd.kv.batch.KvSender;
 import dev.rondo.etcd.kv.bulk.BulkResult;
 import dev.rondo.etcd.kv.cache.CacheOptions;
@@ -29,9 +32,10 @@ import dev.rondo.etcd.kv.watch.stream.WatchHandle;
 import dev.rondo.etcd.kv.watch.stream.WatchPublisher;
 import dev.rondo.etcd.kv.write.Guards;
 import dev.rondo.etcd.kv.write.OpenEndedDeleteCheck;
+import dev.rondo.etcd.kv.write.TtlLeases;
 import dev.rondo.etcd.wire.CompactionRequest;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
-import dev.rondo.etcd.wire.RangeRequest;
+import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.TxnRequest;
@@ -77,17 +81,19 @@ public class AsyncKvClient {
 
   /** Returns a client with changed call settings; {@code changes} receives the current ones. */
   public AsyncKvClient with(Consumer<CallSettings.Builder> changes) {
+    requireNonNull(changes, "changes");
     return with(calls.settings().with(changes));
   }
 
   /** Returns a client with these call settings in place of all current ones. */
   public AsyncKvClient with(CallSettings settings) {
+    requireNonNull(settings, "settings");
     return new AsyncKvClient(calls.with(settings), namespace, guards);
   }
 
   /** Reads one key, encoded in UTF-8. The result is empty if the key does not exist. */
   public CompletableFuture<Optional<KeyValue>> get(String key) {
-    return get(Bytes.utf8(key));
+    return get(Bytes.utf8(requireNonNull(key, "key")));
   }
 
   /**
@@ -95,12 +101,12 @@ public class AsyncKvClient {
    * every write that completed before the call.
    */
   public CompletableFuture<Optional<KeyValue>> get(Bytes key) {
-    return get(KeyRange.key(key), RangeRequest.getDefaultInstance(), results::first);
+    return get(KeyRange.key(key), ChosenGet.DEFAULT, results::first);
   }
 
   /** Reads one key, encoded in UTF-8, with options, such as a revision. */
   public CompletableFuture<Optional<KeyValue>> get(String key, Consumer<GetOptions> options) {
-    return get(Bytes.utf8(key), options);
+    return get(Bytes.utf8(requireNonNull(key, "key")), options);
   }
 
   /**
@@ -109,8 +115,8 @@ public class AsyncKvClient {
    * @throws IllegalArgumentException if the options request only a count
    */
   public CompletableFuture<Optional<KeyValue>> get(Bytes key, Consumer<GetOptions> options) {
-    RangeRequest chosen = GetOptions.request(options);
-    if (chosen.getCountOnly()) {
+    ChosenGet chosen = GetOptions.chosen(options);
+    if (chosen.request().getCountOnly()) {
       throw new IllegalArgumentException("countOnly needs a range, was used with a single key");
     }
     return get(KeyRange.key(key), chosen, results::first);
@@ -118,32 +124,32 @@ public class AsyncKvClient {
 
   /** Reads one key, encoded in UTF-8; see {@link #getWithHeader(Bytes)}. */
   public CompletableFuture<GetResult> getWithHeader(String key) {
-    return getWithHeader(Bytes.utf8(key));
+    return getWithHeader(Bytes.utf8(requireNonNull(key, "key")));
   }
 
   /** Reads one key as {@link #get(Bytes)} does, with the revision of the store to watch from. */
   public CompletableFuture<GetResult> getWithHeader(Bytes key) {
-    return get(KeyRange.key(key), RangeRequest.getDefaultInstance(), results::get);
+    return get(KeyRange.key(key), ChosenGet.DEFAULT, results::get);
   }
 
   /** Reads all keys in a range. For large ranges see {@link #scan(KeyRange)}. */
   public CompletableFuture<RangeResult> get(KeyRange range) {
-    return get(range, RangeRequest.getDefaultInstance(), results::range);
+    return get(range, ChosenGet.DEFAULT, results::range);
   }
 
   /** Reads a range with options, such as a limit. */
   public CompletableFuture<RangeResult> get(KeyRange range, Consumer<GetOptions> options) {
-    return get(range, GetOptions.request(options), results::range);
+    return get(range, GetOptions.chosen(options), results::range);
   }
 
   private <T> CompletableFuture<T> get(
-      KeyRange range, RangeRequest options, Function<RangeResponse, T> result) {
+      KeyRange range, ChosenGet options, Function<RangeResponse, T> result) {
     return sender.get(requests.get(range, options), result);
   }
 
   /** Writes a key and its value, both encoded in UTF-8. */
   public CompletableFuture<PutResult> put(String key, String value) {
-    return put(Bytes.utf8(key), Bytes.utf8(value));
+    return put(Bytes.utf8(requireNonNull(key, "key")), Bytes.utf8(requireNonNull(value, "value")));
   }
 
   /** Writes a key. */
@@ -153,7 +159,10 @@ public class AsyncKvClient {
 
   /** Writes a key and its value, both encoded in UTF-8, with options, such as a lease. */
   public CompletableFuture<PutResult> put(String key, String value, Consumer<PutOptions> options) {
-    return put(Bytes.utf8(key), Bytes.utf8(value), options);
+    return put(
+        Bytes.utf8(requireNonNull(key, "key")),
+        Bytes.utf8(requireNonNull(value, "value")),
+        options);
   }
 
   /**
@@ -162,38 +171,42 @@ public class AsyncKvClient {
    * @throws IllegalArgumentException if the key is empty
    */
   public CompletableFuture<PutResult> put(Bytes key, Bytes value, Consumer<PutOptions> options) {
-    return sender.put(requests.put(key, value, PutOptions.request(options)), results::put);
+    TtlLeases leases = requests.newLeases();
+    PutRequest put = requests.put(key, value, PutOptions.chosen(options), leases);
+    return sender.put(put, leases, results::put);
   }
 
   /** Writes a key, encoded in UTF-8, with a value in bytes. */
   public CompletableFuture<PutResult> put(String key, Bytes value) {
-    return put(Bytes.utf8(key), value);
+    return put(Bytes.utf8(requireNonNull(key, "key")), value);
   }
 
   /** Writes a key, encoded in UTF-8, with a value that {@code codec} encodes. */
   public <T> CompletableFuture<PutResult> put(String key, T value, Codec<T> codec) {
-    return put(Bytes.utf8(key), value, codec);
+    return put(Bytes.utf8(requireNonNull(key, "key")), value, codec);
   }
 
   /** Writes a key with a value that {@code codec} encodes. */
   public <T> CompletableFuture<PutResult> put(Bytes key, T value, Codec<T> codec) {
+    requireNonNull(codec, "codec");
     return put(key, codec.encode(value));
   }
 
   /** Writes a key, encoded in UTF-8, with a value in bytes, and with options. */
   public CompletableFuture<PutResult> put(String key, Bytes value, Consumer<PutOptions> options) {
-    return put(Bytes.utf8(key), value, options);
+    return put(Bytes.utf8(requireNonNull(key, "key")), value, options);
   }
 
   /** Writes a key, encoded in UTF-8, with a value that {@code codec} encodes, and with options. */
   public <T> CompletableFuture<PutResult> put(
       String key, T value, Codec<T> codec, Consumer<PutOptions> options) {
-    return put(Bytes.utf8(key), value, codec, options);
+    return put(Bytes.utf8(requireNonNull(key, "key")), value, codec, options);
   }
 
   /** Writes a key with a value that {@code codec} encodes, and with options. */
   public <T> CompletableFuture<PutResult> put(
       Bytes key, T value, Codec<T> codec, Consumer<PutOptions> options) {
+    requireNonNull(codec, "codec");
     return put(key, codec.encode(value), options);
   }
 
@@ -235,12 +248,15 @@ public class AsyncKvClient {
   /** Writes keys and values, encoded in UTF-8; see {@link #putAll(Iterable, Consumer)}. */
   public CompletableFuture<BulkResult> putAll(
       Map<String, String> entries, Consumer<PutOptions> options) {
+    requireNonNull(entries, "entries");
     return bulk().putAll(entries, Bytes::utf8, options).start();
   }
 
   /** Writes keys, encoded in UTF-8, with values that {@code codec} encodes. */
   public <T> CompletableFuture<BulkResult> putAll(
       Map<String, ? extends T> entries, Codec<T> codec) {
+    requireNonNull(entries, "entries");
+    requireNonNull(codec, "codec");
     return bulk().putAll(entries, codec::encode, options -> {}).start();
   }
 
@@ -256,11 +272,13 @@ public class AsyncKvClient {
    */
   public CompletableFuture<BulkResult> putAll(
       Iterable<? extends Map.Entry<Bytes, Bytes>> entries, Consumer<PutOptions> options) {
+    requireNonNull(entries, "entries");
     return bulk().putAll(entries, options).start();
   }
 
   /** Reads keys, encoded in UTF-8; see {@link #getAll(Iterable)}. */
   public CompletableFuture<Map<String, KeyValue>> getAll(Collection<String> keys) {
+    requireNonNull(keys, "keys");
     return bulk().getAll(keys, Bytes::utf8).start();
   }
 
@@ -269,11 +287,13 @@ public class AsyncKvClient {
    * future is done.
    */
   public CompletableFuture<Map<Bytes, KeyValue>> getAll(Iterable<Bytes> keys) {
+    requireNonNull(keys, "keys");
     return bulk().getAll(keys, Function.identity()).start();
   }
 
   /** Deletes keys, encoded in UTF-8; see {@link #deleteAll(Iterable)}. */
   public CompletableFuture<BulkResult> deleteAll(Collection<String> keys) {
+    requireNonNull(keys, "keys");
     return bulk().deleteAll(keys, Bytes::utf8).start();
   }
 
@@ -282,6 +302,7 @@ public class AsyncKvClient {
    * They must not change until the future is done.
    */
   public CompletableFuture<BulkResult> deleteAll(Iterable<Bytes> keys) {
+    requireNonNull(keys, "keys");
     return bulk().deleteAll(keys, Function.identity()).start();
   }
 
@@ -295,8 +316,10 @@ public class AsyncKvClient {
    * @throws IllegalArgumentException if the transaction has neither comparisons nor operations
    */
   public CompletableFuture<TxnResult> txn(Txn txn) {
+    requireNonNull(txn, "txn");
     txn.requireNotEmpty();
-    TxnRequest request = requests.txn(txn);
+    TtlLeases leases = requests.newLeases();
+    TxnRequest request = requests.txn(txn, leases);
     try {
       OpenEndedDeleteCheck.check(request);
     } catch (EtcdException e) {
@@ -305,7 +328,7 @@ public class AsyncKvClient {
     return isReadOnly(request)
         ? calls.call(
             isSerializable(request) ? Rpcs.Kv.LOCAL_TXN : Rpcs.Kv.READ_TXN, request, results::txn)
-        : sender.txn("txn", request, results::txn);
+        : sender.txn("txn", request, leases, results::txn);
   }
 
   private static boolean isReadOnly(TxnRequest txn) {
@@ -370,7 +393,8 @@ public class AsyncKvClient {
    */
   public CompletableFuture<ConditionalPutResult> putIfAbsent(
       String key, String value, LeaseId lease) {
-    return putIfAbsent(Bytes.utf8(key), Bytes.utf8(value), lease);
+    return putIfAbsent(
+        Bytes.utf8(requireNonNull(key, "key")), Bytes.utf8(requireNonNull(value, "value")), lease);
   }
 
   /**
@@ -389,7 +413,10 @@ public class AsyncKvClient {
    */
   public CompletableFuture<ConditionalPutResult> compareAndSet(
       String key, String expected, String value) {
-    return compareAndSet(Bytes.utf8(key), Bytes.utf8(expected), Bytes.utf8(value));
+    return compareAndSet(
+        Bytes.utf8(requireNonNull(key, "key")),
+        Bytes.utf8(requireNonNull(expected, "expected")),
+        Bytes.utf8(requireNonNull(value, "value")));
   }
 
   /**
@@ -399,6 +426,7 @@ public class AsyncKvClient {
    */
   public CompletableFuture<ConditionalPutResult> compareAndSet(
       Bytes key, Bytes expected, Bytes value) {
+    requireNonNull(expected, "expected");
     return putIf(
         "compareAndSet",
         Compare.value(key).isEqualTo(expected),
@@ -415,7 +443,10 @@ public class AsyncKvClient {
    */
   public CompletableFuture<ConditionalPutResult> compareAndSet(
       String key, Revision expected, String value) {
-    return compareAndSet(Bytes.utf8(key), expected, Bytes.utf8(value));
+    return compareAndSet(
+        Bytes.utf8(requireNonNull(key, "key")),
+        expected,
+        Bytes.utf8(requireNonNull(value, "value")));
   }
 
   /**
@@ -426,6 +457,7 @@ public class AsyncKvClient {
    */
   public CompletableFuture<ConditionalPutResult> compareAndSet(
       Bytes key, Revision expected, Bytes value) {
+    requireNonNull(expected, "expected");
     // etcd refuses to keep the lease of a key that does not exist.
     Consumer<PutOptions> options =
         expected.equals(Revision.NONE) ? put -> {} : PutOptions::ignoreLease;
@@ -436,7 +468,8 @@ public class AsyncKvClient {
   private CompletableFuture<ConditionalPutResult> putIf(
       String operation, Compare condition, Bytes key, Bytes value, Consumer<PutOptions> options) {
     Txn txn = Txn.when(condition).then(Op.put(key, value, options)).orElse(Op.get(key));
-    return sender.txn(operation, requests.txn(txn), results::conditionalPut);
+    TtlLeases leases = requests.newLeases();
+    return sender.txn(operation, requests.txn(txn, leases), leases, results::conditionalPut);
   }
 
   /** Compacts the history before {@code revision}; see {@link #compact(Revision, Consumer)}. */
@@ -453,6 +486,8 @@ public class AsyncKvClient {
    */
   public CompletableFuture<CompactResult> compact(
       Revision revision, Consumer<CompactOptions> options) {
+    requireNonNull(revision, "revision");
+    requireNonNull(options, "options");
     if (!guards.isEmpty()) {
       throw new UnsupportedOperationException("a compaction cannot be guarded");
     }
@@ -479,6 +514,8 @@ public class AsyncKvClient {
    * a separate call with its own timeout.
    */
   public CompletableFuture<ScanPage> scan(KeyRange range, Consumer<ScanOptions> options) {
+    requireNonNull(range, "range");
+    requireNonNull(options, "options");
     ScanOptions chosen = new ScanOptions();
     options.accept(chosen);
     return ScanPage.read(calls, namespace, range, chosen);
@@ -498,6 +535,9 @@ public class AsyncKvClient {
    */
   public CompletableFuture<Watch> watch(
       KeyRange range, Consumer<WatchOptions> options, WatchListener listener) {
+    requireNonNull(range, "range");
+    requireNonNull(options, "options");
+    requireNonNull(listener, "listener");
     WatchOptions chosen = WatchOptions.of(options);
     return calls.observe(
         "watch", steps -> new WatchHandle(steps, namespace, range, chosen, listener).start());
@@ -510,16 +550,18 @@ public class AsyncKvClient {
 
   /** See {@link KvClient#watchPublisher(KeyRange, Consumer)}. */
   public Flow.Publisher<WatchBatch> watchPublisher(KeyRange range, Consumer<WatchOptions> options) {
+    requireNonNull(options, "options");
     return new WatchPublisher(calls, namespace, range, WatchOptions.of(options));
   }
 
   /** Returns a client for the keys under a prefix; see {@link KvClient#namespace(String)}. */
   public AsyncKvClient namespace(String prefix) {
-    return namespace(Bytes.utf8(prefix));
+    return namespace(Bytes.utf8(requireNonNull(prefix, "prefix")));
   }
 
   /** Returns a client for the keys under a prefix; see {@link KvClient#namespace(Bytes)}. */
   public AsyncKvClient namespace(Bytes prefix) {
+    requireNonNull(prefix, "prefix");
     return new AsyncKvClient(calls, namespace.nested(prefix), guards);
   }
 
@@ -545,8 +587,17 @@ public class AsyncKvClient {
    *     that, by {@code cancel}, {@code orTimeout} or in any other way, closes the cache
    */
   public CompletableFuture<KeyCache> cache(KeyRange range, Consumer<CacheOptions> options) {
+    requireNonNull(range, "range");
+    requireNonNull(options, "options");
     CacheOptions chosen = CacheOptions.of(options);
     return calls.observe(
         "cache", steps -> new WatchedKeyCache(steps, namespace, range, chosen).start());
+  }
+
+  /** Returns the namespace, the number of guards and the call settings. */
+  @Override
+  public String toString() {
+    return "AsyncKvClient[namespace=%s, guards=%s, settings=%s]"
+        .formatted(namespace, guards.compares().size(), calls.settings());
   }
 }

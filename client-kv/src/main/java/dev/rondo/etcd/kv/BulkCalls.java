@@ -5,14 +5,14 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.kv.GetOptions.ChosenGet;
+import dev.rondo.etcd.kv.PutOptions.ChosenPut;
 import dev.rondo.etcd.kv.batch.BulkCall;
 import dev.rondo.etcd.kv.batch.BulkJob;
 import dev.rondo.etcd.kv.batch.KeyRequest;
 import dev.rondo.etcd.kv.bulk.BulkResult;
 import dev.rondo.etcd.kv.write.Guards;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
-import dev.rondo.etcd.wire.PutRequest;
-import dev.rondo.etcd.wire.RangeRequest;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -45,13 +45,19 @@ record BulkCalls(Calls calls, Guards guards, Requests requests, Results results)
       Function<E, Bytes> key,
       Function<E, Bytes> value,
       Consumer<PutOptions> options) {
-    PutRequest chosen = PutOptions.request(options);
-    if (chosen.getPrevKv()) {
+    ChosenPut chosen = PutOptions.chosen(options);
+    if (chosen.ttlSeconds() != 0) {
+      throw new IllegalArgumentException(
+          "putAll grants no lease, was given ttl (grant a lease that outlasts the call, and pass it"
+              + " with lease)");
+    }
+    if (chosen.request().getPrevKv()) {
       throw new IllegalArgumentException("putAll returns no previous values, was given prevKv");
     }
     checkEarly(
         entries,
         entry -> {
+          Objects.requireNonNull(entry.getKey(), "a key must not be null");
           Objects.requireNonNull(entry.getValue(), "a value must not be null");
           return key.apply(entry);
         });
@@ -60,7 +66,7 @@ record BulkCalls(Calls calls, Guards guards, Requests requests, Results results)
             key,
             (name, entry) ->
                 KeyRequest.put(
-                    requests.put(name, value.apply(entry), chosen),
+                    requests.put(name, value.apply(entry), chosen.request()),
                     put -> new BulkResult(1, Wire.revision(put.getHeader().getRevision()))));
     return new BulkCall<>("putAll", calls, guards, entries, job);
   }
@@ -87,7 +93,10 @@ record BulkCalls(Calls calls, Guards guards, Requests requests, Results results)
   /** A collection can be read twice, so nothing is sent if one of its keys is invalid. */
   private static <E> void checkEarly(Iterable<E> elements, Function<E, Bytes> key) {
     if (elements instanceof Collection) {
-      elements.forEach(element -> Requests.requireNotEmpty(key.apply(element)));
+      for (E element : elements) {
+        Objects.requireNonNull(element, "a key must not be null");
+        Requests.requireNotEmpty(key.apply(element));
+      }
     }
   }
 
@@ -143,7 +152,7 @@ record BulkCalls(Calls calls, Guards guards, Requests requests, Results results)
     @Override
     public KeyRequest<Optional<Map.Entry<K, KeyValue>>> request(Bytes name, K key) {
       return KeyRequest.get(
-          requests.get(KeyRange.key(name), RangeRequest.getDefaultInstance()),
+          requests.get(KeyRange.key(name), ChosenGet.DEFAULT),
           response -> results.first(response).map(stored -> Map.entry(key, stored)));
     }
 

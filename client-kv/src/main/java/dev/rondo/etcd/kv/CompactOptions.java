@@ -1,5 +1,7 @@
 package dev.rondo.etcd.kv;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.wire.CompactionRequest;
 import java.util.function.Consumer;
 
@@ -12,7 +14,7 @@ public final class CompactOptions {
   /** Returns a request with these options, but without a revision. */
   static CompactionRequest request(Consumer<CompactOptions> options) {
     CompactOptions chosen = new CompactOptions();
-    options.accept(chosen);
+    requireNonNull(options, "options").accept(chosen);
     return chosen.request.build();
   }
 
@@ -28,5 +30,11 @@ public final class CompactOptions {
   public CompactOptions physical(boolean isSet) {
     request.setPhysical(isSet);
     return this;
+  }
+
+  /** Returns the options that are set. */
+  @Override
+  public String toString() {
+    return request.getPhysical() ? "CompactOptions[physical]" : "CompactOptions[]";
   }
 }

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.kv;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
@@ -41,7 +43,7 @@ public sealed interface Compare {
 
   /** Compares the version of each key in a range: how often it was written since its creation. */
   static VersionSubject version(KeyRange range) {
-    return (relation, version) -> new Version(range, relation, version);
+    return new CompareSubjects.OfVersion(requireNonNull(range, "range"));
   }
 
   /** Compares the create revision of a key, encoded in UTF-8. */
@@ -56,7 +58,7 @@ public sealed interface Compare {
 
   /** Compares the create revision of each key in a range. */
   static Subject<Revision> createRevision(KeyRange range) {
-    return (relation, revision) -> new CreateRevision(range, relation, revision);
+    return new CompareSubjects.OfCreateRevision(requireNonNull(range, "range"));
   }
 
   /** Compares the mod revision of a key, encoded in UTF-8. */
@@ -71,7 +73,7 @@ public sealed interface Compare {
 
   /** Compares the mod revision of each key in a range. */
   static Subject<Revision> modRevision(KeyRange range) {
-    return (relation, revision) -> new ModRevision(range, relation, revision);
+    return new CompareSubjects.OfModRevision(requireNonNull(range, "range"));
   }
 
   /** Compares the value of a key, encoded in UTF-8. */
@@ -86,7 +88,7 @@ public sealed interface Compare {
 
   /** Compares the value of each key in a range. */
   static ValueSubject value(KeyRange range) {
-    return (relation, value) -> new Value(range, relation, value);
+    return new CompareSubjects.OfValue(requireNonNull(range, "range"));
   }
 
   /** Compares the lease that a key, encoded in UTF-8, is attached to. */
@@ -101,7 +103,7 @@ public sealed interface Compare {
 
   /** Compares the lease that each key in a range is attached to. */
   static Subject<LeaseId> lease(KeyRange range) {
-    return (relation, lease) -> new Lease(range, relation, lease);
+    return new CompareSubjects.OfLease(requireNonNull(range, "range"));
   }
 
   /** Holds if the key, encoded in UTF-8, exists. */
@@ -191,22 +193,22 @@ public sealed interface Compare {
   interface ValueSubject extends Subject<Bytes> {
     /** Holds if the value is equal to {@code other} in UTF-8. */
     default Compare isEqualTo(String other) {
-      return isEqualTo(Bytes.utf8(other));
+      return isEqualTo(Bytes.utf8(requireNonNull(other, "other")));
     }
 
     /** Holds if the value is not equal to {@code other} in UTF-8. */
     default Compare isNotEqualTo(String other) {
-      return isNotEqualTo(Bytes.utf8(other));
+      return isNotEqualTo(Bytes.utf8(requireNonNull(other, "other")));
     }
 
     /** Holds if the value is greater than {@code other} in UTF-8. */
     default Compare isGreaterThan(String other) {
-      return isGreaterThan(Bytes.utf8(other));
+      return isGreaterThan(Bytes.utf8(requireNonNull(other, "other")));
     }
 
     /** Holds if the value is less than {@code other} in UTF-8. */
     default Compare isLessThan(String other) {
-      return isLessThan(Bytes.utf8(other));
+      return isLessThan(Bytes.utf8(requireNonNull(other, "other")));
     }
   }
 

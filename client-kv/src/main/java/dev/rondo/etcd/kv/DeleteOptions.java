@@ -1,5 +1,7 @@
 package dev.rondo.etcd.kv;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.wire.DeleteRangeRequest;
 import java.util.function.Consumer;
 
@@ -12,7 +14,7 @@ public final class DeleteOptions {
   /** Returns a request with these options, but without keys. */
   static DeleteRangeRequest request(Consumer<DeleteOptions> options) {
     DeleteOptions chosen = new DeleteOptions();
-    options.accept(chosen);
+    requireNonNull(options, "options").accept(chosen);
     return chosen.request.build();
   }
 
@@ -25,5 +27,11 @@ public final class DeleteOptions {
   public DeleteOptions prevKv(boolean isSet) {
     request.setPrevKv(isSet);
     return this;
+  }
+
+  /** Returns the options that are set. */
+  @Override
+  public String toString() {
+    return request.getPrevKv() ? "DeleteOptions[prevKv]" : "DeleteOptions[]";
   }
 }

@@ -1,7 +1,13 @@
 package dev.rondo.etcd.kv;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.api.internal.KeyText;
 import dev.rondo.etcd.wire.RangeRequest;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -15,20 +21,70 @@ import java.util.function.Consumer;
  */
 public final class GetOptions {
   private final RangeRequest.Builder request = RangeRequest.newBuilder();
+  private Bytes after = Bytes.EMPTY;
 
   private GetOptions() {}
 
-  /** Returns a request with these options, but without keys. */
-  static RangeRequest request(Consumer<GetOptions> options) {
-    GetOptions chosen = new GetOptions();
-    options.accept(chosen);
-    RangeRequest request = chosen.request.build();
+  /**
+   * The options that a lambda has set.
+   *
+   * @param request has no keys
+   * @param after empty for none
+   */
+  record ChosenGet(RangeRequest request, Bytes after) {
+    static final ChosenGet DEFAULT = new ChosenGet(RangeRequest.getDefaultInstance(), Bytes.EMPTY);
+
+    boolean isDescending() {
+      return request.getSortOrder() == RangeRequest.SortOrder.DESCEND;
+    }
+
+    List<String> describe() {
+      List<String> set = new ArrayList<>();
+      addNumber(set, "limit", request.getLimit());
+      if (!after.isEmpty()) {
+        set.add("after=" + KeyText.of(after));
+      }
+      addNumber(set, "revision", request.getRevision());
+      if (request.getSortOrder() != RangeRequest.SortOrder.NONE) {
+        set.add("sort=" + request.getSortTarget() + " " + request.getSortOrder());
+      }
+      if (request.getSerializable()) {
+        set.add("serializable");
+      }
+      if (request.getKeysOnly()) {
+        set.add("keysOnly");
+      }
+      if (request.getCountOnly()) {
+        set.add("countOnly");
+      }
+      addNumber(set, "minModRevision", request.getMinModRevision());
+      addNumber(set, "maxModRevision", request.getMaxModRevision());
+      addNumber(set, "minCreateRevision", request.getMinCreateRevision());
+      addNumber(set, "maxCreateRevision", request.getMaxCreateRevision());
+      return set;
+    }
+
+    private static void addNumber(List<String> set, String name, long number) {
+      if (number != 0) {
+        set.add(name + "=" + number);
+      }
+    }
+  }
+
+  static ChosenGet chosen(Consumer<GetOptions> options) {
+    GetOptions get = new GetOptions();
+    requireNonNull(options, "options").accept(get);
+    RangeRequest request = get.request.build();
+    if (!get.after.isEmpty() && request.getSortTarget() != RangeRequest.SortTarget.KEY) {
+      throw new IllegalArgumentException(
+          "after needs the order of keys, was with a sort by " + request.getSortTarget());
+    }
     if (request.getCountOnly() && hasBounds(request)) {
       throw new IllegalArgumentException(
           "countOnly must come without bounds of mod and create revisions,"
               + " because etcd counts the whole range, was with some");
     }
-    return request;
+    return new ChosenGet(request, get.after);
   }
 
   private static boolean hasBounds(RangeRequest request) {
@@ -51,6 +107,26 @@ public final class GetOptions {
     return this;
   }
 
+  /** Reads the keys after this one, encoded in UTF-8; see {@link #after(Bytes)}. */
+  public GetOptions after(String key) {
+    return after(Bytes.utf8(requireNonNull(key, "key")));
+  }
+
+  /**
+   * Reads only the keys of the range that come after {@code key} in the order of the result: the
+   * greater ones or, in descending order, the smaller ones. With a {@link #limit} and the last key
+   * of a page, this reads the next page. {@link RangeResult#count} counts only these keys. The keys
+   * cannot be {@linkplain #sort sorted} by anything but the key.
+   *
+   * <p>Each call reads the newest revision, unless one is set.
+   *
+   * @param key need not exist, nor lie in the range; empty, the default, for the first page
+   */
+  public GetOptions after(Bytes key) {
+    after = requireNonNull(key, "key");
+    return this;
+  }
+
   /**
    * Reads the store at this revision. The call fails with {@code COMPACTED} if the revision was
    * compacted, and with {@code FUTURE_REVISION} if it does not exist yet.
@@ -58,6 +134,7 @@ public final class GetOptions {
    * @param revision {@link Revision#NONE}, the default, for the newest
    */
   public GetOptions revision(Revision revision) {
+    requireNonNull(revision, "revision");
     request.setRevision(revision.value());
     return this;
   }
@@ -67,6 +144,8 @@ public final class GetOptions {
    * the server reads the whole range for any other order.
    */
   public GetOptions sort(SortTarget target, SortOrder order) {
+    requireNonNull(target, "target");
+    requireNonNull(order, "order");
     // For any explicit sort, even in key order, etcd reads the whole range.
     boolean isDefault = target == SortTarget.KEY && order == SortOrder.ASCEND;
     request.setSortTarget(RangeRequest.SortTarget.valueOf(target.name()));
@@ -116,25 +195,35 @@ public final class GetOptions {
 
   /** Omits keys whose mod revision is lower than {@code revision}. */
   public GetOptions minModRevision(Revision revision) {
+    requireNonNull(revision, "revision");
     request.setMinModRevision(revision.value());
     return this;
   }
 
   /** Omits keys whose mod revision is higher than {@code revision}. */
   public GetOptions maxModRevision(Revision revision) {
+    requireNonNull(revision, "revision");
     request.setMaxModRevision(revision.value());
     return this;
   }
 
   /** Omits keys whose create revision is lower than {@code revision}. */
   public GetOptions minCreateRevision(Revision revision) {
+    requireNonNull(revision, "revision");
     request.setMinCreateRevision(revision.value());
     return this;
   }
 
   /** Omits keys whose create revision is higher than {@code revision}. */
   public GetOptions maxCreateRevision(Revision revision) {
+    requireNonNull(revision, "revision");
     request.setMaxCreateRevision(revision.value());
     return this;
+  }
+
+  /** Returns the options that are set. */
+  @Override
+  public String toString() {
+    return "GetOptions" + new ChosenGet(request.build(), after).describe();
   }
 }

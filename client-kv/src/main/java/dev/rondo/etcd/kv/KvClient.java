@@ -1,5 +1,7 @@
 package dev.rondo.etcd.kv;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Codec;
@@ -91,6 +93,7 @@ public class KvClient {
 
   /** Returns a client with these call settings in place of all current ones. */
   public KvClient with(CallSettings settings) {
+    requireNonNull(settings, "settings");
     return new KvClient(calls.with(settings), namespace, guards);
   }
 
@@ -114,7 +117,7 @@ public class KvClient {
 
   /** Reads one key, encoded in UTF-8. Returns empty if the key does not exist. */
   public Optional<KeyValue> get(String key) {
-    return get(Bytes.utf8(key));
+    return get(Bytes.utf8(requireNonNull(key, "key")));
   }
 
   /**
@@ -127,7 +130,7 @@ public class KvClient {
 
   /** Reads one key, encoded in UTF-8, with options, such as a revision. */
   public Optional<KeyValue> get(String key, Consumer<GetOptions> options) {
-    return get(Bytes.utf8(key), options);
+    return get(Bytes.utf8(requireNonNull(key, "key")), options);
   }
 
   /**
@@ -141,7 +144,7 @@ public class KvClient {
 
   /** Reads one key, encoded in UTF-8; see {@link #getWithHeader(Bytes)}. */
   public GetResult getWithHeader(String key) {
-    return getWithHeader(Bytes.utf8(key));
+    return getWithHeader(Bytes.utf8(requireNonNull(key, "key")));
   }
 
   /** Reads one key as {@link #get(Bytes)} does, with the revision of the store to watch from. */
@@ -154,14 +157,14 @@ public class KvClient {
     return Blocking.await(direct.get(range));
   }
 
-  /** Reads a range with options, such as a limit. */
+  /** Reads a range with options, such as a limit and the key after which a page begins. */
   public RangeResult get(KeyRange range, Consumer<GetOptions> options) {
     return Blocking.await(direct.get(range, options));
   }
 
   /** Writes a key and its value, both encoded in UTF-8. */
   public PutResult put(String key, String value) {
-    return put(Bytes.utf8(key), Bytes.utf8(value));
+    return put(Bytes.utf8(requireNonNull(key, "key")), Bytes.utf8(requireNonNull(value, "value")));
   }
 
   /** Writes a key. */
@@ -171,11 +174,14 @@ public class KvClient {
 
   /** Writes a key and its value, both encoded in UTF-8, with options, such as a lease. */
   public PutResult put(String key, String value, Consumer<PutOptions> options) {
-    return put(Bytes.utf8(key), Bytes.utf8(value), options);
+    return put(
+        Bytes.utf8(requireNonNull(key, "key")),
+        Bytes.utf8(requireNonNull(value, "value")),
+        options);
   }
 
   /**
-   * Writes a key with options, such as a lease.
+   * Writes a key with options, such as a lease or a time to live.
    *
    * @throws IllegalArgumentException if the key is empty
    */
@@ -185,31 +191,33 @@ public class KvClient {
 
   /** Writes a key, encoded in UTF-8, with a value in bytes. */
   public PutResult put(String key, Bytes value) {
-    return put(Bytes.utf8(key), value);
+    return put(Bytes.utf8(requireNonNull(key, "key")), value);
   }
 
   /** Writes a key, encoded in UTF-8, with a value that {@code codec} encodes. */
   public <T> PutResult put(String key, T value, Codec<T> codec) {
-    return put(Bytes.utf8(key), value, codec);
+    return put(Bytes.utf8(requireNonNull(key, "key")), value, codec);
   }
 
   /** Writes a key with a value that {@code codec} encodes. */
   public <T> PutResult put(Bytes key, T value, Codec<T> codec) {
+    requireNonNull(codec, "codec");
     return put(key, codec.encode(value));
   }
 
   /** Writes a key, encoded in UTF-8, with a value in bytes, and with options. */
   public PutResult put(String key, Bytes value, Consumer<PutOptions> options) {
-    return put(Bytes.utf8(key), value, options);
+    return put(Bytes.utf8(requireNonNull(key, "key")), value, options);
   }
 
   /** Writes a key, encoded in UTF-8, with a value that {@code codec} encodes, and with options. */
   public <T> PutResult put(String key, T value, Codec<T> codec, Consumer<PutOptions> options) {
-    return put(Bytes.utf8(key), value, codec, options);
+    return put(Bytes.utf8(requireNonNull(key, "key")), value, codec, options);
   }
 
   /** Writes a key with a value that {@code codec} encodes, and with options. */
   public <T> PutResult put(Bytes key, T value, Codec<T> codec, Consumer<PutOptions> options) {
+    requireNonNull(codec, "codec");
     return put(key, codec.encode(value), options);
   }
 
@@ -250,11 +258,14 @@ public class KvClient {
 
   /** Writes keys and values, encoded in UTF-8; see {@link #putAll(Iterable, Consumer)}. */
   public BulkResult putAll(Map<String, String> entries, Consumer<PutOptions> options) {
+    requireNonNull(entries, "entries");
     return direct.bulk().putAll(entries, Bytes::utf8, options).run();
   }
 
   /** Writes keys, encoded in UTF-8, with values that {@code codec} encodes. */
   public <T> BulkResult putAll(Map<String, ? extends T> entries, Codec<T> codec) {
+    requireNonNull(entries, "entries");
+    requireNonNull(codec, "codec");
     return direct.bulk().putAll(entries, codec::encode, options -> {}).run();
   }
 
@@ -273,16 +284,18 @@ public class KvClient {
    * A key that is refused, as for a missing permission or its size, does not stop the others. After
    * any other failure, no more keys are sent.
    *
-   * @param options for each put, such as a lease; not {@code prevKv}
+   * @param options for each put, such as a lease; neither {@code prevKv} nor {@code ttl}
    * @throws BulkException if a key has failed; it says which keys are done
    */
   public BulkResult putAll(
       Iterable<? extends Map.Entry<Bytes, Bytes>> entries, Consumer<PutOptions> options) {
+    requireNonNull(entries, "entries");
     return direct.bulk().putAll(entries, options).run();
   }
 
   /** Reads keys, encoded in UTF-8; see {@link #getAll(Iterable)}. */
   public Map<String, KeyValue> getAll(Collection<String> keys) {
+    requireNonNull(keys, "keys");
     return direct.bulk().getAll(keys, Bytes::utf8).run();
   }
 
@@ -293,11 +306,13 @@ public class KvClient {
    * @throws BulkException if a key has failed
    */
   public Map<Bytes, KeyValue> getAll(Iterable<Bytes> keys) {
+    requireNonNull(keys, "keys");
     return direct.bulk().getAll(keys, Function.identity()).run();
   }
 
   /** Deletes keys, encoded in UTF-8; see {@link #deleteAll(Iterable)}. */
   public BulkResult deleteAll(Collection<String> keys) {
+    requireNonNull(keys, "keys");
     return direct.bulk().deleteAll(keys, Bytes::utf8).run();
   }
 
@@ -308,6 +323,7 @@ public class KvClient {
    * @throws BulkException if a key has failed; it says which keys are done
    */
   public BulkResult deleteAll(Iterable<Bytes> keys) {
+    requireNonNull(keys, "keys");
     return direct.bulk().deleteAll(keys, Function.identity()).run();
   }
 
@@ -360,11 +376,14 @@ public class KvClient {
    * encoded in UTF-8.
    */
   public ConditionalPutResult putIfAbsent(String key, String value, LeaseId lease) {
-    return putIfAbsent(Bytes.utf8(key), Bytes.utf8(value), lease);
+    return putIfAbsent(
+        Bytes.utf8(requireNonNull(key, "key")), Bytes.utf8(requireNonNull(value, "value")), lease);
   }
 
   /**
-   * Writes a key if it does not exist, and attaches it to {@code lease}, in one transaction.
+   * Writes a key if it does not exist, and attaches it to {@code lease}, in one transaction. For a
+   * key that just expires, use {@link #txn} with {@link Compare#missing(Bytes)} and {@link
+   * PutOptions#ttl}.
    *
    * @param lease {@link LeaseId#NONE} for no lease
    */
@@ -377,7 +396,10 @@ public class KvClient {
    * The key and the values are encoded in UTF-8.
    */
   public ConditionalPutResult compareAndSet(String key, String expected, String value) {
-    return compareAndSet(Bytes.utf8(key), Bytes.utf8(expected), Bytes.utf8(value));
+    return compareAndSet(
+        Bytes.utf8(requireNonNull(key, "key")),
+        Bytes.utf8(requireNonNull(expected, "expected")),
+        Bytes.utf8(requireNonNull(value, "value")));
   }
 
   /**
@@ -396,7 +418,10 @@ public class KvClient {
    * @param expected {@link Revision#NONE} if the key must not exist
    */
   public ConditionalPutResult compareAndSet(String key, Revision expected, String value) {
-    return compareAndSet(Bytes.utf8(key), expected, Bytes.utf8(value));
+    return compareAndSet(
+        Bytes.utf8(requireNonNull(key, "key")),
+        expected,
+        Bytes.utf8(requireNonNull(value, "value")));
   }
 
   /**
@@ -474,6 +499,8 @@ public class KvClient {
    * @throws EtcdException as for the method with a listener
    */
   public WatchIterator watchIterator(KeyRange range, Consumer<WatchOptions> options) {
+    requireNonNull(range, "range");
+    requireNonNull(options, "options");
     WatchOptions chosen = WatchOptions.of(options);
     return calls.observeBlocking(
         "watch", steps -> WatchHandle.iterate(steps, namespace, range, chosen));
@@ -511,7 +538,7 @@ public class KvClient {
    * and deletes the keys of {@code tenant-70}.
    */
   public KvClient namespace(String prefix) {
-    return namespace(Bytes.utf8(prefix));
+    return namespace(Bytes.utf8(requireNonNull(prefix, "prefix")));
   }
 
   /**
@@ -528,6 +555,7 @@ public class KvClient {
    *     longer prefix logs a warning
    */
   public KvClient namespace(Bytes prefix) {
+    requireNonNull(prefix, "prefix");
     return new KvClient(calls, namespace.nested(prefix), guards);
   }
 
@@ -603,5 +631,12 @@ public class KvClient {
    */
   public List<CacheStatus> caches() {
     return CacheRegistry.of(calls).list();
+  }
+
+  /** Returns the namespace, the number of guards and the call settings. */
+  @Override
+  public String toString() {
+    return "KvClient[namespace=%s, guards=%s, settings=%s]"
+        .formatted(namespace, guards.compares().size(), calls.settings());
   }
 }

@@ -1,14 +1,22 @@
 package dev.rondo.etcd.kv;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.internal.KeyText;
+import dev.rondo.etcd.kv.GetOptions.ChosenGet;
+import dev.rondo.etcd.kv.PutOptions.ChosenPut;
+import dev.rondo.etcd.kv.write.TtlLeases;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
-import dev.rondo.etcd.wire.PutRequest;
-import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RequestOp;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * An operation of a transaction. Immutable.
@@ -22,12 +30,26 @@ import java.util.function.Function;
  *
  * <p>A get sees the changes of earlier operations in the same transaction. A transaction must not
  * write a key more than once; otherwise it fails with {@code DUPLICATE_KEY}.
+ *
+ * <p>Operations are equal if they have the same kind, keys, value and options.
  */
 public final class Op {
-  private final Function<Requests, RequestOp.Builder> message;
+  /** What an operation does. */
+  public enum Kind {
+    /** Reads a key or a range. */
+    GET,
+    /** Writes a key. */
+    PUT,
+    /** Deletes a key or a range. */
+    DELETE,
+    /** Runs a nested transaction. */
+    TXN
+  }
 
-  private Op(Function<Requests, RequestOp.Builder> message) {
-    this.message = message;
+  private final Arguments arguments;
+
+  private Op(Arguments arguments) {
+    this.arguments = arguments;
   }
 
   /** Reads one key, encoded in UTF-8. */
@@ -57,13 +79,12 @@ public final class Op {
 
   /** Reads a range with options. */
   public static Op get(KeyRange range, Consumer<GetOptions> options) {
-    RangeRequest chosen = GetOptions.request(options);
-    return new Op(requests -> RequestOp.newBuilder().setRequestRange(requests.get(range, chosen)));
+    return new Op(new GetArguments(requireNonNull(range, "range"), GetOptions.chosen(options)));
   }
 
   /** Writes a key and its value, both encoded in UTF-8. */
   public static Op put(String key, String value) {
-    return put(Bytes.utf8(key), Bytes.utf8(value));
+    return put(Bytes.utf8(requireNonNull(key, "key")), Bytes.utf8(requireNonNull(value, "value")));
   }
 
   /** Writes a key. */
@@ -73,44 +94,48 @@ public final class Op {
 
   /** Writes a key and its value, both encoded in UTF-8, with options. */
   public static Op put(String key, String value, Consumer<PutOptions> options) {
-    return put(Bytes.utf8(key), Bytes.utf8(value), options);
+    return put(
+        Bytes.utf8(requireNonNull(key, "key")),
+        Bytes.utf8(requireNonNull(value, "value")),
+        options);
   }
 
   /** Writes a key with options. */
   public static Op put(Bytes key, Bytes value, Consumer<PutOptions> options) {
     Requests.requireNotEmpty(key);
-    PutRequest chosen = PutOptions.request(options);
     return new Op(
-        requests -> RequestOp.newBuilder().setRequestPut(requests.put(key, value, chosen)));
+        new PutArguments(key, requireNonNull(value, "value"), PutOptions.chosen(options)));
   }
 
   /** Writes a key, encoded in UTF-8, with a value in bytes. */
   public static Op put(String key, Bytes value) {
-    return put(Bytes.utf8(key), value);
+    return put(Bytes.utf8(requireNonNull(key, "key")), value);
   }
 
   /** Writes a key, encoded in UTF-8, with a value that {@code codec} encodes. */
   public static <T> Op put(String key, T value, Codec<T> codec) {
-    return put(Bytes.utf8(key), value, codec);
+    return put(Bytes.utf8(requireNonNull(key, "key")), value, codec);
   }
 
   /** Writes a key with a value that {@code codec} encodes. */
   public static <T> Op put(Bytes key, T value, Codec<T> codec) {
+    requireNonNull(codec, "codec");
     return put(key, codec.encode(value));
   }
 
   /** Writes a key, encoded in UTF-8, with a value in bytes, and with options. */
   public static Op put(String key, Bytes value, Consumer<PutOptions> options) {
-    return put(Bytes.utf8(key), value, options);
+    return put(Bytes.utf8(requireNonNull(key, "key")), value, options);
   }
 
   /** Writes a key, encoded in UTF-8, with a value that {@code codec} encodes, and with options. */
   public static <T> Op put(String key, T value, Codec<T> codec, Consumer<PutOptions> options) {
-    return put(Bytes.utf8(key), value, codec, options);
+    return put(Bytes.utf8(requireNonNull(key, "key")), value, codec, options);
   }
 
   /** Writes a key with a value that {@code codec} encodes, and with options. */
   public static <T> Op put(Bytes key, T value, Codec<T> codec, Consumer<PutOptions> options) {
+    requireNonNull(codec, "codec");
     return put(key, codec.encode(value), options);
   }
 
@@ -141,9 +166,8 @@ public final class Op {
 
   /** Deletes a range with options. */
   public static Op delete(KeyRange range, Consumer<DeleteOptions> options) {
-    DeleteRangeRequest chosen = DeleteOptions.request(options);
     return new Op(
-        requests -> RequestOp.newBuilder().setRequestDeleteRange(requests.delete(range, chosen)));
+        new DeleteArguments(requireNonNull(range, "range"), DeleteOptions.request(options)));
   }
 
   /**
@@ -156,12 +180,173 @@ public final class Op {
    * @throws IllegalArgumentException if it has neither comparisons nor operations
    */
   public static Op txn(Txn txn) {
+    requireNonNull(txn, "txn");
     txn.requireNotEmpty();
-    return new Op(requests -> RequestOp.newBuilder().setRequestTxn(requests.txn(txn)));
+    return new Op(new TxnArguments(txn));
+  }
+
+  /** Returns what this operation does. */
+  public Kind kind() {
+    return arguments.kind();
+  }
+
+  /**
+   * Returns the keys as they were given, without the prefix of a namespace. A single key is the
+   * {@link KeyRange#start}. Empty for a nested transaction.
+   */
+  public Optional<KeyRange> range() {
+    return arguments.keys();
+  }
+
+  /** Returns the value of a put. Empty for other operations. */
+  public Optional<Bytes> value() {
+    return asPut().map(PutArguments::value);
+  }
+
+  /** Returns the lease that a put was given; otherwise {@link LeaseId#NONE}. */
+  public LeaseId lease() {
+    return asPut().map(put -> LeaseId.of(put.options().request().getLease())).orElse(LeaseId.NONE);
+  }
+
+  /** Returns the {@linkplain PutOptions#ttl time to live} of a put, in whole seconds. */
+  public Optional<Duration> ttl() {
+    return asPut()
+        .map(put -> put.options().ttlSeconds())
+        .filter(seconds -> seconds != 0)
+        .map(Duration::ofSeconds);
+  }
+
+  /** Returns the nested transaction. Empty for other operations. */
+  public Optional<Txn> nested() {
+    return arguments instanceof TxnArguments nested ? Optional.of(nested.txn()) : Optional.empty();
+  }
+
+  private Optional<PutArguments> asPut() {
+    return arguments instanceof PutArguments put ? Optional.of(put) : Optional.empty();
   }
 
   /** Returns the message for this operation. */
-  RequestOp message(Requests requests) {
-    return message.apply(requests).build();
+  RequestOp message(Requests requests, TtlLeases leases) {
+    return arguments.message(requests, leases).build();
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Op that && arguments.equals(that.arguments);
+  }
+
+  @Override
+  public int hashCode() {
+    return arguments.hashCode();
+  }
+
+  /** Returns the kind, the keys and the options, but not the value, which may be a secret. */
+  @Override
+  public String toString() {
+    return arguments.toString();
+  }
+
+  private static String describe(String kind, String subject, List<String> options) {
+    List<String> parts = new ArrayList<>(List.of(subject));
+    parts.addAll(options);
+    return "Op." + kind + parts;
+  }
+
+  /** The arguments of one of the factory methods. */
+  private interface Arguments {
+    Kind kind();
+
+    Optional<KeyRange> keys();
+
+    RequestOp.Builder message(Requests requests, TtlLeases leases);
+  }
+
+  private record GetArguments(KeyRange range, ChosenGet options) implements Arguments {
+    @Override
+    public Kind kind() {
+      return Kind.GET;
+    }
+
+    @Override
+    public Optional<KeyRange> keys() {
+      return Optional.of(range);
+    }
+
+    @Override
+    public RequestOp.Builder message(Requests requests, TtlLeases leases) {
+      return RequestOp.newBuilder().setRequestRange(requests.get(range, options));
+    }
+
+    @Override
+    public String toString() {
+      return describe("get", range.toString(), options.describe());
+    }
+  }
+
+  private record PutArguments(Bytes key, Bytes value, ChosenPut options) implements Arguments {
+    @Override
+    public Kind kind() {
+      return Kind.PUT;
+    }
+
+    @Override
+    public Optional<KeyRange> keys() {
+      return Optional.of(KeyRange.key(key));
+    }
+
+    @Override
+    public RequestOp.Builder message(Requests requests, TtlLeases leases) {
+      return RequestOp.newBuilder().setRequestPut(requests.put(key, value, options, leases));
+    }
+
+    @Override
+    public String toString() {
+      return describe("put", "key=" + KeyText.of(key) + ", value=" + value, options.describe());
+    }
+  }
+
+  private record DeleteArguments(KeyRange range, DeleteRangeRequest options) implements Arguments {
+    @Override
+    public Kind kind() {
+      return Kind.DELETE;
+    }
+
+    @Override
+    public Optional<KeyRange> keys() {
+      return Optional.of(range);
+    }
+
+    @Override
+    public RequestOp.Builder message(Requests requests, TtlLeases leases) {
+      return RequestOp.newBuilder().setRequestDeleteRange(requests.delete(range, options));
+    }
+
+    @Override
+    public String toString() {
+      return describe(
+          "delete", range.toString(), options.getPrevKv() ? List.of("prevKv") : List.of());
+    }
+  }
+
+  private record TxnArguments(Txn txn) implements Arguments {
+    @Override
+    public Kind kind() {
+      return Kind.TXN;
+    }
+
+    @Override
+    public Optional<KeyRange> keys() {
+      return Optional.empty();
+    }
+
+    @Override
+    public RequestOp.Builder message(Requests requests, TtlLeases leases) {
+      return RequestOp.newBuilder().setRequestTxn(requests.txn(txn, leases));
+    }
+
+    @Override
+    public String toString() {
+      return describe("txn", txn.toString(), List.of());
+    }
   }
 }

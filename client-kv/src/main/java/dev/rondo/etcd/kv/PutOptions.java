@@ -1,7 +1,12 @@
 package dev.rondo.etcd.kv;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.wire.PutRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -10,18 +15,59 @@ import java.util.function.Consumer;
  *
  * <pre>{@code
  * kv.put("members/a", "10.0.0.1", put -> put.lease(lease));
+ * kv.put("codes/17", "4711", put -> put.ttl(Duration.ofMinutes(5)));
  * }</pre>
  */
 public final class PutOptions {
+  private static final Duration MIN_TTL = Duration.ofSeconds(1);
+  private static final Duration MAX_TTL = Duration.ofSeconds(9_000_000_000L); // the limit of etcd
+
   private final PutRequest.Builder request = PutRequest.newBuilder();
+  private long ttlSeconds;
 
   private PutOptions() {}
 
-  /** Returns a request with these options, but without a key and value. */
-  static PutRequest request(Consumer<PutOptions> options) {
-    PutOptions chosen = new PutOptions();
-    options.accept(chosen);
-    return chosen.request.build();
+  /**
+   * The options that a lambda has set.
+   *
+   * @param request has no key and no value
+   * @param ttlSeconds 0 for none
+   */
+  record ChosenPut(PutRequest request, long ttlSeconds) {
+    List<String> describe() {
+      List<String> set = new ArrayList<>();
+      if (request.getLease() != 0) {
+        set.add("lease=" + LeaseId.of(request.getLease()));
+      }
+      if (ttlSeconds != 0) {
+        set.add("ttl=" + Duration.ofSeconds(ttlSeconds));
+      }
+      if (request.getPrevKv()) {
+        set.add("prevKv");
+      }
+      if (request.getIgnoreValue()) {
+        set.add("ignoreValue");
+      }
+      if (request.getIgnoreLease()) {
+        set.add("ignoreLease");
+      }
+      return set;
+    }
+  }
+
+  static ChosenPut chosen(Consumer<PutOptions> options) {
+    PutOptions put = new PutOptions();
+    requireNonNull(options, "options").accept(put);
+    if (put.ttlSeconds != 0 && (put.request.getLease() != 0 || put.request.getIgnoreLease())) {
+      throw new IllegalArgumentException(
+          "ttl must come without lease and ignoreLease, because it gives the key a new lease,"
+              + " was with one of them");
+    }
+    return put.chosen();
+  }
+
+  private ChosenPut chosen() {
+    return new ChosenPut(request.build(), ttlSeconds);
   }
 
   /**
@@ -31,7 +77,31 @@ public final class PutOptions {
    * @param lease {@link LeaseId#NONE}, the default, detaches the key from any lease
    */
   public PutOptions lease(LeaseId lease) {
-    request.setLease(lease.value());
+    request.setLease(requireNonNull(lease, "lease").value());
+    return this;
+  }
+
+  /**
+   * Lets the key expire after this time. The call grants a lease that nobody renews, and then
+   * writes the key with it: two requests within the one timeout, which are never batched. The time
+   * counts from the grant, and a new leader starts it anew.
+   *
+   * <p>If the grant fails, nothing is written. If the write is certainly not applied, the lease is
+   * revoked in the background. After an unknown outcome it stays, so the key expires in time if it
+   * was written. A write that arrives after the expiry fails with {@code LEASE_NOT_FOUND}.
+   *
+   * <p>The puts of one transaction that have the same time share a lease, which is revoked if none
+   * of them runs. {@code putAll} refuses this option. It cannot be combined with {@link #lease} or
+   * {@link #ignoreLease()}.
+   *
+   * @param ttl at least one second; rounded up to whole seconds, and the server may choose more
+   */
+  public PutOptions ttl(Duration ttl) {
+    if (requireNonNull(ttl, "ttl").compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0) {
+      throw new IllegalArgumentException(
+          "ttl must be between " + MIN_TTL + " and " + MAX_TTL + ", was " + ttl);
+    }
+    ttlSeconds = ttl.plusNanos(999_999_999).toSeconds();
     return this;
   }
 
@@ -73,5 +143,11 @@ public final class PutOptions {
   public PutOptions ignoreLease(boolean isSet) {
     request.setIgnoreLease(isSet);
     return this;
+  }
+
+  /** Returns the options that are set. */
+  @Override
+  public String toString() {
+    return "PutOptions" + chosen().describe();
   }
 }

@@ -1,11 +1,17 @@
 package dev.rondo.etcd.kv;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.kv.GetOptions.ChosenGet;
+import dev.rondo.etcd.kv.PutOptions.ChosenPut;
+import dev.rondo.etcd.kv.range.KeyRanges;
 import dev.rondo.etcd.kv.range.RangeReader;
+import dev.rondo.etcd.kv.write.TtlLeases;
 import dev.rondo.etcd.wire.Compare.CompareResult;
 import dev.rondo.etcd.wire.Compare.CompareTarget;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
@@ -13,11 +19,12 @@ import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.TxnRequest;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * Makes the messages of calls and of operations in transactions, and adds the prefix of the
- * namespace to their keys. Options come as a message that has only them.
+ * namespace to their keys.
  */
 final class Requests {
   private final Calls calls;
@@ -28,28 +35,64 @@ final class Requests {
     this.namespace = namespace;
   }
 
-  RangeRequest get(KeyRange range, RangeRequest options) {
-    return RangeReader.request(namespace, range).mergeFrom(options).build();
+  RangeRequest get(KeyRange range, ChosenGet options) {
+    return keysAfter(requireNonNull(range, "range"), options)
+        .map(keys -> RangeReader.request(namespace, keys))
+        .orElseGet(() -> noKeys(range))
+        .mergeFrom(options.request())
+        .build();
+  }
+
+  private static Optional<KeyRange> keysAfter(KeyRange range, ChosenGet options) {
+    if (options.after().isEmpty()) {
+      return Optional.of(range);
+    }
+    return options.isDescending()
+        ? KeyRanges.before(range, options.after())
+        : KeyRanges.after(range, options.after());
+  }
+
+  /**
+   * Returns a request for an interval that ends where it starts. It lies in the range, so it needs
+   * no other permission.
+   */
+  private RangeRequest.Builder noKeys(KeyRange range) {
+    Bytes start = namespace.addPrefix(range.start());
+    // As an end, one zero byte would mean all keys.
+    Bytes bound = start.equals(KeyRange.all().end()) ? start.append(start) : start;
+    return RangeRequest.newBuilder().setKey(Wire.bytes(bound)).setRangeEnd(Wire.bytes(bound));
+  }
+
+  /** Returns leases for the puts of one call that have a time to live. */
+  TtlLeases newLeases() {
+    return new TtlLeases(() -> calls.scheduler().uniqueId());
+  }
+
+  PutRequest put(Bytes key, Bytes value, ChosenPut options, TtlLeases leases) {
+    PutRequest put = put(key, value, options.request());
+    return options.ttlSeconds() == 0
+        ? put
+        : put.toBuilder().setLease(leases.idFor(options.ttlSeconds())).build();
   }
 
   PutRequest put(Bytes key, Bytes value, PutRequest options) {
     requireNotEmpty(key);
     return PutRequest.newBuilder()
         .setKey(Wire.bytes(namespace.addPrefix(key)))
-        .setValue(Wire.bytes(value))
+        .setValue(Wire.bytes(requireNonNull(value, "value")))
         .mergeFrom(options)
         .build();
   }
 
   /** Checks a key to put. In a namespace, etcd would not notice that it is empty. */
   static void requireNotEmpty(Bytes key) {
-    if (key.isEmpty()) {
+    if (requireNonNull(key, "key").isEmpty()) {
       throw new IllegalArgumentException("a key must have at least one byte, was empty");
     }
   }
 
   DeleteRangeRequest delete(KeyRange range, DeleteRangeRequest options) {
-    if (namespace.mayIncludeNeighbours(range)) {
+    if (namespace.mayIncludeNeighbours(requireNonNull(range, "range"))) {
       calls.shared(MissingSeparatorWarning.class, MissingSeparatorWarning::new).logOnce();
     }
     KeyRange keys = namespace.addPrefix(range);
@@ -60,16 +103,16 @@ final class Requests {
         .build();
   }
 
-  TxnRequest txn(Txn txn) {
+  TxnRequest txn(Txn txn, TtlLeases leases) {
     TxnRequest.Builder request = TxnRequest.newBuilder();
     txn.compares().forEach(compare -> request.addCompare(compare(compare)));
-    txn.success().forEach(op -> request.addSuccess(op.message(this)));
-    txn.failure().forEach(op -> request.addFailure(op.message(this)));
+    txn.success().forEach(op -> request.addSuccess(op.message(this, leases)));
+    txn.failure().forEach(op -> request.addFailure(op.message(this, leases)));
     return request.build();
   }
 
-  List<dev.rondo.etcd.wire.Compare> compares(Compare... compares) {
-    return Stream.of(compares).map(this::compare).toList();
+  List<dev.rondo.etcd.wire.Compare> compares(Compare... conditions) {
+    return Stream.of(requireNonNull(conditions, "conditions")).map(this::compare).toList();
   }
 
   private dev.rondo.etcd.wire.Compare compare(Compare compare) {

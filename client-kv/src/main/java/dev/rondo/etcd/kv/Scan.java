@@ -55,6 +55,11 @@ public final class Scan implements Iterable<KeyValue> {
         Spliterator.ORDERED | Spliterator.DISTINCT | Spliterator.NONNULL | Spliterator.IMMUTABLE);
   }
 
+  @Override
+  public String toString() {
+    return "Scan[revision=" + revision() + "]";
+  }
+
   private static final class KeyIterator implements Iterator<KeyValue> {
     private ScanPage page;
     private int index;
@@ -78,6 +83,11 @@ public final class Scan implements Iterable<KeyValue> {
         throw new NoSuchElementException("the scan has no more keys");
       }
       return page.kvs().get(index++);
+    }
+
+    @Override
+    public String toString() {
+      return "ScanIterator[revision=" + page.revision() + "]";
     }
   }
 }

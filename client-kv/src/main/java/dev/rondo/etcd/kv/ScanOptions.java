@@ -1,5 +1,7 @@
 package dev.rondo.etcd.kv;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.Revision;
 
 /** Options for reading a large range page by page. */
@@ -42,7 +44,13 @@ public final class ScanOptions {
    * @param revision {@link Revision#NONE}, the default, for the newest at the start of the scan
    */
   public ScanOptions revision(Revision revision) {
-    this.revision = revision;
+    this.revision = requireNonNull(revision, "revision");
     return this;
+  }
+
+  @Override
+  public String toString() {
+    return "ScanOptions[pageSize=%s, keysOnly=%s, revision=%s]"
+        .formatted(pageSize == Integer.MAX_VALUE ? "automatic" : pageSize, isKeysOnly, revision);
   }
 }

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.kv;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,13 +27,14 @@ import java.util.List;
 public record Txn(List<Compare> compares, List<Op> success, List<Op> failure) {
   /** Copies the lists. */
   public Txn {
-    compares = List.copyOf(compares);
-    success = List.copyOf(success);
-    failure = List.copyOf(failure);
+    compares = List.copyOf(requireNonNull(compares, "compares"));
+    success = List.copyOf(requireNonNull(success, "success"));
+    failure = List.copyOf(requireNonNull(failure, "failure"));
   }
 
   /** Returns a transaction with these comparisons and no operations. */
   public static Txn when(Compare... compares) {
+    requireNonNull(compares, "compares");
     return new Txn(List.of(compares), List.of(), List.of());
   }
 
@@ -42,6 +45,7 @@ public record Txn(List<Compare> compares, List<Op> success, List<Op> failure) {
 
   /** Returns a transaction that runs {@code ops} unconditionally. */
   public static Txn of(Op... ops) {
+    requireNonNull(ops, "ops");
     return new Txn(List.of(), List.of(ops), List.of());
   }
 
@@ -55,9 +59,9 @@ public record Txn(List<Compare> compares, List<Op> success, List<Op> failure) {
     return new Txn(compares, success, joined(failure, ops));
   }
 
-  private static List<Op> joined(List<Op> first, Op... then) {
+  private static List<Op> joined(List<Op> first, Op... ops) {
     List<Op> joined = new ArrayList<>(first);
-    joined.addAll(List.of(then));
+    joined.addAll(List.of(requireNonNull(ops, "ops")));
     return joined;
   }
 

@@ -10,7 +10,7 @@ class OptionFlagsTest {
   @Test
   void flagsOfRequestsCanBeUnset() {
     var get =
-        GetOptions.request(
+        GetOptions.chosen(
             options ->
                 options
                     .serializable()
@@ -20,7 +20,7 @@ class OptionFlagsTest {
                     .keysOnly(false)
                     .countOnly(false));
     var put =
-        PutOptions.request(
+        PutOptions.chosen(
             options ->
                 options
                     .prevKv()
@@ -32,7 +32,7 @@ class OptionFlagsTest {
     var delete = DeleteOptions.request(options -> options.prevKv().prevKv(false));
     var compact = CompactOptions.request(options -> options.physical().physical(false));
 
-    assertThat(List.of(get, put, delete, compact))
+    assertThat(List.of(get.request(), put.request(), delete, compact))
         .allMatch(request -> request.getSerializedSize() == 0);
     assertThat(new ScanOptions().keysOnly().keysOnly(false).isKeysOnly).isFalse();
   }

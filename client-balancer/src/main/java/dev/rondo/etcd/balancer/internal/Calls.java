@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
@@ -32,7 +34,7 @@ public interface Calls {
    * @throws IllegalArgumentException if it does not come from Rondo's builder
    */
   static Calls over(Object connection) {
-    if (connection instanceof CallsSource source) {
+    if (requireNonNull(connection, "connection") instanceof CallsSource source) {
       return source.calls();
     }
     throw new IllegalArgumentException(

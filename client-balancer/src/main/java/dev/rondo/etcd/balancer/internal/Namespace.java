@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.api.internal.KeyText;
 
 /**
  * A view of the keys with a prefix. Clients use names, which are the keys without that prefix.
@@ -125,5 +126,11 @@ public final class Namespace {
 
   private boolean isRoot() {
     return prefix.isEmpty();
+  }
+
+  /** Returns the prefix as text. */
+  @Override
+  public String toString() {
+    return KeyText.of(prefix);
   }
 }

@@ -3,7 +3,9 @@ package dev.rondo.etcd.kv.batch;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.kv.write.ExpiringWrite;
 import dev.rondo.etcd.kv.write.Guards;
+import dev.rondo.etcd.kv.write.TtlLeases;
 import dev.rondo.etcd.kv.write.WriteSender;
 import dev.rondo.etcd.wire.DeleteRangeRequest;
 import dev.rondo.etcd.wire.DeleteRangeResponse;
@@ -52,6 +54,12 @@ public final class KvSender {
     return batcher == null ? writes.put(put, result) : send(batcher, KeyRequest.put(put, result));
   }
 
+  /** Sends a put. If it needs a new lease, it goes alone, as the grant does. */
+  public <T> CompletableFuture<T> put(
+      PutRequest put, TtlLeases leases, Function<PutResponse, T> result) {
+    return leases.isEmpty() ? put(put, result) : ExpiringWrite.put(writes, put, leases, result);
+  }
+
   public <T> CompletableFuture<T> delete(
       DeleteRangeRequest delete, Function<DeleteRangeResponse, T> result) {
     return batcher == null
@@ -65,6 +73,14 @@ public final class KvSender {
     return batcher != null && KeyRequest.isConditionalWrite(txn)
         ? send(batcher, KeyRequest.conditional(operation, txn, result))
         : writes.send(operation, txn, result);
+  }
+
+  /** Sends a transaction that writes. If it needs new leases, it goes alone. */
+  public <T> CompletableFuture<T> txn(
+      String operation, TxnRequest txn, TtlLeases leases, Function<TxnResponse, T> result) {
+    return leases.isEmpty()
+        ? txn(operation, txn, result)
+        : ExpiringWrite.txn(writes, operation, txn, leases, result);
   }
 
   private <T> CompletableFuture<T> send(Batcher queues, KeyRequest<T> request) {

@@ -26,6 +26,20 @@ public final class KeyRanges {
     return one.contains(other.start()) || other.contains(one.start());
   }
 
+  /** Returns the part of {@code range} before {@code key}, if there is one. */
+  public static Optional<KeyRange> before(KeyRange range, Bytes key) {
+    return minus(range, KeyRange.from(key)).stream().findAny();
+  }
+
+  /** Returns the part of {@code range} after {@code key}, if there is one. */
+  public static Optional<KeyRange> after(KeyRange range, Bytes key) {
+    if (key.compareTo(range.start()) < 0) {
+      return Optional.of(range);
+    }
+    Bytes next = key.append(Bytes.of((byte) 0));
+    return range.contains(next) ? Optional.of(new KeyRange(next, range.end())) : Optional.empty();
+  }
+
   /** Returns the parts of {@code range} before and after {@code hole}: none, one or two. */
   public static List<KeyRange> minus(KeyRange range, KeyRange hole) {
     if (!overlap(range, hole)) {

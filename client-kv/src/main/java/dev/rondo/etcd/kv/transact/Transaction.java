@@ -1,5 +1,7 @@
 package dev.rondo.etcd.kv.transact;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.KeyRange;
@@ -35,7 +37,7 @@ import java.util.stream.Stream;
 public interface Transaction {
   /** Reads one key, encoded in UTF-8. Returns empty if the key does not exist. */
   default Optional<KeyValue> get(String key) {
-    return get(Bytes.utf8(key));
+    return get(Bytes.utf8(requireNonNull(key, "key")));
   }
 
   /** Reads one key. Returns empty if the key does not exist. */
@@ -61,6 +63,7 @@ public interface Transaction {
 
   /** Loads keys, encoded in UTF-8; see {@link #prefetch(Collection)}. */
   default void prefetch(String... keys) {
+    requireNonNull(keys, "keys");
     prefetch(Stream.of(keys).map(Bytes::utf8).toList());
   }
 
@@ -94,7 +97,7 @@ public interface Transaction {
 
   /** Writes a key and its value, both encoded in UTF-8, and attaches the key to {@code lease}. */
   default void put(String key, String value, LeaseId lease) {
-    put(Bytes.utf8(key), Bytes.utf8(value), lease);
+    put(Bytes.utf8(requireNonNull(key, "key")), Bytes.utf8(requireNonNull(value, "value")), lease);
   }
 
   /**
@@ -107,22 +110,23 @@ public interface Transaction {
 
   /** Writes a key, encoded in UTF-8, with a value in bytes. */
   default void put(String key, Bytes value) {
-    put(Bytes.utf8(key), value);
+    put(Bytes.utf8(requireNonNull(key, "key")), value);
   }
 
   /** Writes a key, encoded in UTF-8, with a value that {@code codec} encodes. */
   default <T> void put(String key, T value, Codec<T> codec) {
-    put(Bytes.utf8(key), value, codec);
+    put(Bytes.utf8(requireNonNull(key, "key")), value, codec);
   }
 
   /** Writes a key with a value that {@code codec} encodes. */
   default <T> void put(Bytes key, T value, Codec<T> codec) {
+    requireNonNull(codec, "codec");
     put(key, codec.encode(value));
   }
 
   /** Writes a key, encoded in UTF-8, with a value in bytes, and attaches it to {@code lease}. */
   default void put(String key, Bytes value, LeaseId lease) {
-    put(Bytes.utf8(key), value, lease);
+    put(Bytes.utf8(requireNonNull(key, "key")), value, lease);
   }
 
   /**
@@ -130,11 +134,12 @@ public interface Transaction {
    * {@code lease}.
    */
   default <T> void put(String key, T value, Codec<T> codec, LeaseId lease) {
-    put(Bytes.utf8(key), value, codec, lease);
+    put(Bytes.utf8(requireNonNull(key, "key")), value, codec, lease);
   }
 
   /** Writes a key with a value that {@code codec} encodes, and attaches it to {@code lease}. */
   default <T> void put(Bytes key, T value, Codec<T> codec, LeaseId lease) {
+    requireNonNull(codec, "codec");
     put(key, codec.encode(value), lease);
   }
 

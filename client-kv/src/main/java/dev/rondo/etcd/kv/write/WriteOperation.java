@@ -154,9 +154,13 @@ final class WriteOperation<T> extends OperationFuture<T> {
     return unknown;
   }
 
-  private static EtcdException unknown(
+  private EtcdException unknown(
       Code code, EtcdException.Call call, String detail, @Nullable Throwable cause) {
-    String reason = Advice.UnknownOutcome.EXACTLY_ONCE_WRITE.addTo(detail, code);
+    var advice =
+        calls.settings().isExactlyOnce()
+            ? Advice.UnknownOutcome.EXACTLY_ONCE_WRITE
+            : Advice.UnknownOutcome.PLAIN_WRITE;
+    String reason = advice.addTo(detail, code);
     return EtcdException.of(code, WriteOutcome.UNKNOWN, call, reason, cause);
   }
 

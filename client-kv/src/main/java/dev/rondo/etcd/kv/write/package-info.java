@@ -8,6 +8,7 @@
  *       docs/decisions/guards.md}.
  *   <li>How is it applied exactly once? {@code ExactlyOnceWrite}, {@code WriteSlot} and {@code
  *       SlotHistory}; see {@code docs/decisions/exactly-once.md}.
+ *   <li>How does a key get a time to live? {@code ExpiringWrite} and {@code TtlLeases}.
  * </ul>
  */
 @NullMarked

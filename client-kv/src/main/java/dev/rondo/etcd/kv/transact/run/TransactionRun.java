@@ -1,5 +1,7 @@
 package dev.rondo.etcd.kv.transact.run;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
@@ -109,6 +111,7 @@ final class TransactionRun implements Transaction {
 
   @Override
   public List<KeyValue> get(KeyRange range, int limit) {
+    requireNonNull(range, "range");
     if (limit < 1) {
       throw new IllegalArgumentException("limit must be at least 1, was " + limit);
     }
@@ -155,6 +158,7 @@ final class TransactionRun implements Transaction {
 
   @Override
   public void prefetch(Collection<Bytes> keys) {
+    requireNonNull(keys, "keys");
     requireUsable();
     reading(() -> store.prefetch(keys));
   }
@@ -171,6 +175,7 @@ final class TransactionRun implements Transaction {
 
   @Override
   public void readFrom(KeyCache cache) {
+    requireNonNull(cache, "cache");
     requireUsable();
     if (!(cache instanceof WatchedKeyCache own && own.isOf(scope.calls(), scope.namespace()))) {
       throw new IllegalArgumentException("the cache must be of the same connection and namespace");
@@ -182,6 +187,9 @@ final class TransactionRun implements Transaction {
 
   @Override
   public void put(Bytes key, Bytes value, LeaseId lease) {
+    requireNonNull(key, "key");
+    requireNonNull(value, "value");
+    requireNonNull(lease, "lease");
     requireUsable();
     if (scope.withoutSlots(KeyRange.key(key)).isEmpty()) {
       throw new IllegalArgumentException("a key must not begin with the slotPrefix");
@@ -191,6 +199,7 @@ final class TransactionRun implements Transaction {
 
   @Override
   public void delete(KeyRange range) {
+    requireNonNull(range, "range");
     requireUsable();
     scope.withoutSlots(range).forEach(writes::delete);
   }

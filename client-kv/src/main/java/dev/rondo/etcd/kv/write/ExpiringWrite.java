@@ -1,0 +1,190 @@
+package dev.rondo.etcd.kv.write;
+
+import static dev.rondo.etcd.balancer.internal.FailureCodes.hasCode;
+
+import dev.rondo.etcd.api.CallSettings;
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.wire.LeaseGrantRequest;
+import dev.rondo.etcd.wire.LeaseRevokeRequest;
+import dev.rondo.etcd.wire.LeaseTimeToLiveRequest;
+import dev.rondo.etcd.wire.PutRequest;
+import dev.rondo.etcd.wire.PutResponse;
+import dev.rondo.etcd.wire.RequestOp;
+import dev.rondo.etcd.wire.ResponseOp;
+import dev.rondo.etcd.wire.TxnRequest;
+import dev.rondo.etcd.wire.TxnResponse;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * A write of keys with a time to live. It grants their leases, sends the write, and revokes the
+ * leases that got no key. A lease that cannot be revoked expires by itself.
+ */
+public final class ExpiringWrite {
+  private final WriteSender sender;
+  private final WriteOperation<?> caller;
+  private final List<LeaseGrantRequest> grants;
+  private final TxnRequest txn;
+  private final Function<WriteSender, CompletableFuture<TxnResponse>> write;
+
+  private ExpiringWrite(
+      WriteSender sender,
+      WriteOperation<?> caller,
+      TtlLeases leases,
+      TxnRequest txn,
+      Function<WriteSender, CompletableFuture<TxnResponse>> write) {
+    this.sender = sender;
+    this.caller = caller;
+    this.grants = leases.grants();
+    this.txn = txn;
+    this.write = write;
+  }
+
+  /** Grants the lease of a put, and sends it. */
+  public static <T> CompletableFuture<T> put(
+      WriteSender sender, PutRequest put, TtlLeases leases, Function<PutResponse, T> result) {
+    return start(
+        sender,
+        Rpcs.Kv.PUT.operation(),
+        TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestPut(put)).build(),
+        leases,
+        step -> step.put(put, ExpiringWrite::asTxn),
+        response -> result.apply(TxnResults.put(response, 0)));
+  }
+
+  private static TxnResponse asTxn(PutResponse put) {
+    return TxnResponse.newBuilder()
+        .setHeader(put.getHeader())
+        .setSucceeded(true)
+        .addResponses(ResponseOp.newBuilder().setResponsePut(put))
+        .build();
+  }
+
+  /** Grants the leases of a transaction, and sends it. */
+  public static <T> CompletableFuture<T> txn(
+      WriteSender sender,
+      String operation,
+      TxnRequest txn,
+      TtlLeases leases,
+      Function<TxnResponse, T> result) {
+    return start(
+        sender,
+        operation,
+        txn,
+        leases,
+        step -> step.send(operation, txn, Function.identity()),
+        result);
+  }
+
+  private static <T> CompletableFuture<T> start(
+      WriteSender sender,
+      String operation,
+      TxnRequest txn,
+      TtlLeases leases,
+      Function<WriteSender, CompletableFuture<TxnResponse>> write,
+      Function<TxnResponse, T> result) {
+    return sender
+        .calls()
+        .observe(
+            operation,
+            steps -> {
+              WriteOperation<T> caller = new WriteOperation<>(steps, operation, result);
+              if (caller.begin()) {
+                new ExpiringWrite(sender, caller, leases, txn, write).grantFrom(0);
+              }
+              return caller;
+            });
+  }
+
+  private void grantFrom(int index) {
+    if (index == grants.size()) {
+      caller.then(caller.send(this::send), this::applied, this::failed);
+      return;
+    }
+    caller.then(
+        caller.step(caller.calls().call(Rpcs.Lease.GRANT, grants.get(index), response -> true)),
+        granted -> grantFrom(index + 1),
+        failure -> {
+          if (hasCode(failure, Code.LEASE_EXIST)) { // an earlier attempt has granted it
+            grantFrom(index + 1);
+            return;
+          }
+          grants.subList(0, isNotApplied(failure) ? index : index + 1).forEach(this::release);
+          caller.fail(caller.notApplied("no lease was granted for the ttl: ", failure));
+        });
+  }
+
+  private CompletableFuture<TxnResponse> send(Calls step) {
+    try {
+      return write.apply(sender.over(step));
+    } catch (IllegalArgumentException refused) {
+      return CompletableFuture.failedFuture(refused);
+    }
+  }
+
+  private void applied(TxnResponse response) {
+    grants.stream().filter(grant -> !hasRun(txn, response, grant.getID())).forEach(this::release);
+    caller.succeed(() -> response);
+  }
+
+  private void failed(Throwable failure) {
+    if (isNotApplied(failure) || failure instanceof IllegalArgumentException) {
+      grants.forEach(this::release);
+    }
+    caller.fail(failure);
+  }
+
+  private static boolean isNotApplied(Throwable failure) {
+    return failure instanceof EtcdException known && known.outcome() == WriteOutcome.NOT_APPLIED;
+  }
+
+  /** Returns whether a put with this lease is in the branches that have run. */
+  private static boolean hasRun(TxnRequest txn, TxnResponse response, long lease) {
+    List<RequestOp> branch = response.getSucceeded() ? txn.getSuccessList() : txn.getFailureList();
+    for (int i = 0; i < Math.min(branch.size(), response.getResponsesCount()); i++) {
+      RequestOp op = branch.get(i);
+      if (op.getRequestPut().getLease() == lease
+          || hasRun(op.getRequestTxn(), response.getResponses(i).getResponseTxn(), lease)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Revokes a lease unless it has a key after all: if a retry or a proxy has repeated a
+   * transaction, the response is that of the second run. The caller does not wait for this, but a
+   * graceful close does.
+   */
+  private void release(LeaseGrantRequest grant) {
+    CallSettings settings = sender.calls().settings().with(call -> call.background(true));
+    Calls calls = sender.calls().with(settings).followUp();
+    Runnable onEnd;
+    try {
+      onEnd = calls.begin(caller.operation());
+    } catch (EtcdException closed) {
+      return;
+    }
+    var unused = revokeIfEmpty(calls, grant.getID()).whenComplete((done, failure) -> onEnd.run());
+  }
+
+  private static CompletableFuture<Boolean> revokeIfEmpty(Calls calls, long id) {
+    var inspect = LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build();
+    var revoke = LeaseRevokeRequest.newBuilder().setID(id).build();
+    return calls
+        .call(
+            Rpcs.Lease.TIME_TO_LIVE,
+            inspect,
+            lease -> lease.getGrantedTTL() > 0 && lease.getKeysCount() == 0)
+        .thenCompose(
+            isEmpty ->
+                isEmpty
+                    ? calls.call(Rpcs.Lease.REVOKE, revoke, response -> true)
+                    : CompletableFuture.completedFuture(false));
+  }
+}

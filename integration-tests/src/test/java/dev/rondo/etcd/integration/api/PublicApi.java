@@ -1,0 +1,64 @@
+package dev.rondo.etcd.integration.api;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
+import dev.rondo.etcd.api.internal.Internal;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The types that {@link PrintedTypesTest} and {@link NullArgumentsTest} walk. */
+final class PublicApi {
+  /** A package that is added here needs samples of its handles in {@link ApiSamples}. */
+  private static final Set<String> PACKAGES =
+      Set.of(
+          "dev.rondo.etcd.api",
+          "dev.rondo.etcd.kv",
+          "dev.rondo.etcd.kv.bulk",
+          "dev.rondo.etcd.kv.transact");
+
+  private static final JavaClasses CLASSES =
+      new ClassFileImporter()
+          .withImportOption(new ImportOption.DoNotIncludeTests())
+          .withImportOption(file -> PACKAGES.stream().anyMatch(name -> isIn(name, file)))
+          .importPackages(PACKAGES);
+
+  /** All public types in these packages, nested ones included. */
+  static final List<Class<?>> TYPES =
+      CLASSES.stream()
+          .<Class<?>>map(JavaClass::reflect)
+          .filter(PublicApi::isPublic)
+          .sorted(Comparator.comparing(Class::getName))
+          .toList();
+
+  private PublicApi() {}
+
+  private static boolean isIn(String packageName, Location file) {
+    return file.matches(Pattern.compile(".*/" + packageName.replace('.', '/') + "/[^/]+"));
+  }
+
+  /** Returns whether a method is public only for Rondo's own use. */
+  static boolean isInternal(Method method) {
+    return CLASSES
+        .get(method.getDeclaringClass())
+        .getMethod(method.getName(), method.getParameterTypes())
+        .isAnnotatedWith(Internal.class);
+  }
+
+  private static boolean isPublic(Class<?> type) {
+    Class<?> outer = type.getEnclosingClass();
+    return Modifier.isPublic(type.getModifiers()) && (outer == null || isPublic(outer));
+  }
+
+  /** Returns the public types of which {@code sample} is an instance. */
+  static Stream<Class<?>> typesOf(Object sample) {
+    return TYPES.stream().filter(type -> type.isInstance(sample));
+  }
+}
