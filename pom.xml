@@ -147,7 +147,7 @@
                 <include>%regex[dev/rondo/etcd/[^/]+]</include>
                 <include>%regex[dev/rondo/etcd/(api|coordination|coordination/registry|lease|jetcd|micrometer|naming|testcontainers)/[^/]+]</include>
                 <include>%regex[dev/rondo/etcd/balancer(/endpoint|/grpc|/observer)?/[^/]+]</include>
-                <include>%regex[dev/rondo/etcd/kv(/bulk|/cache|/transact|/watch)?/[^/]+]</include>
+                <include>%regex[dev/rondo/etcd/kv(/bulk|/cache|/transact|/typed|/watch)?/[^/]+]</include>
                 <include>%regex[dev/rondo/etcd/cluster(/auth|/maintenance)?/[^/]+]</include>
                 <include>%regex[dev/rondo/etcd/companion(/activity)?/[^/]+]</include>
                 <include>%regex[dev/rondo/etcd/spring(/integration|/test)?/[^/]+]</include>

@@ -9,6 +9,7 @@ module dev.rondo.etcd.kv {
   exports dev.rondo.etcd.kv.bulk;
   exports dev.rondo.etcd.kv.cache;
   exports dev.rondo.etcd.kv.transact;
+  exports dev.rondo.etcd.kv.typed;
   exports dev.rondo.etcd.kv.watch;
   exports dev.rondo.etcd.kv.batch to
       dev.rondo.etcd.jetcd;

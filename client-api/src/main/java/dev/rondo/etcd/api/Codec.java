@@ -42,6 +42,37 @@ public interface Codec<T> {
         Objects.requireNonNull(encode, "encode"), Objects.requireNonNull(decode, "decode"));
   }
 
+  /**
+   * Returns a codec that calls two functions on byte arrays, which may throw checked exceptions.
+   * Otherwise it is like {@link #of}. The methods of most libraries fit as they are, such as {@code
+   * mapper::writeValueAsBytes} and {@code mapper.readerFor(Order.class)::readValue} of Jackson, or
+   * {@code Order::toByteArray} and {@code Order::parseFrom} of protobuf.
+   *
+   * <p>A checked exception becomes the cause of an {@link IllegalArgumentException}. In a {@link
+   * DecodingException}, it is {@link DecodingException#thrown}.
+   */
+  static <T> Codec<T> ofBytes(Encoder<? super T> encoder, Decoder<? extends T> decoder) {
+    Objects.requireNonNull(encoder, "encoder");
+    Objects.requireNonNull(decoder, "decoder");
+    return of(
+        value -> Bytes.copyOf(CodecFailure.unchecked(() -> encoder.encode(value), "encoded")),
+        bytes -> CodecFailure.unchecked(() -> decoder.decode(bytes.toByteArray()), "decoded"));
+  }
+
+  /** One half of {@link #ofBytes}. */
+  @FunctionalInterface
+  interface Encoder<T> {
+    /** Encodes a value. */
+    byte[] encode(T value) throws Exception;
+  }
+
+  /** The other half of {@link #ofBytes}. */
+  @FunctionalInterface
+  interface Decoder<T> {
+    /** Decodes a value, or throws any exception if the bytes are not a valid encoding. */
+    T decode(byte[] bytes) throws Exception;
+  }
+
   /** Returns the codec for text in UTF-8. */
   static Codec<String> utf8() {
     return StandardCodec.UTF8;

@@ -23,7 +23,7 @@ public final class DecodingException extends EtcdException {
         Code.UNDECODABLE,
         WriteOutcome.NOT_APPLIED,
         new Call("decode", null, 0),
-        what + " cannot be decoded: the codec threw " + thrown.getClass().getName(),
+        what + " cannot be decoded: the codec threw " + name(thrown) + "; see thrown()",
         null);
     this.kv = kv;
     this.thrown = thrown;
@@ -38,8 +38,16 @@ public final class DecodingException extends EtcdException {
     try {
       return Objects.requireNonNull(codec.decode(bytes), "the codec returned null");
     } catch (Exception e) { // codecs in Kotlin throw checked exceptions
-      throw new DecodingException(kv == null ? bytes.size() + " bytes" : describe(kv), kv, e);
+      throw new DecodingException(
+          kv == null ? bytes.size() + " bytes" : describe(kv), kv, CodecFailure.original(e));
     }
+  }
+
+  /** Names the class of an exception, and that of its cause: wrappers alone say little. */
+  private static String name(Exception thrown) {
+    Throwable cause = thrown.getCause();
+    return thrown.getClass().getName()
+        + (cause == null ? "" : ", caused by " + cause.getClass().getName());
   }
 
   private static String describe(KeyValue kv) {

@@ -19,4 +19,9 @@ record StandardCodec<T>(Function<? super T, Bytes> encoder, Function<Bytes, ? ex
   public T decode(Bytes bytes) {
     return decoder.apply(bytes);
   }
+
+  @Override
+  public String toString() {
+    return equals(UTF8) ? "Codec[utf8]" : equals(INT64) ? "Codec[int64]" : "Codec[functions]";
+  }
 }

@@ -24,6 +24,7 @@ import dev.rondo.etcd.kv.transact.TransactResult;
 import dev.rondo.etcd.kv.transact.Transaction;
 import dev.rondo.etcd.kv.transact.run.TransactCall;
 import dev.rondo.etcd.kv.transact.run.TransactScope;
+import dev.rondo.etcd.kv.typed.decode.TypedKeys;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchListener;
@@ -552,6 +553,11 @@ public class AsyncKvClient {
   public Flow.Publisher<WatchBatch> watchPublisher(KeyRange range, Consumer<WatchOptions> options) {
     requireNonNull(options, "options");
     return new WatchPublisher(calls, namespace, range, WatchOptions.of(options));
+  }
+
+  /** Returns a view of the keys under a prefix; see {@link KvClient#typed}. */
+  public <T> AsyncTypedKv<T> typed(String prefix, Codec<T> codec) {
+    return new AsyncTypedKv<>(this, TypedKeys.of(prefix, codec));
   }
 
   /** Returns a client for the keys under a prefix; see {@link KvClient#namespace(String)}. */

@@ -24,6 +24,7 @@ import dev.rondo.etcd.kv.cache.sync.CacheRegistry;
 import dev.rondo.etcd.kv.transact.TransactResult;
 import dev.rondo.etcd.kv.transact.Transaction;
 import dev.rondo.etcd.kv.transact.run.TransactCall;
+import dev.rondo.etcd.kv.typed.decode.TypedKeys;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchIterator;
@@ -530,6 +531,16 @@ public class KvClient {
    */
   public Flow.Publisher<WatchBatch> watchPublisher(KeyRange range, Consumer<WatchOptions> options) {
     return direct.watchPublisher(range, options);
+  }
+
+  /**
+   * Returns a view of the keys under a prefix, whose values {@code codec} converts. It has the
+   * settings, the namespace and the guards of this client. Making it costs no request.
+   *
+   * @param prefix not empty; no separator is added, so it should end with one, such as {@code /}
+   */
+  public <T> TypedKv<T> typed(String prefix, Codec<T> codec) {
+    return new TypedKv<>(this, TypedKeys.of(prefix, codec));
   }
 
   /**

@@ -45,6 +45,11 @@ final class LeaseListeners<T> {
     return registration;
   }
 
+  /** Returns whether nobody listens. To be called by a task. */
+  boolean isEmpty() {
+    return registrations.isEmpty();
+  }
+
   /** Delivers an event to all listeners. To be called by a task. */
   void deliver(T event) {
     latest = event;

@@ -25,6 +25,7 @@ final class LeaseNotifier {
   private final LeaseListeners<LeaseLoss> lossListeners;
   private final LeaseListeners<LeaseGrant> renewalListeners;
   private final List<ExpiryListener> expiryListeners = new ArrayList<>(); // not called yet
+  private volatile boolean isLossAwaited;
 
   /**
    * Creates a notifier.
@@ -49,6 +50,11 @@ final class LeaseNotifier {
     }
   }
 
+  /** Returns whether the application hears of a loss. To be called by a task. */
+  boolean isLossHandled() {
+    return isLossAwaited || !stateListeners.isEmpty() || !lossListeners.isEmpty();
+  }
+
   Subscription onStateChange(Consumer<LeaseStatus> listener) {
     return stateListeners.add(listener);
   }
@@ -69,6 +75,7 @@ final class LeaseNotifier {
   }
 
   CompletableFuture<LeaseLoss> whenLost() {
+    isLossAwaited = true;
     return loss.copy();
   }
 

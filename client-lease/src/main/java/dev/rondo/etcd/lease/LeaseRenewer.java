@@ -61,6 +61,10 @@ final class LeaseRenewer implements AutoCloseable {
     leases.values().stream().flatMap(Set::stream).toList().forEach(RenewedLease::renewUnlessDue);
   }
 
+  Calls calls() {
+    return calls;
+  }
+
   TaskLoop tasks() {
     return tasks;
   }

@@ -248,6 +248,9 @@ final class RenewedLease implements LeaseRegistry.Keeper {
             ? LeaseLoss.Reason.EXPIRED
             : LeaseLoss.Reason.REVOKED;
     log.debug("{} reports that lease {} no longer exists: {}", endpoint, id, reason);
+    if (isConfirmed() && !isReleased && !notifier.isLossHandled()) {
+      reportUnhandled(reason);
+    }
     confirmation.completeExceptionally(AsyncLeaseClient.notFound());
     setState(LeaseState.LOST, renewer.now());
     renewer.registry().remove(this);
@@ -255,6 +258,13 @@ final class RenewedLease implements LeaseRegistry.Keeper {
     checkTime();
     notifier.lost(new LeaseLoss(id, reason));
     return true;
+  }
+
+  private void reportUnhandled(LeaseLoss.Reason reason) {
+    String warning =
+        "lease %s %s, and its keys are deleted; handle that in onLoss, or use selfHealing, which puts them again"
+            .formatted(id, reason == LeaseLoss.Reason.EXPIRED ? "has expired" : "was revoked");
+    renewer.calls().reportUnhandledEnd("lease", Code.LEASE_NOT_FOUND, warning);
   }
 
   /** An attempt to renew the lease has failed. The renewer retries. */

@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.channel.Reachability;
+import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.Calls;
@@ -243,6 +244,11 @@ public record GrpcCalls(
     GrpcStream<Q, R> stream = new GrpcStream<>(this, rpc, executor, listener);
     stream.start();
     return stream;
+  }
+
+  @Override
+  public void publish(ConnectionEvent event) {
+    context.events().accept(event);
   }
 
   @Override

@@ -107,6 +107,15 @@ public interface ConnectionEvent {
   record LeaderSeen(MemberId leader, long term) implements ConnectionEvent {}
 
   /**
+   * Something has ended by itself, and the application has no handler for that. A warning in the
+   * log says what it was, and what helps.
+   *
+   * @param kind {@code watch}, {@code cache}, {@code lease} or {@code lock}
+   * @param code the reason
+   */
+  record UnhandledEnd(String kind, Code code) implements ConnectionEvent {}
+
+  /**
    * The gRPC channel failed, for example because memory ran out, and was replaced. All endpoints
    * are connected again.
    */

@@ -2,6 +2,10 @@ package dev.rondo.etcd.kv.cache;
 
 import dev.rondo.etcd.api.Revision;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Changes between two snapshots of a cache.
@@ -16,11 +20,30 @@ import java.util.List;
  * @param isDifference whether intermediate changes may have been left out
  */
 public record CacheBatch(Revision revision, List<CacheChange> changes, boolean isDifference) {
+  private static final Logger log = LoggerFactory.getLogger(CacheBatch.class);
+
   /** Copies the changes. */
   public CacheBatch {
     changes = List.copyOf(changes);
     if (changes.isEmpty()) {
       throw new IllegalArgumentException("a batch must have at least one change, had none");
+    }
+  }
+
+  /**
+   * Calls {@code action} with each change, in order. If it throws an exception, this logs a warning
+   * with the revision, and goes on with the next change. A loop over {@link #changes} would skip
+   * the rest of the batch.
+   */
+  public void forEachChange(Consumer<? super CacheChange> action) {
+    Objects.requireNonNull(action, "action");
+    for (CacheChange change : changes) {
+      try {
+        action.accept(change);
+      } catch (Exception e) { // actions in Kotlin may throw checked exceptions
+        log.warn(
+            "skipping a change of revision {}, at which a listener failed", change.revision(), e);
+      }
     }
   }
 }

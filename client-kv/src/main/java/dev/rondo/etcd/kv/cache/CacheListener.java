@@ -1,5 +1,8 @@
 package dev.rondo.etcd.kv.cache;
 
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.balancer.internal.observed.DefaultEndHandler;
+
 /**
  * Receives the changes of a cache. Calls are made one at a time and in order, on the connection's
  * executor. The listener may block and make calls to etcd; this delays neither the cache nor other
@@ -18,12 +21,26 @@ public interface CacheListener {
   /** Called when the cache has changed. */
   void onChange(CacheBatch batch);
 
-  /** Called when the cache has ended. No calls follow. Not called after {@link KeyCache#close}. */
-  default void onEnd(CacheEnd end) {}
+  /**
+   * Called when a cache that {@linkplain CacheOptions#keepTrying() keeps trying} could not read or
+   * watch its range, unless the attempt before failed with the same code.
+   */
+  default void onFailure(EtcdException failure) {}
+
+  /**
+   * Called when the cache has ended. No calls follow. Not called after {@link KeyCache#close}.
+   *
+   * <p>If no listener of a cache overrides this method, the client logs a warning with the range
+   * and the reason, unless the connection was closed.
+   */
+  default void onEnd(CacheEnd end) {
+    DefaultEndHandler.run();
+  }
 
   /**
    * Called when this listener threw an exception. The exception was logged, and the listener is
-   * called with the next batch.
+   * called with the next batch. To go on with the next change, use {@link
+   * CacheBatch#forEachChange}.
    */
   default void onError(Throwable thrown) {}
 }

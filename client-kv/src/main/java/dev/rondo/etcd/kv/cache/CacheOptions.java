@@ -4,12 +4,13 @@ import dev.rondo.etcd.api.internal.Internal;
 import java.util.function.Consumer;
 
 /**
- * The limits of a cache. If the range exceeds them when the cache is created, the creation fails.
- * If the range grows beyond them later, the cache ends with {@link CacheEnd.Exceeded}.
+ * The options of a cache. If the range exceeds the limits when the cache is created, the creation
+ * fails. If the range grows beyond them later, the cache ends with {@link CacheEnd.Exceeded}.
  */
 public final class CacheOptions {
   private int maxKeys = 1_000_000;
   private long maxBytes = 256L << 20;
+  private boolean keepsTrying;
 
   private CacheOptions() {}
 
@@ -51,6 +52,31 @@ public final class CacheOptions {
     }
     this.maxBytes = bytes;
     return this;
+  }
+
+  /**
+   * Opens the cache without waiting for etcd, and never gives up on it. The cache is {@link
+   * CacheState#LOADING} until it has read and watches its range. Until it has read it, reads throw
+   * an exception with the code {@code UNAVAILABLE}, and listeners wait for their {@link
+   * CacheListener#onStart}. To wait as well, call {@code awaitRevision(Revision.NONE)}.
+   *
+   * <p>If etcd refuses the cache, at first or later, the cache logs one warning, keeps its
+   * contents, and tries again at least every two seconds; see {@link KeyCache#lastFailure}. It ends
+   * only if the range exceeds the limits, or the connection is closed.
+   */
+  public CacheOptions keepTrying() {
+    return keepTrying(true);
+  }
+
+  /** Sets or unsets {@link #keepTrying()}. */
+  public CacheOptions keepTrying(boolean isSet) {
+    this.keepsTrying = isSet;
+    return this;
+  }
+
+  /** Returns whether the cache opens without etcd, and outlasts refusals. */
+  public boolean keepsTrying() {
+    return keepsTrying;
   }
 
   /** Returns the maximum number of keys. */

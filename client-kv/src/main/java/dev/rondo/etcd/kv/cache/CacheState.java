@@ -14,10 +14,16 @@ public enum CacheState {
    * as soon as it can.
    */
   DISCONNECTED,
-  /** The cache missed changes. It keeps its contents while it reads the range again. */
+  /**
+   * The cache missed changes, or was refused and {@linkplain CacheOptions#keepTrying() keeps
+   * trying}. It keeps its contents while it reads the range again.
+   */
   RELOADING,
   /** The cache ended by itself for a {@linkplain CacheEnd reason}. */
   ENDED,
   /** The application closed the cache. */
-  CLOSED
+  CLOSED,
+
+  /** A cache that {@linkplain CacheOptions#keepTrying() keeps trying} is not yet in service. */
+  LOADING
 }

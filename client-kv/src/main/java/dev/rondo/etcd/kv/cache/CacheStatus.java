@@ -6,7 +6,8 @@ import java.time.Duration;
 
 /**
  * One of the open caches of a connection, at one moment. Until its range is loaded for the first
- * time, a cache is {@code RELOADING}, empty, and at {@link Revision#NONE}.
+ * time, a cache is empty, at {@link Revision#NONE}, and {@code RELOADING}, or {@code LOADING} if it
+ * keeps trying.
  *
  * @param range the cached keys, with the prefix of the cache's namespace
  * @param state never {@code ENDED} or {@code CLOSED}

@@ -47,7 +47,8 @@ public interface KeyCache extends AutoCloseable {
    * for each unit of work.
    *
    * @throws CacheEndedException if the cache ended by itself
-   * @throws EtcdException with code {@code CLOSED} if the cache was closed
+   * @throws EtcdException with code {@code CLOSED} if the cache was closed, or {@code UNAVAILABLE}
+   *     if it {@linkplain CacheOptions#keepTrying() keeps trying} and has no contents yet
    */
   CacheSnapshot snapshot();
 
@@ -127,6 +128,15 @@ public interface KeyCache extends AutoCloseable {
    * Returns how long the cache has been disconnected or reading the range again; otherwise empty.
    */
   Optional<Duration> disconnectedFor();
+
+  /**
+   * Returns why a cache that {@linkplain CacheOptions#keepTrying() keeps trying} could not read or
+   * watch its range. Empty once it has succeeded, and for all other caches.
+   */
+  default Optional<EtcdException> lastFailure() {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement lastFailure");
+  }
 
   /** Returns why the cache ended by itself; empty if it did not. */
   Optional<CacheEnd> end();

@@ -3,7 +3,11 @@ package dev.rondo.etcd.kv.watch;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A batch of events that a watch delivers together: either changes or a single notification.
@@ -17,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  *     store, which may be later than the batch's {@link #revision}
  */
 public record WatchBatch(List<WatchEvent> events, ResponseHeader header) {
+  private static final Logger log = LoggerFactory.getLogger(WatchBatch.class);
+
   /** Copies the events. */
   public WatchBatch {
     events = List.copyOf(events);
@@ -33,6 +39,23 @@ public record WatchBatch(List<WatchEvent> events, ResponseHeader header) {
   /** Returns the revision of the last event. */
   public Revision revision() {
     return events.get(events.size() - 1).revision();
+  }
+
+  /**
+   * Calls {@code action} with each event, in order. If it throws an exception, this logs a warning
+   * with the revision, and goes on with the next event. A loop over {@link #events} would skip the
+   * rest of the batch.
+   */
+  public void forEachEvent(Consumer<? super WatchEvent> action) {
+    Objects.requireNonNull(action, "action");
+    for (WatchEvent event : events) {
+      try {
+        action.accept(event);
+      } catch (Exception e) { // actions in Kotlin may throw checked exceptions
+        log.warn(
+            "skipping an event of revision {}, at which a listener failed", event.revision(), e);
+      }
+    }
   }
 
   @Override

@@ -62,7 +62,7 @@ class ServiceRegistryTest {
       assertThat(log.text())
           .containsOnlyOnce(
               "registration was refused, and keeps trying; it needs the permission readwrite")
-          .containsOnlyOnce("directory was refused");
+          .containsOnlyOnce("the cache of " + orders + " was refused, and keeps trying");
 
       root.auth().revokePermission("a", orders);
       guarded.cluster.member(0).kill(); // etcd checks the permission only when a watch is created

@@ -5,6 +5,7 @@ import static dev.rondo.etcd.integration.futures.MethodCaller.NAME;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.MemberId;
@@ -19,9 +20,11 @@ import dev.rondo.etcd.coordination.Election;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Lock;
 import dev.rondo.etcd.kv.AsyncKvClient;
+import dev.rondo.etcd.kv.AsyncTypedKv;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.ScanPage;
 import dev.rondo.etcd.kv.cache.KeyCache;
+import dev.rondo.etcd.kv.typed.TypedListener;
 import dev.rondo.etcd.lease.AsyncLeaseClient;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseHandle;
@@ -37,6 +40,7 @@ import io.etcd.jetcd.op.TxnImpl;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -103,6 +107,10 @@ record MethodCase(
         on(AsyncKvClient.class, WRITES + " get", MethodCase::batching).as("batching"),
         on(AsyncKvClient.class, "putAll", caller -> bulk(caller, Map.entry(KEY, KEY))),
         on(AsyncKvClient.class, "getAll deleteAll", caller -> bulk(caller, KEY)),
+        on(
+            AsyncTypedKv.class,
+            "get getEntry put putIfAbsent compareAndSet update delete list page pageAfter watch cache",
+            MethodCase::typed),
         on(ScanPage.class, "next", MethodCase::firstPage),
         on(KeyCache.class, "whenAtLeast", MethodCase::cache),
         on(KeyCache.class, "whenAtLeast", caller -> cache(caller.with(Revision.of(1L << 40))))
@@ -113,6 +121,15 @@ record MethodCase(
     KvClient kv = plain(caller).kv().with(call -> call.exactlyOnce(true));
     kv.put(NAME, "opens the slots");
     return kv.async();
+  }
+
+  private static AsyncTypedKv<String> typed(MethodCaller caller) {
+    Function<Optional<String>, String> change = old -> NAME;
+    TypedListener<String> listener = ignored -> {};
+    return plain(caller.with(change).with(listener).with(1).with(NAME))
+        .kv()
+        .async()
+        .typed(NAME, Codec.utf8());
   }
 
   private static AsyncKvClient batching(MethodCaller caller) {

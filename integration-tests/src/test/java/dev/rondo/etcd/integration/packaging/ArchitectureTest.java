@@ -332,6 +332,7 @@ class ArchitectureTest {
             ROOT + ".kv.bulk",
             ROOT + ".kv.cache",
             ROOT + ".kv.transact",
+            ROOT + ".kv.typed",
             ROOT + ".kv.watch",
             ROOT + ".lease",
             ROOT + ".cluster",

@@ -2,6 +2,7 @@ package dev.rondo.etcd.integration.packaging;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
@@ -9,6 +10,7 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.kv.TypedKv;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
@@ -45,6 +47,9 @@ abstract class ExampleProgram {
   final CoordinationClient coordination;
   final LeaseId lease;
   final KeyCache orders;
+  final Codec<Order> codec =
+      Codec.of(order -> Bytes.utf8(order.state()), bytes -> new Order(bytes.utf8()));
+  final TypedKv<Order> view;
   final Revision revision;
   final Revision seen = Revision.of(1);
   final Bytes key = Bytes.utf8("orders/20");
@@ -83,6 +88,7 @@ abstract class ExampleProgram {
     this.coordination = coordination;
     this.lease = leases.keep(Duration.ofSeconds(10)).id();
     this.orders = kv.cache(KeyRange.prefix("orders/"));
+    this.view = kv.typed("orders/", codec);
     kv.put("owner", "me");
     this.revision = kv.put("orders/17", "paid").header().revision();
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
@@ -23,6 +24,7 @@ import dev.rondo.etcd.cluster.MemberAdded;
 import dev.rondo.etcd.cluster.MembershipEvent.Removed;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionExtension;
+import dev.rondo.etcd.companion.CompanionFront;
 import dev.rondo.etcd.companion.CompanionTls;
 import dev.rondo.etcd.companion.activity.CallRecording;
 import dev.rondo.etcd.companion.activity.ClusterEventType;
@@ -33,6 +35,7 @@ import dev.rondo.etcd.coordination.registry.ServiceDirectory;
 import dev.rondo.etcd.coordination.registry.ServiceRegistration;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.PutResult;
+import dev.rondo.etcd.kv.TypedKv;
 import dev.rondo.etcd.kv.bulk.BulkException;
 import dev.rondo.etcd.kv.cache.CacheSnapshot;
 import dev.rondo.etcd.kv.cache.KeyCache;
@@ -238,6 +241,28 @@ class GuideTest {
     }
 
     assertThat(shown).singleElement().isInstanceOf(WatchEvent.Put.class);
+  }
+
+  @Test
+  void aCompanionAtOneAddress() {
+    try (CompanionCluster cluster =
+            CompanionCluster.builder().members(3).front(CompanionFront.CONNECTIONS).start();
+        Etcd etcd = Etcd.builder().endpoints(cluster.frontEndpoint().orElseThrow()).build()) {
+      etcd.kv().put("orders/17", "paid");
+    }
+  }
+
+  @Test
+  void typedValues() {
+    record Order(String state) {}
+    Codec<Order> codec =
+        Codec.of(order -> Bytes.utf8(order.state()), bytes -> new Order(bytes.utf8()));
+
+    TypedKv<Order> view = etcd.kv().typed("orders/", codec);
+    view.put("17", new Order("paid")); // the key orders/17
+    show(view.get("17").orElseThrow().state());
+
+    assertThat(shown).containsExactly("paid");
   }
 
   @Test

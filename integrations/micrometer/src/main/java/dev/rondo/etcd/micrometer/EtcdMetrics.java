@@ -23,6 +23,8 @@ import java.util.Objects;
  * threads.
  */
 public final class EtcdMetrics implements MeterBinder, AutoCloseable {
+  private static final List<String> ENDING_KINDS = List.of("watch", "cache", "lease", "lock");
+
   private final Connection connection;
   private final Tags tags;
 
@@ -52,13 +54,21 @@ public final class EtcdMetrics implements MeterBinder, AutoCloseable {
     subscriptions.add(connection.addObserver(new CallMeters(connection, meters)));
     Counter disconnects =
         meters.counter("disconnects", "Endpoints that were lost or could not be reached");
+    ENDING_KINDS.forEach(kind -> unhandledEnds(meters, kind)); // so that the first end is a rise
     subscriptions.add(
         connection.addListener(
             event -> {
               if (event instanceof ConnectionEvent.Disconnected) {
                 disconnects.increment();
+              } else if (event instanceof ConnectionEvent.UnhandledEnd end) {
+                unhandledEnds(meters, end.kind()).increment();
               }
             }));
+  }
+
+  private static Counter unhandledEnds(RegisteredMeters meters, String kind) {
+    return meters.counter(
+        "unhandled.ends", "What has ended by itself, without a handler for that", "kind", kind);
   }
 
   /** Removes the meters from all registries. Until then, they keep the connection in memory. */

@@ -28,9 +28,12 @@ final class RegisteredMeters {
     this.tags = tags;
   }
 
-  Counter counter(String name, String description) {
+  Counter counter(String name, String description, String... more) {
     return add(
-        Counter.builder(PREFIX + name).description(description).tags(tags).register(registry));
+        Counter.builder(PREFIX + name)
+            .description(description)
+            .tags(tags.and(more))
+            .register(registry));
   }
 
   Timer timer(String name, String description, Tags more) {

@@ -67,6 +67,19 @@ class EtcdMetricsTest {
   }
 
   @Test
+  void whatEndsWithoutAHandlerIsCountedByItsKind() {
+    assertThat(value("unhandled.ends", "kind", "cache")).isZero();
+    etcd.kv().cache(KeyRange.all(), cache -> cache.maxKeys(1));
+
+    etcd.kv().put("a", "value");
+    etcd.kv().put("b", "value");
+    cluster.advance(Duration.ofSeconds(1));
+
+    assertThat(value("unhandled.ends", "kind", "cache")).isEqualTo(1);
+    assertThat(value("unhandled.ends", "kind", "watch")).isZero();
+  }
+
+  @Test
   void aSlowMemberShowsInTheLatencyOfItsEndpoint() {
     SimulatedMember slow = cluster.followers().get(0);
     slow.delayClients(Duration.ofMillis(40));

@@ -5,15 +5,14 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.coordination.registry.DirectoryStatus;
 import dev.rondo.etcd.coordination.registry.DirectoryStatus.State;
 import dev.rondo.etcd.coordination.registry.ServiceDirectory;
 import dev.rondo.etcd.kv.cache.CacheBatch;
 import dev.rondo.etcd.kv.cache.CacheEnd;
-import dev.rondo.etcd.kv.cache.CacheEndedException;
 import dev.rondo.etcd.kv.cache.CacheListener;
+import dev.rondo.etcd.kv.cache.CacheOptions;
 import dev.rondo.etcd.kv.cache.CacheSnapshot;
 import dev.rondo.etcd.kv.cache.CacheState;
 import dev.rondo.etcd.kv.cache.KeyCache;
@@ -22,19 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * A directory on one cache. If the cache cannot be opened, or etcd refuses it later, the directory
- * opens another.
- */
+/** A directory on one cache, which keeps trying while etcd is away or refuses it. */
 public final class CachedDirectory<T> implements ServiceDirectory<T> {
-  private static final Logger log = LoggerFactory.getLogger(CachedDirectory.class);
   private static final String OPERATION = "service directory";
 
   private final RegistryContext<T> context;
@@ -44,14 +36,11 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
   private final LatestValue<DirectoryStatus> statuses = new LatestValue<>();
   private final AtomicReference<@Nullable EtcdException> end = new AtomicReference<>();
 
-  // Written by tasks, read by all.
-  private final LastFailure failure = new LastFailure(OPERATION, "read");
-  private volatile @Nullable KeyCache followed; // whose contents the lists show
+  private volatile @Nullable KeyCache cache; // written by tasks; null until it is opened
 
   // Used by tasks only.
   private final ServiceIndex<T> index;
-  private final Backoff backoff;
-  private @Nullable CompletableFuture<KeyCache> opened; // the last attempt
+  private boolean isIndexed;
 
   /** Creates a directory that does nothing until {@link #start}. */
   public CachedDirectory(RegistryContext<T> context, KeyRange range, Duration grace) {
@@ -60,56 +49,64 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
     this.tasks = TaskLoop.onPool(context.scheduler());
     this.lists = new ServiceLists<>(tasks);
     this.index = new ServiceIndex<>(context, tasks, grace, lists);
-    this.backoff = context.newBackoff();
   }
 
   /** Starts to load the directory. */
   public void start() {
-    tasks.execute(
-        () -> {
-          publish();
-          open();
-        });
+    tasks.execute(this::publish);
+    var unused =
+        context
+            .kv()
+            .async()
+            .with(context.settingsFor(tasks))
+            .cache(range, CacheOptions::keepTrying)
+            .whenComplete(
+                (opened, thrown) ->
+                    tasks.execute(thrown == null ? () -> follow(opened) : () -> endBy(thrown)));
   }
 
-  private void open() {
-    if (end.get() == null) {
-      opened = context.kv().async().with(context.settingsFor(tasks)).cache(range);
-      var unused =
-          opened.whenComplete(
-              (cache, thrown) ->
-                  tasks.execute(thrown == null ? () -> follow(cache) : () -> failed(thrown)));
-    }
-  }
-
-  private void follow(KeyCache cache) {
-    try {
-      cache.onStateChange(state -> publish());
-      cache.onChange(new IndexUpdater(cache));
-    } catch (EtcdException ended) {
-      failed(ended);
-    }
-  }
-
-  private void failed(Throwable thrown) {
-    followed = null;
+  private void follow(KeyCache opened) {
+    cache = opened;
     if (end.get() != null) {
+      opened.close();
       return;
     }
-    if (thrown instanceof CacheEndedException ended && ended.end() instanceof CacheEnd.Exceeded) {
-      log.warn("a service directory has ended: {}", ended.getMessage());
-      end(ended);
-    } else if (thrown instanceof EtcdException known && known.code() == Code.CLOSED) {
-      end(known);
-    } else {
-      failure.set(thrown);
+    try {
+      opened.onStateChange(
+          state -> {
+            if (state != CacheState.ENDED) { // onEnd follows, with the reason
+              publish();
+            }
+          });
+      opened.onChange(new IndexUpdater(opened));
       publish();
-      context.scheduler().afterOrAtClose(backoff.next(), () -> tasks.execute(this::open));
+    } catch (EtcdException ended) {
+      end(ended);
     }
+  }
+
+  private void endBy(Throwable thrown) {
+    end(
+        thrown instanceof EtcdException known
+            ? known
+            : EtcdException.of(
+                Code.UNKNOWN, WriteOutcome.NOT_APPLIED, OPERATION, "unexpected failure", thrown));
   }
 
   private void publish() {
+    KeyCache followed = cache;
+    if (isIndexed && !lists.isLoaded() && followed != null && isInService(followed.state())) {
+      lists.loaded();
+    }
     statuses.set(status());
+  }
+
+  private static boolean isInService(CacheState state) {
+    return state != CacheState.LOADING && state != CacheState.ENDED && state != CacheState.CLOSED;
+  }
+
+  private Optional<EtcdException> lastFailure() {
+    return Optional.ofNullable(cache).flatMap(KeyCache::lastFailure);
   }
 
   @Override
@@ -119,11 +116,11 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
       return new DirectoryStatus(State.ENDED, Optional.of(reason));
     }
     if (!lists.isLoaded()) {
-      return new DirectoryStatus(State.LOADING, failure.get());
+      return new DirectoryStatus(State.LOADING, lastFailure());
     }
-    KeyCache cache = followed;
-    Optional<EtcdException> last = failure.get();
-    boolean isActive = last.isEmpty() && cache != null && cache.state() == CacheState.ACTIVE;
+    KeyCache followed = cache;
+    Optional<EtcdException> last = lastFailure();
+    boolean isActive = last.isEmpty() && followed != null && followed.state() == CacheState.ACTIVE;
     return new DirectoryStatus(isActive ? State.ACTIVE : State.STALE, last);
   }
 
@@ -151,7 +148,7 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
           ended.code(), WriteOutcome.NOT_APPLIED, OPERATION, ended.reason(), ended);
     }
     if (!lists.isLoaded()) {
-      EtcdException last = failure.get().orElse(null);
+      EtcdException last = lastFailure().orElse(null);
       String detail =
           "not loaded yet" + (last == null ? "; see awaitLoaded" : ": " + last.reason());
       throw EtcdException.of(Code.UNAVAILABLE, WriteOutcome.NOT_APPLIED, OPERATION, detail, last);
@@ -171,7 +168,7 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
     if (!lists.isLoaded()
         && !context.await(statuses, () -> status().state() != State.LOADING, timeout)) {
       throw context.waitFailed(
-          OPERATION, WriteOutcome.NOT_APPLIED, "not loaded within " + timeout, failure.get());
+          OPERATION, WriteOutcome.NOT_APPLIED, "not loaded within " + timeout, lastFailure());
     }
     checkReadable();
   }
@@ -188,10 +185,7 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
   }
 
   private void release() {
-    followed = null;
-    if (opened != null && !opened.cancel(true)) {
-      var unused = opened.thenAccept(KeyCache::close);
-    }
+    Optional.ofNullable(cache).ifPresent(KeyCache::close);
     lists.close();
     publish();
   }
@@ -203,19 +197,21 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
 
   /** Runs in the tasks, which are the executor of the cache. */
   private final class IndexUpdater implements CacheListener {
-    private final KeyCache cache;
+    private final KeyCache source;
 
-    IndexUpdater(KeyCache cache) {
-      this.cache = cache;
+    IndexUpdater(KeyCache source) {
+      this.source = source;
     }
 
     @Override
     public void onStart(CacheSnapshot start) {
       index.load(start);
-      failure.clear();
-      backoff.reset();
-      followed = cache;
-      lists.loaded();
+      isIndexed = true;
+      publish();
+    }
+
+    @Override
+    public void onFailure(EtcdException failure) {
       publish();
     }
 
@@ -226,10 +222,11 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
 
     @Override
     public void onEnd(CacheEnd reason) {
+      CacheListener.super.onEnd(reason); // so that the cache warns of it
       try {
-        cache.snapshot(); // throws the reason as an exception
+        source.snapshot(); // throws the reason as an exception
       } catch (EtcdException ended) {
-        failed(ended);
+        end(ended);
       }
     }
   }

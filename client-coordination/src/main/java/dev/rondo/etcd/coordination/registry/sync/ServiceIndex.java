@@ -39,10 +39,6 @@ final class ServiceIndex<T> {
 
   /** Takes over the contents of a new cache. */
   void load(CacheSnapshot contents) {
-    known.keySet().stream()
-        .filter(key -> contents.get(key).isEmpty())
-        .toList()
-        .forEach(this::delete);
     contents.map().values().forEach(this::put);
     endBatch(true);
   }

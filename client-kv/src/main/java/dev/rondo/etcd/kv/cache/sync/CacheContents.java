@@ -1,5 +1,6 @@
 package dev.rondo.etcd.kv.cache.sync;
 
+import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.kv.cache.CacheBatch;
@@ -9,6 +10,7 @@ import dev.rondo.etcd.kv.cache.CacheListener;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class CacheContents {
   private final ReentrantLock lock = new ReentrantLock();
-  private List<CacheNotifier> notifiers = List.of(); // guarded by lock
-  private boolean isOver; // guarded by lock
+  private volatile List<CacheNotifier> notifiers = List.of(); // written under the lock
+  private volatile boolean isOver; // written under the lock
   private volatile @Nullable HeldSnapshot latest; // written under the lock
   private volatile boolean isOutdated; // the store was replaced; written under the lock
 
@@ -65,7 +67,7 @@ final class CacheContents {
 
   /** Replaces the contents with those of a load, and returns whether it did. Refuses older ones. */
   boolean load(HeldSnapshot loaded) {
-    List<CacheNotifier> told = List.of();
+    List<CacheNotifier> told;
     lock.lock();
     try {
       HeldSnapshot before = latest;
@@ -77,6 +79,9 @@ final class CacheContents {
       isOutdated = false;
       if (before != null) {
         told = offer(before, after, after.since(before), true);
+      } else {
+        told = notifiers;
+        told.forEach(notifier -> notifier.begin(after));
       }
     } finally {
       lock.unlock();
@@ -147,11 +152,14 @@ final class CacheContents {
     CacheNotifier notifier;
     lock.lock();
     try {
-      HeldSnapshot held = latest;
-      if (held == null) {
+      if (isOver) {
         return null;
       }
-      notifier = new CacheNotifier(this, listener, executor, held);
+      notifier = new CacheNotifier(this, listener, executor);
+      HeldSnapshot held = latest;
+      if (held != null) {
+        notifier.begin(held);
+      }
       List<CacheNotifier> more = new ArrayList<>(notifiers);
       more.add(notifier);
       notifiers = List.copyOf(more);
@@ -171,24 +179,43 @@ final class CacheContents {
     }
   }
 
-  /** Releases the contents. Listeners are notified of the reason; without one, they are removed. */
-  void end(@Nullable CacheEnd reason) {
-    List<CacheNotifier> last;
+  /** Tells the listeners that an attempt to load the range has failed. */
+  void failed(EtcdException failure) {
+    notifiers.forEach(notifier -> notifier.failed(failure));
+  }
+
+  boolean isOver() {
+    return isOver;
+  }
+
+  /** Releases the contents, and removes the listeners. */
+  void close() {
+    release().forEach(CacheNotifier::close);
+  }
+
+  /**
+   * Releases the contents, and notifies the listeners of the reason.
+   *
+   * @return whether any of them has handled it
+   */
+  CompletableFuture<Boolean> end(CacheEnd reason) {
+    CompletableFuture<Boolean> isHandled = CompletableFuture.completedFuture(false);
+    for (CacheNotifier notifier : release()) {
+      isHandled = isHandled.thenCombine(notifier.end(reason), Boolean::logicalOr);
+    }
+    return isHandled;
+  }
+
+  private List<CacheNotifier> release() {
     lock.lock();
     try {
       isOver = true;
       latest = null;
-      last = notifiers;
+      List<CacheNotifier> last = notifiers;
       notifiers = List.of();
+      return last;
     } finally {
       lock.unlock();
-    }
-    for (CacheNotifier notifier : last) {
-      if (reason == null) {
-        notifier.close();
-      } else {
-        notifier.end(reason);
-      }
     }
   }
 }

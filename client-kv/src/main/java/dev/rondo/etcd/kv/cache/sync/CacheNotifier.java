@@ -1,5 +1,8 @@
 package dev.rondo.etcd.kv.cache.sync;
 
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.observed.DefaultEndHandler;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
 import dev.rondo.etcd.kv.cache.CacheBatch;
 import dev.rondo.etcd.kv.cache.CacheChange;
@@ -11,9 +14,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +38,7 @@ final class CacheNotifier implements CacheSubscription {
   private final SerialExecutor callbacks;
   private final AtomicBoolean isScheduled = new AtomicBoolean(); // deliverAll has not started yet
   private volatile boolean isClosed;
-  private @Nullable HeldSnapshot start; // null once delivered; accessed only by callbacks
+  private volatile @Nullable HeldSnapshot start; // null before it is known, and once delivered
 
   private final ReentrantLock lock = new ReentrantLock(); // acquired after that of contents
   private final Deque<CacheBatch> waiting = new ArrayDeque<>(); // guarded by lock
@@ -42,13 +47,21 @@ final class CacheNotifier implements CacheSubscription {
   private long deliveredNumber; // of the snapshot after all queued batches; guarded by lock
   private @Nullable HeldSnapshot lastDelivered; // base of the difference, if any; guarded by lock
 
-  CacheNotifier(
-      CacheContents contents, CacheListener listener, Executor executor, HeldSnapshot start) {
+  CacheNotifier(CacheContents contents, CacheListener listener, Executor executor) {
     this.contents = contents;
     this.listener = listener;
     this.callbacks = new SerialExecutor(executor, "the listener of a cache");
-    this.start = start;
-    this.deliveredNumber = start.number();
+  }
+
+  /** Queues the first snapshot, to be delivered after {@link #wake}. Called once. */
+  void begin(HeldSnapshot first) {
+    lock.lock();
+    try {
+      start = first;
+      deliveredNumber = first.number();
+    } finally {
+      lock.unlock();
+    }
   }
 
   /**
@@ -96,12 +109,20 @@ final class CacheNotifier implements CacheSubscription {
     HeldSnapshot first = start;
     if (first != null) {
       start = null;
-      call(() -> listener.onStart(first));
+      call(() -> listener.onStart(first), () -> "");
     }
     for (Optional<CacheBatch> next = next(); next.isPresent(); next = next()) {
       CacheBatch batch = next.get();
-      call(() -> listener.onChange(batch));
+      call(() -> listener.onChange(batch), () -> describe(batch));
     }
+  }
+
+  private static String describe(CacheBatch batch) {
+    Revision first =
+        batch.changes().stream().map(CacheChange::revision).min(Revision::compareTo).orElseThrow();
+    return (" at a batch with the revisions %s to %s, and may have skipped some of its %d changes;"
+            + " forEachChange goes on after a failure")
+        .formatted(first, batch.revision(), batch.changes().size());
   }
 
   /**
@@ -134,19 +155,31 @@ final class CacheNotifier implements CacheSubscription {
         : Optional.of(new CacheBatch(to.revision(), difference, true));
   }
 
-  /** Notifies the listener of the end, after all queued batches. */
-  void end(CacheEnd reason) {
-    callbacks.execute(() -> call(() -> listener.onEnd(reason)));
+  void failed(EtcdException failure) {
+    callbacks.execute(() -> call(() -> listener.onFailure(failure), () -> ""));
   }
 
-  private void call(Runnable callback) {
+  /**
+   * Notifies the listener of the end, after all queued batches.
+   *
+   * @return whether the listener has handled the end itself
+   */
+  CompletableFuture<Boolean> end(CacheEnd reason) {
+    CompletableFuture<Boolean> isHandled = new CompletableFuture<>();
+    Runnable onEnd = () -> call(() -> listener.onEnd(reason), () -> "");
+    callbacks.execute(() -> isHandled.complete(!isClosed && !DefaultEndHandler.isReachedBy(onEnd)));
+    return isHandled;
+  }
+
+  /** Runs a callback. {@code where} says in the warning at what it has failed. */
+  private void call(Runnable callback, Supplier<String> where) {
     if (isClosed) {
       return;
     }
     try {
       callback.run();
     } catch (Throwable e) {
-      log.warn("the listener of a cache failed", e);
+      log.warn("the listener of a cache failed{}", where.get(), e);
       notifyError(e);
     }
   }
@@ -157,6 +190,11 @@ final class CacheNotifier implements CacheSubscription {
     } catch (Throwable e) {
       log.warn("the listener of a cache also failed in onError", e);
     }
+  }
+
+  @Override
+  public String toString() {
+    return "CacheSubscription[isClosed=" + isClosed + "]";
   }
 
   @Override

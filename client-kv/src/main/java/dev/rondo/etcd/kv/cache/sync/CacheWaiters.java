@@ -10,7 +10,7 @@ import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.kv.cache.CacheSnapshot;
 import dev.rondo.etcd.kv.range.SlotFilter;
-import dev.rondo.etcd.kv.watch.Watch;
+import dev.rondo.etcd.kv.watch.stream.WatchHandle;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -40,7 +40,7 @@ final class CacheWaiters {
   private final Calls calls;
   private final SlotFilter range;
   private final CacheContents contents;
-  private final Watch watch;
+  private final WatchHandle watch;
   private final TaskLoop tasks;
   private final Backoff backoff;
 
@@ -53,7 +53,7 @@ final class CacheWaiters {
   private @Nullable Throwable lastFailure; // of the last read; null if it succeeded
   private @Nullable Supplier<EtcdException> end;
 
-  CacheWaiters(Calls calls, SlotFilter range, CacheContents contents, Watch watch) {
+  CacheWaiters(Calls calls, SlotFilter range, CacheContents contents, WatchHandle watch) {
     this.calls = calls;
     this.range = range;
     this.contents = contents;
@@ -208,7 +208,8 @@ final class CacheWaiters {
     String detail =
         "revision %s was not reached within %s; the cache is at %s"
             .formatted(waiter.revision, timeout, contents.revision());
-    EtcdException failure = calls.timedOut("cache", WriteOutcome.NOT_APPLIED, detail, lastFailure);
+    Throwable last = lastFailure != null ? lastFailure : watch.loadFailure().orElse(null);
+    EtcdException failure = calls.timedOut("cache", WriteOutcome.NOT_APPLIED, detail, last);
     remove(waiter);
     waiter.future.end(null, failure);
   }

@@ -42,12 +42,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A {@link KeyCache} that listens to one watch. The watch begins with the contents of the range,
  * and delivers them again if it missed changes.
  */
 public final class WatchedKeyCache implements KeyCache {
+  private static final Logger log = LoggerFactory.getLogger(WatchedKeyCache.class);
   private static final int MAX_BUFFERED_EVENTS = 100_000;
 
   private final Calls calls;
@@ -58,6 +61,7 @@ public final class WatchedKeyCache implements KeyCache {
   private final WatchHandle watch;
   private final CacheWaiters waiters;
   private volatile @Nullable CacheEnd end; // written by the watch's listener
+  private final CompletableFuture<Void> handedOut = new CompletableFuture<>();
 
   /** Creates a cache that has not started yet; see {@link #start}. */
   public WatchedKeyCache(Calls calls, Namespace namespace, KeyRange range, CacheOptions options) {
@@ -75,7 +79,10 @@ public final class WatchedKeyCache implements KeyCache {
     this.waiters = new CacheWaiters(background, keys, contents, watch);
   }
 
-  /** Starts the cache. The future completes when the range is loaded and watched. */
+  /**
+   * Starts the cache. The future completes when the range is loaded and watched, or at once if the
+   * cache keeps trying.
+   */
   public CompletableFuture<KeyCache> start() {
     var started =
         new OperationFuture<KeyCache>(
@@ -89,6 +96,8 @@ public final class WatchedKeyCache implements KeyCache {
                 (created, failure) -> {
                   if (failure != null) {
                     CacheRegistry.of(calls).remove(this);
+                  } else {
+                    handedOut.complete(null);
                   }
                   started.end(this, failure == null ? null : notCreated(failure));
                 });
@@ -141,7 +150,8 @@ public final class WatchedKeyCache implements KeyCache {
     KeyRange keys = namespace.addPrefix(range);
     return Optional.of(
         held == null
-            ? new CacheStatus(keys, CacheState.RELOADING, Revision.NONE, 0, 0, staleness())
+            ? new CacheStatus(
+                keys, isLoading() ? state : CacheState.RELOADING, Revision.NONE, 0, 0, staleness())
             : new CacheStatus(
                 keys, state, held.revision(), held.keys().size(), held.bytes(), staleness()));
   }
@@ -166,9 +176,16 @@ public final class WatchedKeyCache implements KeyCache {
    */
   private EtcdException reason() {
     CacheEnd reason = end;
-    return reason == null
-        ? EtcdException.of(Code.CLOSED, WriteOutcome.NOT_APPLIED, "cache", "it was closed", null)
-        : CacheEndedException.of(reason, options);
+    if (reason != null) {
+      return CacheEndedException.of(reason, options);
+    }
+    if (contents.isOver()) {
+      return EtcdException.of(
+          Code.CLOSED, WriteOutcome.NOT_APPLIED, "cache", "it was closed", null);
+    }
+    EtcdException last = lastFailure().orElse(null);
+    String detail = calls.withReason("it is not loaded yet", last);
+    return EtcdException.of(Code.UNAVAILABLE, WriteOutcome.NOT_APPLIED, "cache", detail, last);
   }
 
   @Override
@@ -193,6 +210,7 @@ public final class WatchedKeyCache implements KeyCache {
 
   @Override
   public CacheSubscription onChange(CacheListener listener) {
+    Objects.requireNonNull(listener, "listener");
     CacheNotifier notifier = contents.listen(listener, calls.executor());
     if (notifier == null) {
       throw reason();
@@ -202,15 +220,19 @@ public final class WatchedKeyCache implements KeyCache {
 
   @Override
   public CacheState state() {
-    return end == null ? state(watch.state()) : CacheState.ENDED;
+    return end == null ? state(watch.state(), isLoading()) : CacheState.ENDED;
   }
 
-  private static CacheState state(WatchState ofWatch) {
+  private boolean isLoading() {
+    return options.keepsTrying() && !watch.wasCreated();
+  }
+
+  private static CacheState state(WatchState ofWatch, boolean isLoading) {
     return switch (ofWatch) {
-      case STARTING, RESYNCING -> CacheState.RELOADING;
+      case STARTING, RESYNCING -> isLoading ? CacheState.LOADING : CacheState.RELOADING;
       case ACTIVE, BEHIND -> CacheState.ACTIVE;
       case STALE -> CacheState.STALE;
-      case DISCONNECTED -> CacheState.DISCONNECTED;
+      case DISCONNECTED -> isLoading ? CacheState.LOADING : CacheState.DISCONNECTED;
       case ENDED -> CacheState.ENDED;
       case CLOSED -> CacheState.CLOSED;
     };
@@ -229,7 +251,9 @@ public final class WatchedKeyCache implements KeyCache {
         ofWatch -> {
           // a cache that ends by itself closes its watch
           CacheState next =
-              ofWatch == WatchState.CLOSED && end != null ? CacheState.ENDED : state(ofWatch);
+              ofWatch == WatchState.CLOSED && end != null
+                  ? CacheState.ENDED
+                  : state(ofWatch, last.get() == CacheState.LOADING);
           if (last.getAndSet(next) != next) {
             listener.accept(next);
           }
@@ -243,6 +267,11 @@ public final class WatchedKeyCache implements KeyCache {
   }
 
   @Override
+  public Optional<EtcdException> lastFailure() {
+    return watch.loadFailure();
+  }
+
+  @Override
   public Optional<CacheEnd> end() {
     return Optional.ofNullable(end);
   }
@@ -251,7 +280,7 @@ public final class WatchedKeyCache implements KeyCache {
   public void close() {
     watch.close();
     CacheRegistry.of(calls).remove(this);
-    contents.end(null);
+    contents.close();
     waiters.end(this::reason);
   }
 
@@ -311,6 +340,23 @@ public final class WatchedKeyCache implements KeyCache {
     }
 
     @Override
+    public boolean keepsTrying() {
+      return options.keepsTrying();
+    }
+
+    @Override
+    public void onFailure(EtcdException failure) {
+      // The connection logs outages itself.
+      if (!failure.code().isTransient() && failure.code() != Code.CLOSED) {
+        log.warn(
+            "the cache of {} was refused, and keeps trying: {}",
+            namespace.addPrefix(range),
+            failure.getMessage());
+      }
+      contents.failed(failure);
+    }
+
+    @Override
     public void onError(Throwable thrown) {
       watch.restart();
     }
@@ -332,8 +378,27 @@ public final class WatchedKeyCache implements KeyCache {
       end = reason;
       watch.close();
       CacheRegistry.of(calls).remove(WatchedKeyCache.this);
-      contents.end(reason);
+      // If the cache was never handed out, its creation has thrown the reason.
+      var unused =
+          contents
+              .end(reason)
+              .thenAcceptBoth(handedOut, (isHandled, none) -> reportEnd(reason, isHandled));
       waiters.end(WatchedKeyCache.this::reason);
+    }
+
+    private void reportEnd(CacheEnd reason, boolean isHandled) {
+      if (isHandled || reason instanceof CacheEnd.ConnectionClosed) {
+        return;
+      }
+      CacheEndedException ended = CacheEndedException.of(reason, options);
+      String cure =
+          reason instanceof CacheEnd.Exceeded
+              ? "raise maxKeys or maxBytes, or cache a smaller range"
+              : "a cache with keepTrying() would try again";
+      String warning =
+          "the cache of %s has ended, and can no longer be read: %s; %s"
+              .formatted(namespace.addPrefix(range), ended.reason(), cure);
+      calls.reportUnhandledEnd("cache", ended.code(), warning);
     }
   }
 }

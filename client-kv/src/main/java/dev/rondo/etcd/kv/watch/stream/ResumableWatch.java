@@ -68,6 +68,7 @@ final class ResumableWatch {
   private final WatchDelivery delivery;
   private final WatchAttempts attempts;
   private final boolean isDropIn;
+  private final boolean keepsTrying;
   private final WatchFreshness freshness;
   private final StateListeners stateListeners = new StateListeners();
 
@@ -98,7 +99,9 @@ final class ResumableWatch {
     Runnable roomAvailable = () -> manager.tasks().execute(this::roomAvailable);
     this.freshness = new WatchFreshness(manager.now());
     this.delivery =
-        new WatchDelivery(options, listener, calls, freshness::currentAt, roomAvailable);
+        new WatchDelivery(
+            options, listener, calls, messages.keys(range), freshness::currentAt, roomAvailable);
+    this.keepsTrying = listener instanceof RevisionListener cache && cache.keepsTrying();
     this.attempts = attempts;
     this.isDropIn = calls.settings().isDropIn();
     this.stateSince = new StateSince(WatchState.STARTING, manager.now(), manager.now());
@@ -215,8 +218,13 @@ final class ResumableWatch {
 
   void start() {
     if (!delivery.isClosed()) {
-      attempts.startDeadline(manager.tasks(), late -> end(new WatchEnd.Refused(late)));
+      if (!keepsTrying) {
+        attempts.startDeadline(manager.tasks(), late -> end(new WatchEnd.Refused(late)));
+      }
       manager.add(this);
+      if (keepsTrying && !isOver()) {
+        attempts.handOut();
+      }
     }
   }
 
@@ -248,6 +256,7 @@ final class ResumableWatch {
     }
     boolean wasCutOff = stateSince.state() == WatchState.DISCONNECTED;
     freshness.created(stream.rpc(), header.revision().value(), next, manager.now());
+    attempts.clearLoadFailure();
     // first, because the caller may read the state as soon as the wait ends
     memberIsStale(stream.rpc().isStale());
     attempts.succeeded();
@@ -319,6 +328,7 @@ final class ResumableWatch {
       end(new WatchEnd.Refused(failure));
     } else {
       disconnected(failure);
+      warnIfLoginRefused(failure);
       manager.assignLater(this);
       if (failure != null && failure.code() == Code.NO_LEADER) {
         startWithoutLeader();
@@ -459,7 +469,23 @@ final class ResumableWatch {
   /** Resyncs the watch after a backoff. */
   void restart() {
     if (!isOver()) {
-      enterResync(false).startLater();
+      boolean isRestored = phase instanceof Resyncing last && last.resync().isRestored();
+      enterResync(isRestored).startAfter(attempts.nextRestartDelay());
+    }
+  }
+
+  /** Called when the range could not be read or watched, and will be read again. */
+  void loadFailed(EtcdException failure) {
+    if (!keepsTrying) {
+      warnIfLoginRefused(failure);
+    } else if (attempts.recordLoadFailure(failure)) {
+      delivery.failed(failure);
+    }
+  }
+
+  private void warnIfLoginRefused(@Nullable EtcdException failure) {
+    if (failure != null && attempts.waitsForCredentials(failure.code())) {
+      manager.loginRefused(failure);
     }
   }
 
@@ -498,8 +524,16 @@ final class ResumableWatch {
     }
   }
 
-  /** Ends the watch. If the application has it, buffered events are still delivered. */
+  /**
+   * Ends the watch, unless it keeps trying. If the application has it, buffered events are still
+   * delivered.
+   */
   void end(WatchEnd reason) {
+    if (keepsTrying && !(reason instanceof WatchEnd.ConnectionClosed)) {
+      restart();
+      loadFailed(WatchAttempts.asFailure(reason));
+      return;
+    }
     finish(WatchState.ENDED);
     if (attempts.isHandedOut()) {
       log.debug("a watch ended: {}", reason);

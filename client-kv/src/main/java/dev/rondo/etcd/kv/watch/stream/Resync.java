@@ -10,6 +10,7 @@ import dev.rondo.etcd.kv.range.PageSize;
 import dev.rondo.etcd.kv.range.RangeReader;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -56,8 +57,16 @@ final class Resync {
             (read, failure) -> manager.tasks().execute(() -> pageReceived(read, failure)));
   }
 
-  void startLater() {
-    retryTimer = manager.tasks().after(backoff.next(), this::start);
+  void startAfter(Duration delay) {
+    retryTimer = manager.tasks().after(delay, this::start);
+  }
+
+  private void startLater() {
+    startAfter(backoff.next());
+  }
+
+  boolean isRestored() {
+    return isRestored;
   }
 
   private void pageReceived(RangeReader.@Nullable Page page, @Nullable Throwable failure) {
@@ -95,6 +104,7 @@ final class Resync {
       if (code == Code.DEADLINE_EXCEEDED || code == Code.SERVER_DEADLINE_EXCEEDED) {
         size = size.afterTimeout();
       }
+      watch.loadFailed(known);
       startLater();
     }
   }

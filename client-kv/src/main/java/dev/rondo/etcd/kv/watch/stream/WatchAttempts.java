@@ -8,12 +8,14 @@ import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.internal.TokenRenewals;
+import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.GrowingTimeout;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEndedException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,21 +27,26 @@ import org.jspecify.annotations.Nullable;
 final class WatchAttempts {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration MAX_RESTART_DELAY = Duration.ofSeconds(2);
 
   private final Calls calls;
   private final OperationFuture<Watch> caller;
   private final Watch handle; // what the caller gets
   private boolean isHandedOut;
+  private volatile boolean wasCreated; // read by any thread
   private @Nullable EtcdException lastFailure;
 
   // Since a server last created the watch.
   private final TokenRenewals tokenRenewals = new TokenRenewals();
   private final GrowingTimeout timeout = new GrowingTimeout(TIMEOUT, MAX_TIMEOUT);
+  private final Backoff restartBackoff;
+  private volatile @Nullable EtcdException loadFailure;
 
   WatchAttempts(Calls calls, OperationFuture<Watch> caller, Watch handle) {
     this.calls = calls;
     this.caller = caller;
     this.handle = handle;
+    this.restartBackoff = new Backoff(calls.scheduler(), MAX_RESTART_DELAY);
   }
 
   /** Lets the caller wait as long as a call may take. */
@@ -79,18 +86,47 @@ final class WatchAttempts {
 
   /** Tells the caller why there is no watch. */
   void giveUp(WatchEnd reason) {
-    caller.end(
-        null,
-        reason instanceof WatchEnd.Refused refused
-            ? refused.failure()
-            : WatchEndedException.of(reason));
+    caller.end(null, asFailure(reason));
+  }
+
+  static EtcdException asFailure(WatchEnd reason) {
+    return reason instanceof WatchEnd.Refused refused
+        ? refused.failure()
+        : WatchEndedException.of(reason);
+  }
+
+  /** Records why a watch that keeps trying is not loaded, and returns whether the code is new. */
+  boolean recordLoadFailure(EtcdException failure) {
+    EtcdException before = loadFailure;
+    loadFailure = failure;
+    return before == null || before.code() != failure.code();
+  }
+
+  /** Returns that failure, to any thread. */
+  Optional<EtcdException> loadFailure() {
+    return Optional.ofNullable(loadFailure);
+  }
+
+  void clearLoadFailure() {
+    loadFailure = null;
+    restartBackoff.reset();
+  }
+
+  /** Returns how long to wait before the range is read again from its start. */
+  Duration nextRestartDelay() {
+    return restartBackoff.next();
   }
 
   /** Called when a server has created the watch. */
   void succeeded() {
     timeout.requestEnded(/* hasExpired= */ false);
     tokenRenewals.reset();
+    wasCreated = true;
     handOut();
+  }
+
+  boolean wasCreated() {
+    return wasCreated;
   }
 
   void failed(@Nullable EtcdException failure) {

@@ -1,11 +1,15 @@
 package dev.rondo.etcd.kv.watch.stream;
 
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.observed.DefaultEndHandler;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
 import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
+import dev.rondo.etcd.kv.watch.WatchEndedException;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchOptions;
@@ -23,6 +27,8 @@ final class WatchDelivery {
   private static final Logger log = LoggerFactory.getLogger(WatchDelivery.class);
 
   private final @Nullable WatchListener listener; // null for an iterator or a subscription
+  private final Calls calls;
+  private final KeyRange keys; // with the prefix of the namespace
   private final WatchBuffer buffer;
   private final SerialExecutor callbacks;
   private final AtomicBoolean isClosed = new AtomicBoolean(); // by the application
@@ -32,9 +38,12 @@ final class WatchDelivery {
       WatchOptions options,
       @Nullable WatchListener listener,
       Calls calls,
+      KeyRange keys,
       LongSupplier currentAt,
       Runnable roomAvailable) {
     this.listener = listener;
+    this.calls = calls;
+    this.keys = keys;
     this.buffer =
         new WatchBuffer(
             options, calls.scheduler()::nanoTime, currentAt, this::batchAvailable, roomAvailable);
@@ -60,6 +69,13 @@ final class WatchDelivery {
       buffer.offerNotice(new WatchEvent.Progress(revision), header);
     } else {
       buffer.upTo(revision);
+    }
+  }
+
+  /** Passes on that an attempt of a watch that keeps trying has failed. */
+  void failed(EtcdException failure) {
+    if (listener instanceof RevisionListener cache) {
+      callbacks.execute(() -> cache.onFailure(failure));
     }
   }
 
@@ -100,7 +116,14 @@ final class WatchDelivery {
     try {
       to.onBatch(batch);
     } catch (Throwable e) {
-      deliverError(to, e);
+      log.warn(
+          "the listener of a watch failed at a batch with the revisions {} to {}, and may have"
+              + " skipped some of its {} events; forEachEvent goes on after a failure",
+          batch.events().get(0).revision(),
+          batch.revision(),
+          batch.events().size(),
+          e);
+      to.onError(e); // the executor logs what this throws
     } finally {
       buffer.release();
     }
@@ -111,14 +134,30 @@ final class WatchDelivery {
       return;
     }
     try {
-      to.onEnd(reason);
+      boolean isUnhandled = DefaultEndHandler.isReachedBy(() -> to.onEnd(reason));
+      if (isUnhandled && !(reason instanceof WatchEnd.ConnectionClosed)) {
+        reportUnhandled(reason);
+      }
     } catch (Throwable e) {
-      deliverError(to, e);
+      log.warn("the listener of a watch failed", e);
+      to.onError(e);
     }
   }
 
-  private static void deliverError(WatchListener to, Throwable thrown) {
-    log.warn("the listener of a watch failed", thrown);
-    to.onError(thrown); // the executor logs what this throws
+  private void reportUnhandled(WatchEnd reason) {
+    WatchEndedException ended = WatchEndedException.of(reason);
+    String warning =
+        "the watch of %s has ended, and delivers no more changes: %s; %s"
+            .formatted(keys, ended.reason(), cure(reason));
+    calls.reportUnhandledEnd("watch", ended.code(), warning);
+  }
+
+  private static String cure(WatchEnd reason) {
+    if (reason instanceof WatchEnd.Refused) {
+      return "watch again in onEnd, or use a cache with keepTrying()";
+    }
+    return reason instanceof WatchEnd.TooLarge
+        ? "raise maxResponseBytes"
+        : "a watch with resyncWhenCompacted() or a cache would read the range again and go on";
   }
 }

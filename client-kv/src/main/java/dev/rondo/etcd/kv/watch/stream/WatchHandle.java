@@ -1,5 +1,6 @@
 package dev.rondo.etcd.kv.watch.stream;
 
+import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
@@ -87,6 +88,16 @@ public final class WatchHandle implements Watch {
     watch.delivery().onAvailable(action);
   }
 
+  /** Returns whether a server has ever created the watch. */
+  public boolean wasCreated() {
+    return watch.attempts().wasCreated();
+  }
+
+  /** Returns why a watch that keeps trying is not created; empty if no attempt has failed. */
+  public Optional<EtcdException> loadFailure() {
+    return watch.attempts().loadFailure();
+  }
+
   WatchBuffer buffer() {
     return watch.delivery().buffer();
   }
@@ -153,5 +164,10 @@ public final class WatchHandle implements Watch {
       manager.tasks().execute(watch::closed);
       created.cancel(false);
     }
+  }
+
+  @Override
+  public String toString() {
+    return "Watch[range=%s, state=%s, revision=%s]".formatted(range(), state(), revision());
   }
 }

@@ -53,6 +53,7 @@ final class WatchManager implements AutoCloseable {
 
   private final StreamReopener reopener; // a created watch counts as a success
   private boolean isStaleLogged;
+  private boolean isLoginLogged; // since a watch was last created
 
   WatchManager(Calls calls) {
     this.calls = calls;
@@ -163,7 +164,18 @@ final class WatchManager implements AutoCloseable {
     if (isStaleLogged) {
       staleChanged(stream);
     }
+    isLoginLogged = false;
     reopener.avoidNone();
+  }
+
+  /** Called when a running watch has to wait, because the login of its client is refused. */
+  void loginRefused(EtcdException failure) {
+    if (!isLoginLogged) {
+      isLoginLogged = true;
+      log.warn(
+          "watches and caches get no changes until the credentials are accepted: {}",
+          failure.reason());
+    }
   }
 
   /** Makes the next stream avoid the endpoint of this one, until a watch was created. */

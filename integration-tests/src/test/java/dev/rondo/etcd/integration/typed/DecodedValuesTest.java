@@ -1,4 +1,4 @@
-package dev.rondo.etcd.integration.kv;
+package dev.rondo.etcd.integration.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;

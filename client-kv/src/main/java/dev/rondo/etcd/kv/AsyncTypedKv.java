@@ -1,0 +1,161 @@
+package dev.rondo.etcd.kv;
+
+import dev.rondo.etcd.api.DecodingException;
+import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.Operations;
+import dev.rondo.etcd.kv.cache.CacheOptions;
+import dev.rondo.etcd.kv.typed.TypedCache;
+import dev.rondo.etcd.kv.typed.TypedEntry;
+import dev.rondo.etcd.kv.typed.TypedListener;
+import dev.rondo.etcd.kv.typed.TypedPage;
+import dev.rondo.etcd.kv.typed.TypedPutResult;
+import dev.rondo.etcd.kv.typed.decode.ChangeDecoder;
+import dev.rondo.etcd.kv.typed.decode.DecodedCache;
+import dev.rondo.etcd.kv.typed.decode.TypedKeys;
+import dev.rondo.etcd.kv.watch.Watch;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Has the operations of {@link TypedKv}, but returns futures, as {@link AsyncKvClient} does. Values
+ * are encoded by the calling thread, and decoded on the executor of the connection. Safe for use by
+ * many threads.
+ *
+ * @param <T> the type of the values
+ */
+public class AsyncTypedKv<T> {
+  private final AsyncKvClient kv;
+  private final TypedKeys<T> keys;
+
+  AsyncTypedKv(AsyncKvClient kv, TypedKeys<T> keys) {
+    this.kv = kv;
+    this.keys = keys;
+  }
+
+  /** See {@link TypedKv#skippingUndecodable}. */
+  public AsyncTypedKv<T> skippingUndecodable(Consumer<DecodingException> listener) {
+    return new AsyncTypedKv<>(kv, keys.skipping(listener));
+  }
+
+  /** See {@link TypedKv#get}. */
+  public CompletableFuture<Optional<T>> get(String key) {
+    return Operations.map("get", kv.get(keys.key(key)), found -> found.map(keys::decode));
+  }
+
+  /** See {@link TypedKv#getEntry}. */
+  public CompletableFuture<Optional<TypedEntry<T>>> getEntry(String key) {
+    return Operations.map("get", kv.get(keys.key(key)), found -> found.map(keys::entry));
+  }
+
+  /** See {@link TypedKv#put(String, Object)}. */
+  public CompletableFuture<PutResult> put(String key, T value) {
+    return kv.put(keys.key(key), keys.encode(value));
+  }
+
+  /** See {@link TypedKv#put(String, Object, Consumer)}. */
+  public CompletableFuture<PutResult> put(String key, T value, Consumer<PutOptions> options) {
+    return kv.put(keys.key(key), keys.encode(value), options);
+  }
+
+  /** See {@link TypedKv#putIfAbsent(String, Object)}. */
+  public CompletableFuture<TypedPutResult<T>> putIfAbsent(String key, T value) {
+    return putIfAbsent(key, value, LeaseId.NONE);
+  }
+
+  /** See {@link TypedKv#putIfAbsent(String, Object, LeaseId)}. */
+  public CompletableFuture<TypedPutResult<T>> putIfAbsent(String key, T value, LeaseId lease) {
+    return Operations.map(
+        "putIfAbsent",
+        kv.putIfAbsent(keys.key(key), keys.encode(value), lease),
+        result -> TypedResults.put(keys, result));
+  }
+
+  /** See {@link TypedKv#compareAndSet}. */
+  public CompletableFuture<TypedPutResult<T>> compareAndSet(
+      String key, Revision expected, T value) {
+    return Operations.map(
+        "compareAndSet",
+        kv.compareAndSet(keys.key(key), expected, keys.encode(value)),
+        result -> TypedResults.put(keys, result));
+  }
+
+  /** See {@link TypedKv#update}. The function and the codec run on the executor. */
+  public CompletableFuture<T> update(String key, Function<Optional<T>, ? extends T> change) {
+    return kv.transact(keys.update(key, change));
+  }
+
+  /** See {@link TypedKv#delete}. */
+  public CompletableFuture<Boolean> delete(String key) {
+    return Operations.map("delete", kv.delete(keys.key(key)), result -> result.deleted() > 0);
+  }
+
+  /** See {@link TypedKv#list}. */
+  public CompletableFuture<Map<String, T>> list() {
+    return addPages(kv.scan(keys.range()), new LinkedHashMap<>());
+  }
+
+  private CompletableFuture<Map<String, T>> addPages(
+      CompletableFuture<ScanPage> next, Map<String, T> values) {
+    return Operations.thenCall(
+        "scan",
+        next,
+        page -> {
+          keys.addAll(page.kvs(), values);
+          return page.isLast()
+              ? CompletableFuture.completedFuture(Collections.unmodifiableMap(values))
+              : addPages(page.next(), values);
+        });
+  }
+
+  /** See {@link TypedKv#page}. */
+  public CompletableFuture<TypedPage<T>> page(int limit) {
+    return pageAfter("", limit);
+  }
+
+  /** See {@link TypedKv#pageAfter}. */
+  public CompletableFuture<TypedPage<T>> pageAfter(String key, int limit) {
+    return Operations.map(
+        "get",
+        kv.get(keys.range(), TypedResults.pageOptions(keys, key, limit)),
+        result -> TypedResults.page(keys, result));
+  }
+
+  /** See {@link TypedKv#watch(TypedListener)}. */
+  public CompletableFuture<Watch> watch(TypedListener<T> listener) {
+    return watch(Revision.NONE, listener);
+  }
+
+  /** See {@link TypedKv#watch(Revision, TypedListener)}. */
+  public CompletableFuture<Watch> watch(Revision start, TypedListener<T> listener) {
+    return kv.watch(
+        keys.range(),
+        options -> options.startRevision(Objects.requireNonNull(start, "start")),
+        ChangeDecoder.forWatch(keys, listener));
+  }
+
+  /** See {@link TypedKv#cache()}. */
+  public CompletableFuture<TypedCache<T>> cache() {
+    return cache(options -> {});
+  }
+
+  /** See {@link TypedKv#cache(Consumer)}. */
+  public CompletableFuture<TypedCache<T>> cache(Consumer<CacheOptions> options) {
+    return Operations.open(
+        "cache",
+        kv.cache(keys.range(), options),
+        cache -> DecodedCache.over(keys, cache),
+        TypedCache::close);
+  }
+
+  @Override
+  public String toString() {
+    return "AsyncTypedKv[" + keys + "]";
+  }
+}
