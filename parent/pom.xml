@@ -52,6 +52,7 @@
     <micrometer.version>1.16.9</micrometer.version>
 
     <!-- Of an example and of tests only. -->
+    <jackson.version>2.22.4</jackson.version>
     <micrometer-tracing.version>1.6.9</micrometer-tracing.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
 

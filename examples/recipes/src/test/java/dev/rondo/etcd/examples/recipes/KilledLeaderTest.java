@@ -14,7 +14,6 @@ import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.run.Lengths;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,23 +81,26 @@ class KilledLeaderTest {
 
   @Test
   void theConfigurationFollowsValidValuesAndOutlastsOthers() throws IOException {
-    kv.put(LiveConfiguration.KEY, "many");
+    String key = "config/limits/orders";
+    kv.put(key, "many");
     try (var program = new RecipeProcess(LiveConfiguration.class, endpoints)) {
-      program.awaitOutput("keeping Limits[maxOrders=100, timeout=PT2S]: ");
-      kv.put(LiveConfiguration.KEY, new Limits(7, Duration.ofSeconds(1)), LiveConfiguration.CODEC);
-      program.awaitOutput("working with Limits[maxOrders=7, timeout=PT1S]");
+      program.awaitOutput("cannot be decoded");
+      program.awaitOutput("working with Limits[maxOrders=100, timeoutMillis=2000]");
+      LiveConfiguration.limits(etcd).put("orders", new Limits(7, 1_000));
+      program.awaitOutput("working with Limits[maxOrders=7, timeoutMillis=1000]");
 
       killLeader.run();
 
-      for (String invalid : List.of("0 PT1S", "8 PT0S", "8", "8 soon", "")) {
-        kv.put(LiveConfiguration.KEY, invalid);
-        program.awaitOutput("keeping Limits[maxOrders=7, timeout=PT1S]: ");
+      for (String invalid :
+          List.of(
+              "{\"maxOrders\": 0, \"timeoutMillis\": 1}", "{\"maxOrders\": 8}", "{", "null", "")) {
+        program.awaitOutput("at revision " + kv.put(key, invalid).header().revision() + ", cannot");
       }
-      program.awaitOutput("working with Limits[maxOrders=7, timeout=PT1S]");
-      kv.put(LiveConfiguration.KEY, "9 PT3S\n");
-      program.awaitOutput("working with Limits[maxOrders=9, timeout=PT3S]");
-      kv.delete(LiveConfiguration.KEY);
-      program.awaitOutput("working with Limits[maxOrders=100, timeout=PT2S]");
+      program.awaitOutput("working with Limits[maxOrders=7, timeoutMillis=1000]");
+      kv.put(key, "{\"maxOrders\": 9, \"timeoutMillis\": 3000}\n");
+      program.awaitOutput("working with Limits[maxOrders=9, timeoutMillis=3000]");
+      kv.delete(key);
+      program.awaitOutput("working with Limits[maxOrders=100, timeoutMillis=2000]");
     }
   }
 

@@ -19,8 +19,10 @@ final class RecipeProcess implements AutoCloseable {
   RecipeProcess(Class<?> recipe, List<String> endpoints, String... arguments) throws IOException {
     List<String> all = new ArrayList<>(List.of(String.join(",", endpoints)));
     all.addAll(List.of(arguments));
+    List<String> command = new ArrayList<>(JavaProgram.arguments(recipe, all));
+    command.add(0, "-Dorg.slf4j.simpleLogger.log.dev.rondo.etcd=warn"); // as a user sees them
     process =
-        JavaProgram.prepare(recipe, all)
+        JavaProgram.prepare(command)
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
