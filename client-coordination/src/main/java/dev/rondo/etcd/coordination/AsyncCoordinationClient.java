@@ -55,11 +55,12 @@ public final class AsyncCoordinationClient {
 
   /** See {@link CoordinationClient#group(String)}. */
   public CompletableFuture<Group> group(String name) {
-    return group(name, CoordinationClient.TTL);
+    return group(name, recipes.sessions().ttl());
   }
 
   /** See {@link CoordinationClient#group(String, Duration)}. */
   public CompletableFuture<Group> group(String name, Duration ttl) {
+    LeaseClient.checkTtl(ttl);
     return open(
         recipes.kv().async().cache(Group.keys(name)),
         members -> new Group(members, leases, ttl),

@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  * every key below {@code name/}.
  */
 public final class CoordinationClient {
-  static final Duration TTL = Duration.ofSeconds(10);
+  private static final Duration TTL = Duration.ofSeconds(10);
 
   private final Recipes recipes;
   private final LeaseClient leases;
@@ -59,21 +59,27 @@ public final class CoordinationClient {
                             .batching(false)),
             tasks,
             connection.executor(),
-            new SharedSession(connection, leases, TTL, tasks));
+            new SessionSource(new SharedSessions(connection, tasks), leases, TTL, null));
     return new CoordinationClient(recipes, leases);
   }
 
   /**
-   * Returns a client whose locks and elections share another session, with this time to live. It is
-   * how long others wait for a process that has ended without releasing its locks.
+   * Returns a client whose locks, elections, group members and service registrations have this time
+   * to live. It is how long others wait for a process that has crashed.
+   *
+   * <p>There is nothing to close. Locks and elections share one session for each time to live,
+   * which is opened when it is needed, and given up when it has been idle for 30 to 60 seconds.
    *
    * @param ttl at least one second; rounded up to whole seconds, and the server may grant more
    */
   public CoordinationClient withTtl(Duration ttl) {
     LeaseClient.checkTtl(ttl);
-    return new CoordinationClient(
-        recipes.with(new SharedSession(recipes.connection(), leases, ttl, recipes.tasks())),
-        leases);
+    return new CoordinationClient(recipes.with(recipes.sessions().withTtl(ttl, leases)), leases);
+  }
+
+  /** Returns the time to live that {@link #withTtl} has set; 10 seconds by default. */
+  public Duration ttl() {
+    return recipes.sessions().ttl();
   }
 
   /**
@@ -85,7 +91,7 @@ public final class CoordinationClient {
     if (!session.isOf(recipes.connection())) {
       throw new IllegalArgumentException("the session must belong to the same connection");
     }
-    return new CoordinationClient(recipes.with(session::whenOpen), leases);
+    return new CoordinationClient(recipes.with(recipes.sessions().with(session)), leases);
   }
 
   /** Returns a client with changed call settings; see {@link #with(CallSettings)}. */
@@ -182,10 +188,11 @@ public final class CoordinationClient {
 
   /**
    * Follows the members of a group, and blocks until they are known. A member that ends without
-   * leaving disappears after 10 seconds. The caller closes the group.
+   * leaving disappears after this client's {@linkplain #ttl time to live}. The caller closes the
+   * group.
    */
   public Group group(String name) {
-    return group(name, TTL);
+    return group(name, ttl());
   }
 
   /**
@@ -194,11 +201,12 @@ public final class CoordinationClient {
    * @param ttl at least one second; rounded up to whole seconds, and the server may grant more
    */
   public Group group(String name, Duration ttl) {
+    LeaseClient.checkTtl(ttl);
     return new Group(recipes.kv().cache(Group.keys(name)), leases, ttl);
   }
 
   /**
-   * Returns a registry of services.
+   * Returns a registry of services, with this client's {@linkplain #ttl time to live}.
    *
    * @param root the prefix of its keys, such as {@code services/}; a missing slash is added, unless
    *     the root is empty
@@ -208,7 +216,7 @@ public final class CoordinationClient {
     Objects.requireNonNull(codec, "codec");
     String prefix = root.isEmpty() || root.endsWith("/") ? root : root + "/";
     return new ServiceRegistry<>(
-        new RegistryContext<>(recipes.connection(), recipes.kv(), leases, prefix, codec));
+        new RegistryContext<>(recipes.connection(), recipes.kv(), leases, prefix, codec), ttl());
   }
 
   /** Returns a counter. Keep it: it remembers the ids that it has reserved. */

@@ -86,6 +86,11 @@ final class QueueKey {
     return loss;
   }
 
+  /** Returns whether the contender has left. The key may still have to be deleted. */
+  boolean isRemoved() {
+    return isRemoved;
+  }
+
   boolean isIn(RangeResult found) {
     return found.kvs().stream().anyMatch(this::isIntact);
   }

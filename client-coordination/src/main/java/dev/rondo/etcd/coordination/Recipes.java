@@ -17,7 +17,6 @@ import dev.rondo.etcd.kv.KvClient;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param background the same client for calls of the recipes, which complete in {@code tasks}
  * @param tasks runs the recipes' own code, one task at a time, and never the application's
  * @param callbacks runs the application's code
- * @param sessions returns the current session; the future completes in {@code tasks}
+ * @param sessions has the current session, and the time to live
  */
 record Recipes(
     Connection connection,
@@ -36,7 +35,7 @@ record Recipes(
     AsyncKvClient background,
     TaskLoop tasks,
     Executor callbacks,
-    Supplier<CompletableFuture<Session>> sessions) {
+    SessionSource sessions) {
   Scheduler scheduler() {
     return tasks.scheduler();
   }
@@ -74,7 +73,7 @@ record Recipes(
   }
 
   /** Returns the same with other sessions. */
-  Recipes with(Supplier<CompletableFuture<Session>> others) {
+  Recipes with(SessionSource others) {
     return new Recipes(connection, kv, background, tasks, callbacks, others);
   }
 

@@ -34,8 +34,8 @@ public final class ServiceRegistry<T> {
   private final Duration ttl;
   private final Duration grace;
 
-  ServiceRegistry(RegistryContext<T> context) {
-    this(context, CoordinationClient.TTL, GRACE);
+  ServiceRegistry(RegistryContext<T> context, Duration ttl) {
+    this(context, ttl, GRACE);
   }
 
   private ServiceRegistry(RegistryContext<T> context, Duration ttl, Duration grace) {
@@ -53,8 +53,8 @@ public final class ServiceRegistry<T> {
    * Returns a registry whose registrations have this time to live. It is how long a crashed
    * instance stays listed.
    *
-   * @param ttl at least one second, and 10 by default; rounded up to whole seconds, and the server
-   *     may grant more
+   * @param ttl at least one second, and {@link CoordinationClient#ttl} by default; rounded up to
+   *     whole seconds, and the server may grant more
    */
   public ServiceRegistry<T> withTtl(Duration ttl) {
     LeaseClient.checkTtl(ttl);

@@ -132,6 +132,22 @@ public final class Session implements AutoCloseable {
     }
   }
 
+  /** Returns whether a lock is held or waited for. */
+  boolean hasContenders() {
+    return queueKeys.values().stream().anyMatch(key -> !key.isRemoved());
+  }
+
+  /**
+   * Ends a session without contenders. The lease is left to expire, because a copy of this process
+   * may use it. It is revoked only if it may still have a key, for which others would wait.
+   */
+  void endIdle() {
+    if (!isOver && queueKeys.isEmpty()) {
+      lease.release();
+    }
+    end();
+  }
+
   OutageWait releaseWait() {
     return releaseWait;
   }
