@@ -5,6 +5,7 @@ import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.lease.LeaseClient;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -28,6 +29,7 @@ public final class AsyncCoordinationClient {
 
   /** See {@link CoordinationClient#with(Consumer)}. */
   public AsyncCoordinationClient with(Consumer<CallSettings.Builder> changes) {
+    Objects.requireNonNull(changes, "changes");
     return with(recipes.kv().settings().with(changes));
   }
 
@@ -60,7 +62,7 @@ public final class AsyncCoordinationClient {
 
   /** See {@link CoordinationClient#group(String, Duration)}. */
   public CompletableFuture<Group> group(String name, Duration ttl) {
-    LeaseClient.checkTtl(ttl);
+    Recipes.checkTtl(ttl);
     return open(
         recipes.kv().async().cache(Group.keys(name)),
         members -> new Group(members, leases, ttl),
@@ -72,5 +74,10 @@ public final class AsyncCoordinationClient {
       CompletableFuture<R> call, Function<R, T> wrap, Consumer<R> close) {
     // The call is observed by itself, and completes on the application's executor.
     return new Delivery<>(ObservedCall.NONE, call, wrap, close).start(Runnable::run);
+  }
+
+  @Override
+  public String toString() {
+    return "AsyncCoordinationClient[ttl=" + recipes.sessions().ttl() + "]";
   }
 }

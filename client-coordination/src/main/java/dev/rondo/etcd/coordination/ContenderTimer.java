@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,7 @@ final class ContenderTimer {
   }
 
   private static Duration checked(String name, Duration time) {
-    if (time.isNegative() || time.compareTo(Contender.LONGEST) > 0) {
+    if (Objects.requireNonNull(time, name).isNegative() || time.compareTo(Contender.LONGEST) > 0) {
       throw new IllegalArgumentException(
           name + " must be between PT0S and " + Contender.LONGEST + ", was " + time);
     }

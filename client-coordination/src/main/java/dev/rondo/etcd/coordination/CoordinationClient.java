@@ -42,6 +42,7 @@ public final class CoordinationClient {
 
   /** Returns a client that uses {@code connection}. The caller closes the connection. */
   public static CoordinationClient over(Connection connection) {
+    Objects.requireNonNull(connection, "connection");
     TaskLoop tasks = TaskLoop.onPool(Scheduler.of(connection));
     KvClient kv = KvClient.over(connection);
     LeaseClient leases = LeaseClient.over(connection);
@@ -59,7 +60,8 @@ public final class CoordinationClient {
                             .batching(false)),
             tasks,
             connection.executor(),
-            new SessionSource(new SharedSessions(connection, tasks), leases, TTL, null));
+            new SessionSource(new SharedSessions(connection, tasks), leases, TTL, null),
+            null);
     return new CoordinationClient(recipes, leases);
   }
 
@@ -73,7 +75,7 @@ public final class CoordinationClient {
    * @param ttl at least one second; rounded up to whole seconds, and the server may grant more
    */
   public CoordinationClient withTtl(Duration ttl) {
-    LeaseClient.checkTtl(ttl);
+    Recipes.checkTtl(ttl);
     return new CoordinationClient(recipes.with(recipes.sessions().withTtl(ttl, leases)), leases);
   }
 
@@ -83,11 +85,23 @@ public final class CoordinationClient {
   }
 
   /**
+   * Returns a client whose locks and elections say who holds them. {@link Lock#holders} returns the
+   * name, and the key of each contender ends with it.
+   *
+   * @param name such as that of the host; 1 to 128 characters, and no slashes or control characters
+   */
+  public CoordinationClient withHolderName(String name) {
+    QueueRole.checkHolderName(name);
+    return new CoordinationClient(recipes.withHolderName(name), leases);
+  }
+
+  /**
    * Returns a client whose locks and elections use {@code session}.
    *
    * @throws IllegalArgumentException if the session belongs to another connection
    */
   public CoordinationClient with(Session session) {
+    Objects.requireNonNull(session, "session");
     if (!session.isOf(recipes.connection())) {
       throw new IllegalArgumentException("the session must belong to the same connection");
     }
@@ -96,6 +110,7 @@ public final class CoordinationClient {
 
   /** Returns a client with changed call settings; see {@link #with(CallSettings)}. */
   public CoordinationClient with(Consumer<CallSettings.Builder> changes) {
+    Objects.requireNonNull(changes, "changes");
     return with(recipes.kv().settings().with(changes));
   }
 
@@ -138,11 +153,13 @@ public final class CoordinationClient {
 
   /** Returns a client for the keys under {@code prefix}; see {@link KvClient#namespace(String)}. */
   public CoordinationClient namespace(String prefix) {
+    Objects.requireNonNull(prefix, "prefix");
     return namespace(Bytes.utf8(prefix));
   }
 
   /** Returns a client for the keys under {@code prefix}; see {@link KvClient#namespace(Bytes)}. */
   public CoordinationClient namespace(Bytes prefix) {
+    Objects.requireNonNull(prefix, "prefix");
     return new CoordinationClient(recipes.namespace(prefix), leases.namespace(prefix));
   }
 
@@ -177,8 +194,7 @@ public final class CoordinationClient {
    *     with {@code FAILED_PRECONDITION}
    */
   public Lock semaphore(String name, int permits) {
-    Bytes value = Bytes.utf8("permits: " + permits);
-    return new Lock(recipes, new QueueRole("semaphore", name, permits, false, value));
+    return new Lock(recipes, QueueRole.semaphore(name, permits));
   }
 
   /** Returns an election. */
@@ -201,7 +217,7 @@ public final class CoordinationClient {
    * @param ttl at least one second; rounded up to whole seconds, and the server may grant more
    */
   public Group group(String name, Duration ttl) {
-    LeaseClient.checkTtl(ttl);
+    Recipes.checkTtl(ttl);
     return new Group(recipes.kv().cache(Group.keys(name)), leases, ttl);
   }
 
@@ -213,6 +229,7 @@ public final class CoordinationClient {
    * @param codec converts the values of the instances
    */
   public <T> ServiceRegistry<T> registry(String root, Codec<T> codec) {
+    Objects.requireNonNull(root, "root");
     Objects.requireNonNull(codec, "codec");
     String prefix = root.isEmpty() || root.endsWith("/") ? root : root + "/";
     return new ServiceRegistry<>(
@@ -222,5 +239,10 @@ public final class CoordinationClient {
   /** Returns a counter. Keep it: it remembers the ids that it has reserved. */
   public Counter counter(String name) {
     return new Counter(recipes, name);
+  }
+
+  @Override
+  public String toString() {
+    return "CoordinationClient[ttl=" + ttl() + "]";
   }
 }

@@ -221,4 +221,9 @@ public final class Counter {
   private static long number(KeyValue kv) {
     return kv.value(Codec.int64());
   }
+
+  @Override
+  public String toString() {
+    return "Counter[name=" + key.utf8() + "]";
+  }
 }

@@ -10,10 +10,12 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.kv.cache.CacheSubscription;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +37,10 @@ public final class Election {
   private static final Logger log = LoggerFactory.getLogger(Election.class);
   private static final String OPERATION = "election";
 
+  static final String CAMPAIGN_FAILED = "the campaign has failed; this process stands again";
+  static final String TASK_FAILED =
+      "the leader's task has failed; this process has resigned and stands again";
+
   private final Recipes recipes;
   private final String name;
 
@@ -45,7 +51,8 @@ public final class Election {
   }
 
   private QueueRole role(String value) {
-    return new QueueRole(OPERATION, name, 1, false, Bytes.utf8(value));
+    return new QueueRole(
+        OPERATION, name, 1, false, Bytes.utf8(Objects.requireNonNull(value, "value")));
   }
 
   /**
@@ -66,6 +73,11 @@ public final class Election {
     return attempt(value, timeout).future(Optional::orElseThrow, recipes.callbacks());
   }
 
+  /** Campaigns without a time limit, and without the application's executor, which may be busy. */
+  CompletableFuture<Leadership> campaignInTasks(String value) {
+    return attempt(value, Contender.LONGEST).future(Optional::orElseThrow, recipes.tasks());
+  }
+
   private Acquisition<Leadership> attempt(String value, Duration timeout) {
     return Contender.start(
         recipes,
@@ -83,6 +95,7 @@ public final class Election {
    *     returned, or {@code CANCELLED} if the thread is interrupted while it waits
    */
   public <E extends Exception> void lead(String value, LeaderTask<E> task) throws E {
+    Objects.requireNonNull(task, "task");
     Loss loss = runTask(awaitElection(value, new ElectionBackoff(recipes.scheduler())), task);
     if (loss != null) {
       throw EtcdException.of(
@@ -106,6 +119,8 @@ public final class Election {
    * process leads is logged and thrown.
    */
   public <E extends Exception> void leadRepeatedly(String value, LeaderTask<E> task) throws E {
+    Objects.requireNonNull(value, "value");
+    Objects.requireNonNull(task, "task");
     ElectionBackoff backoff = new ElectionBackoff(recipes.scheduler());
     try {
       boolean isDone = false;
@@ -120,6 +135,34 @@ public final class Election {
     }
   }
 
+  /**
+   * Stands for election in the background until the result is closed, and runs {@code task}
+   * whenever this process leads. This neither blocks nor needs etcd to be up. The task runs on a
+   * daemon thread, and is interrupted when the leadership is lost. When the task ends, the
+   * candidate resigns, and joins the end of the queue.
+   *
+   * <p>Each term has a session of its own, with the client's {@linkplain CoordinationClient#ttl
+   * time to live}, unless the client {@linkplain CoordinationClient#with(Session) was given} one.
+   *
+   * @param value what others see of the leader, such as its address
+   */
+  public Campaign startCampaign(String value, LeaderTask<?> task) {
+    return startCampaign(value, task, recipes.scheduler()::executeBlocking);
+  }
+
+  /**
+   * Does the same as {@link #startCampaign(String, LeaderTask)} on a thread of {@code executor}.
+   * The campaign occupies that thread until it ends, also while it does not lead.
+   */
+  public Campaign startCampaign(String value, LeaderTask<?> task, Executor executor) {
+    Objects.requireNonNull(value, "value");
+    Objects.requireNonNull(task, "task");
+    Objects.requireNonNull(executor, "executor");
+    Campaign campaign = new Campaign(recipes, name, value, task);
+    executor.execute(campaign::run);
+    return campaign;
+  }
+
   /** Returns whether the task has returned while this process led. */
   private <E extends Exception> boolean serveTerm(
       Leadership leadership, LeaderTask<E> task, ElectionBackoff backoff) throws E {
@@ -131,16 +174,21 @@ public final class Election {
       if (!mayPass(e) || unwrapped(e) instanceof MisconfigurationException) {
         throw e;
       }
-      log.warn("the leader's task has failed; this process has resigned and stands again", e);
+      log.warn(TASK_FAILED, e);
       backoff.led(recipes.scheduler().since(start));
       backoff.await();
       return false;
     }
+    warnIfFailed(loss);
+    return loss == null;
+  }
+
+  /** Logs what a task has thrown after a loss, unless that only shows the loss. */
+  static void warnIfFailed(@Nullable Loss loss) {
     Exception thrown = loss == null ? null : loss.thrown();
     if (thrown != null && !isStop(thrown) && !hasCode(thrown, Code.GUARD_FAILED)) {
       log.warn("the leader's task has failed after a loss; this process stands again", thrown);
     }
-    return loss == null;
   }
 
   /**
@@ -148,14 +196,21 @@ public final class Election {
    *
    * @param thrown by the task; null if it has returned
    */
-  private record Loss(@Nullable Exception thrown) {}
+  record Loss(@Nullable Exception thrown) {}
 
   /** Runs the task and resigns. Returns null if the leadership has outlived the task. */
   private static <E extends Exception> @Nullable Loss runTask(
       Leadership leadership, LeaderTask<E> task) throws E {
+    return runTask(leadership, task, new CompletableFuture<>());
+  }
+
+  /** Does the same, and treats any end of {@code term} as a loss. */
+  static <E extends Exception> @Nullable Loss runTask(
+      Leadership leadership, LeaderTask<E> task, CompletableFuture<Void> term) throws E {
     try (leadership) {
       LeaderThread thread = new LeaderThread();
       var unused = leadership.loss().thenRun(thread::interrupt);
+      unused = term.whenComplete((none, cancelled) -> thread.interrupt());
       try {
         task.run(leadership);
       } catch (Exception e) {
@@ -163,6 +218,9 @@ public final class Election {
           throw e;
         }
         return new Loss(e);
+      } catch (Error e) {
+        thread.end();
+        throw e;
       }
       // The task may know before the interrupt.
       return thread.end() || leadership.isLost() ? new Loss(null) : null;
@@ -218,7 +276,7 @@ public final class Election {
         return campaign(value, Contender.LONGEST);
       } catch (EtcdException e) {
         if (mayPass(e)) {
-          log.warn("the campaign has failed; this process stands again", e);
+          log.warn(CAMPAIGN_FAILED, e);
           backoff.await();
         } else if (e.code() != Code.LEASE_NOT_FOUND) { // else it takes a new session
           throw e;
@@ -241,6 +299,7 @@ public final class Election {
    * @return close it to stop
    */
   public CacheSubscription observe(Consumer<Optional<KeyValue>> listener) {
+    Objects.requireNonNull(listener, "listener");
     KeyCache queue = recipes.kv().cache(queueKeys());
     queue.onChange(new LeaderObserver(role(""), listener));
     return queue::close;
@@ -248,6 +307,11 @@ public final class Election {
 
   private KeyRange queueKeys() {
     return KeyRange.prefix(name + "/");
+  }
+
+  @Override
+  public String toString() {
+    return "Election[name=" + name + "]";
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.rondo.etcd.coordination;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 
 /** How long a candidate waits after a failure before it stands again. Used by its thread only. */
 final class ElectionBackoff {
@@ -24,10 +25,24 @@ final class ElectionBackoff {
     }
   }
 
+  /** Starts again with the shortest wait. */
+  void reset() {
+    backoff.reset();
+  }
+
+  /**
+   * Returns the wait of {@link #await} as a future, which the close of the connection completes.
+   */
+  CompletableFuture<Void> pause() {
+    CompletableFuture<Void> pause = new CompletableFuture<>();
+    scheduler.afterOrAtClose(backoff.next(), () -> pause.complete(null));
+    return pause;
+  }
+
   /** Waits twice as long as the last time, or until the thread is interrupted, which it stays. */
   void await() {
     try {
-      scheduler.sleep(backoff.next());
+      scheduler.await(pause(), MAX);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

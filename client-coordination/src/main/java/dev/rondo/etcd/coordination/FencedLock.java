@@ -36,6 +36,7 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
   /** Refers to the lock, so that the owning thread keeps it reachable. */
   private record Ownership(FencedLock lock, HeldLock held) {}
 
+  private final String name;
   private final RetriedLock remote;
   private final Scheduler scheduler;
   private final ReentrantLock local = new ReentrantLock(true);
@@ -44,6 +45,7 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
   private final ThreadLocal<Ownership> ownership = new ThreadLocal<>();
 
   FencedLock(Recipes recipes, Lock lock) {
+    this.name = lock.name();
     this.remote = new RetriedLock(recipes, lock);
     this.scheduler = recipes.scheduler();
   }
@@ -89,6 +91,7 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
    */
   @Override
   public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+    Objects.requireNonNull(unit, "unit");
     long start = scheduler.nanoTime();
     Duration wait = Duration.ofNanos(unit.toNanos(time));
     return local.tryLock(time, unit)
@@ -185,5 +188,10 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
       throw new IllegalMonitorStateException("this thread has not locked the lock");
     }
     return Objects.requireNonNull(ownership.get()).held();
+  }
+
+  @Override
+  public String toString() {
+    return "FencedLock[name=" + name + "]";
   }
 }

@@ -11,6 +11,7 @@ import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.lease.LeaseClient;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -58,6 +59,7 @@ public final class Group implements AutoCloseable {
    */
   public GroupMember join(String name, String value) {
     Recipes.checkName(name);
+    Objects.requireNonNull(value, "value");
     return GroupMember.register(leases.selfHealing(ttl), prefix.append(Bytes.utf8(name)), value);
   }
 
@@ -84,6 +86,7 @@ public final class Group implements AutoCloseable {
    * @return close it to stop
    */
   public CacheSubscription onChange(Consumer<Map<String, String>> listener) {
+    Objects.requireNonNull(listener, "listener");
     return members.onChange(
         new CacheListener() {
           @Override
@@ -102,5 +105,10 @@ public final class Group implements AutoCloseable {
   @Override
   public void close() {
     members.close();
+  }
+
+  @Override
+  public String toString() {
+    return "Group[keys=" + members.range() + ", ttl=" + ttl + "]";
   }
 }

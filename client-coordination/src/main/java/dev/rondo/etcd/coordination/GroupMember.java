@@ -1,10 +1,12 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.lease.BoundKey;
 import dev.rondo.etcd.lease.LeaseStatus;
 import dev.rondo.etcd.lease.SelfHealingLease;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /** The registration of a member of a {@link Group}, until it is closed. */
@@ -30,6 +32,7 @@ public final class GroupMember implements AutoCloseable {
 
   /** Replaces the value that other members see. If that fails, the member keeps its old value. */
   public void update(String value) {
+    Objects.requireNonNull(value, "value");
     lease.bind(key, Bytes.utf8(value));
   }
 
@@ -47,6 +50,7 @@ public final class GroupMember implements AutoCloseable {
    * connection's executor.
    */
   public Subscription onKeyStateChange(Consumer<BoundKey> listener) {
+    Objects.requireNonNull(listener, "listener");
     return lease.onKeyStateChange(listener);
   }
 
@@ -61,13 +65,19 @@ public final class GroupMember implements AutoCloseable {
     lease.close();
   }
 
+  @Override
+  public String toString() {
+    return "GroupMember[key=" + KeyRange.key(key) + ", isRegistered=" + isRegistered() + "]";
+  }
+
   /**
    * Adds a listener that cannot be removed.
    *
    * @deprecated use {@link #onKeyStateChange}, which does the same and returns a subscription
    */
   @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // its annotation would be another dependency
   public void onKeyChange(Consumer<BoundKey> listener) {
-    lease.onKeyStateChange(listener);
+    onKeyStateChange(listener);
   }
 }

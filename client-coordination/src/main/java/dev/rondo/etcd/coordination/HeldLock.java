@@ -8,6 +8,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -116,6 +117,7 @@ public class HeldLock implements AutoCloseable {
    * was closed. The listener runs on the connection's executor.
    */
   public Subscription onLoss(Runnable listener) {
+    Objects.requireNonNull(listener, "listener");
     AtomicReference<Runnable> registered = new AtomicReference<>(listener);
     var unused = loss().thenRunAsync(() -> notifyLoss(registered.get()), recipes.callbacks());
     return () -> registered.set(null);
@@ -176,6 +178,12 @@ public class HeldLock implements AutoCloseable {
     }
     isClosed = true;
     return released.thenRun(() -> observed.end(null));
+  }
+
+  @Override
+  public String toString() {
+    return "%s[name=%s, token=%s, isHeld=%s]"
+        .formatted(getClass().getSimpleName(), key.role().name(), token(), isHeld());
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.EtcdException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -83,6 +84,21 @@ public final class Lock {
     return tryAttempt(wait).future(held -> held, recipes.callbacks());
   }
 
+  /**
+   * Asks etcd who holds this lock now. Those who wait are left out. An exclusive lock and the read
+   * lock of its name have the same holders: one writer, or readers. A holder that has crashed is
+   * listed until its session expires.
+   *
+   * @return the oldest holder first; empty if the lock is free
+   */
+  public List<LockHolder> holders() {
+    return role.holders(recipes.kv().get(role.keys()).kvs());
+  }
+
+  String name() {
+    return role.name();
+  }
+
   Acquisition<HeldLock> attempt(Duration timeout) {
     return start(ContenderTimer.ofTimeout(recipes, timeout));
   }
@@ -97,5 +113,11 @@ public final class Lock {
 
   private Acquisition<HeldLock> start(ContenderTimer timer) {
     return Contender.start(recipes, role, timer, key -> new HeldLock(recipes, key));
+  }
+
+  @Override
+  public String toString() {
+    return "Lock[name=%s, kind=%s, permits=%s]"
+        .formatted(role.name(), role.operation(), role.isReader() ? "any" : role.permits());
   }
 }

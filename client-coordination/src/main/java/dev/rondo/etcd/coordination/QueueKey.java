@@ -31,6 +31,7 @@ final class QueueKey {
 
   private final Recipes recipes;
   private final Session session;
+  private final QueueRole role;
   private final long number;
   private final Bytes key;
   private final KeyWatches watches = new KeyWatches();
@@ -44,13 +45,18 @@ final class QueueKey {
   QueueKey(Recipes recipes, Session session, QueueRole role) {
     this.recipes = recipes;
     this.session = session;
+    this.role = role;
     this.number = session.nextNumber();
-    this.key = role.key(session.lease(), number);
+    this.key = role.key(session.lease(), number, recipes.holderName());
     session.add(this);
   }
 
   Session session() {
     return session;
+  }
+
+  QueueRole role() {
+    return role;
   }
 
   long number() {

@@ -14,6 +14,9 @@ import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.observer.CallStart;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.lease.LeaseClient;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -28,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param tasks runs the recipes' own code, one task at a time, and never the application's
  * @param callbacks runs the application's code
  * @param sessions has the current session, and the time to live
+ * @param holderName ends the keys of contenders
  */
 record Recipes(
     Connection connection,
@@ -35,7 +39,8 @@ record Recipes(
     AsyncKvClient background,
     TaskLoop tasks,
     Executor callbacks,
-    SessionSource sessions) {
+    SessionSource sessions,
+    @Nullable String holderName) {
   Scheduler scheduler() {
     return tasks.scheduler();
   }
@@ -61,20 +66,35 @@ record Recipes(
 
   /** Checks the name of a lock, a group or the like, which becomes a part of its keys. */
   static void checkName(String name) {
-    if (name.isEmpty()) {
+    if (Objects.requireNonNull(name, "name").isEmpty()) {
       throw new IllegalArgumentException("name must have at least one character, was empty");
     }
+  }
+
+  /** Checks a time to live before anything is opened with it. */
+  static void checkTtl(Duration ttl) {
+    LeaseClient.checkTtl(Objects.requireNonNull(ttl, "ttl"));
   }
 
   /** Returns the same for the keys with a prefix. */
   Recipes namespace(Bytes prefix) {
     return new Recipes(
-        connection, kv.namespace(prefix), background.namespace(prefix), tasks, callbacks, sessions);
+        connection,
+        kv.namespace(prefix),
+        background.namespace(prefix),
+        tasks,
+        callbacks,
+        sessions,
+        holderName);
   }
 
   /** Returns the same with other sessions. */
   Recipes with(SessionSource others) {
-    return new Recipes(connection, kv, background, tasks, callbacks, others);
+    return new Recipes(connection, kv, background, tasks, callbacks, others, holderName);
+  }
+
+  Recipes withHolderName(String name) {
+    return new Recipes(connection, kv, background, tasks, callbacks, sessions, name);
   }
 
   /**
@@ -82,14 +102,14 @@ record Recipes(
    * is not for the caller to say.
    */
   Recipes with(CallSettings settings) {
-    KvClient changed = kv.with(settings);
+    KvClient changed = kv.with(Objects.requireNonNull(settings, "settings"));
     AsyncKvClient own =
         background.with(
             call ->
                 call.timeout(settings.timeout())
                     .waitForReady(settings.isWaitForReady())
                     .exactlyOnce(settings.isExactlyOnce()));
-    return new Recipes(connection, changed, own, tasks, changed.executor(), sessions);
+    return new Recipes(connection, changed, own, tasks, changed.executor(), sessions, holderName);
   }
 
   /** Waits for a call of a recipe, which continues if the thread is interrupted. */

@@ -7,8 +7,8 @@ import dev.rondo.etcd.coordination.registry.sync.CachedDirectory;
 import dev.rondo.etcd.coordination.registry.sync.InstanceKey;
 import dev.rondo.etcd.coordination.registry.sync.LeasedRegistration;
 import dev.rondo.etcd.coordination.registry.sync.RegistryContext;
-import dev.rondo.etcd.lease.LeaseClient;
 import java.time.Duration;
+import java.util.Objects;
 
 /**
  * Registers the instances of services, and finds them. None of its methods blocks, or needs etcd to
@@ -57,7 +57,7 @@ public final class ServiceRegistry<T> {
    *     whole seconds, and the server may grant more
    */
   public ServiceRegistry<T> withTtl(Duration ttl) {
-    LeaseClient.checkTtl(ttl);
+    Recipes.checkTtl(ttl);
     return new ServiceRegistry<>(context, ttl, grace);
   }
 
@@ -70,7 +70,7 @@ public final class ServiceRegistry<T> {
    * @param grace 5 seconds by default; zero for none
    */
   public ServiceRegistry<T> withGrace(Duration grace) {
-    if (grace.isNegative()) {
+    if (Objects.requireNonNull(grace, "grace").isNegative()) {
       throw new IllegalArgumentException("grace must not be negative, was " + grace);
     }
     return new ServiceRegistry<>(context, ttl, grace);
@@ -110,5 +110,10 @@ public final class ServiceRegistry<T> {
     var directory = new CachedDirectory<>(context, keys, grace);
     directory.start();
     return directory;
+  }
+
+  @Override
+  public String toString() {
+    return "ServiceRegistry[root=%s, ttl=%s, grace=%s]".formatted(root(), ttl, grace);
   }
 }

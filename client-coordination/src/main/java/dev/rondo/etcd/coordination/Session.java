@@ -11,11 +11,11 @@ import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.lease.KeptLease;
-import dev.rondo.etcd.lease.LeaseClient;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * lease is about to expire, all of them are lost at once, and stay lost.
  *
  * <p>By default, the recipes of a client share one session with a time to live of 10 seconds, which
- * is opened when it is needed. A session of your own has another time to live, or separates parts
- * of an application from each other:
+ * is opened when it is needed and given up when it is idle. A session of your own has another time
+ * to live, or separates parts of an application from each other:
  *
  * <pre>{@code
  * try (Session session = coordination.session(Duration.ofSeconds(30))) {
@@ -163,15 +163,15 @@ public final class Session implements AutoCloseable {
 
   /** Checks what can be checked before a lease is granted. */
   static void check(Duration ttl, Duration margin) {
-    LeaseClient.checkTtl(ttl);
-    if (margin.isNegative()) {
+    Recipes.checkTtl(ttl);
+    if (Objects.requireNonNull(margin, "margin").isNegative()) {
       throw new IllegalArgumentException("margin must be at least PT0S, was " + margin);
     }
   }
 
   /** Returns the default margin: a tenth of the time to live. */
   static Duration margin(Duration ttl) {
-    return ttl.dividedBy(10);
+    return Objects.requireNonNull(ttl, "ttl").dividedBy(10);
   }
 
   /** Returns this session, or a failure if it has ended. */
@@ -227,5 +227,10 @@ public final class Session implements AutoCloseable {
         "the session has ended meanwhile"
             + connection.outageReason().map(reason -> ": " + reason).orElse(""),
         null);
+  }
+
+  @Override
+  public String toString() {
+    return "Session[lease=" + lease() + ", isAlive=" + isAlive() + "]";
   }
 }

@@ -11,12 +11,14 @@ import dev.rondo.etcd.coordination.Election;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Leadership;
 import dev.rondo.etcd.coordination.Lock;
+import dev.rondo.etcd.coordination.LockHolder;
 import dev.rondo.etcd.integration.SharedCluster;
 import dev.rondo.etcd.testing.etcd.Etcdctl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,11 +52,13 @@ class EtcdctlLockTest {
 
   @Test
   void theShellWaitsForJava() {
-    HeldLock held = etcd.coordination().lock("a").acquire(ofSeconds(30));
+    Lock lock = etcd.coordination().withHolderName("java").lock("a");
+    HeldLock held = lock.acquire(ofSeconds(30));
     CompletableFuture<String> shell =
         CompletableFuture.supplyAsync(() -> given.cluster().etcdctl("lock", "a", "echo", "got it"));
     awaitContenders("a", 2);
     assertThat(shell).isNotDone();
+    assertThat(lock.holders()).map(LockHolder::name).containsExactly(Optional.of("java"));
 
     held.close();
 
@@ -77,11 +81,12 @@ class EtcdctlLockTest {
                         "-c",
                         "while [ -e " + holding + " ]; do sleep 0.1; done"));
     awaitContenders("b", 1);
-    Lock lock = etcd.coordination().lock("b");
+    Lock lock = etcd.coordination().withHolderName("java").lock("b");
     assertThat(lock.tryAcquire()).isEmpty();
     CompletableFuture<HeldLock> waiting = lock.acquireAsync(ofSeconds(30));
     awaitContenders("b", 2);
     assertThat(waiting).isNotDone();
+    assertThat(lock.holders()).map(LockHolder::name).containsExactly(Optional.empty());
 
     Files.delete(holding);
 

@@ -15,6 +15,7 @@ import dev.rondo.etcd.cluster.AsyncClusterClient;
 import dev.rondo.etcd.cluster.auth.AsyncAuthClient;
 import dev.rondo.etcd.cluster.maintenance.AsyncMaintenanceClient;
 import dev.rondo.etcd.coordination.AsyncCoordinationClient;
+import dev.rondo.etcd.coordination.Campaign;
 import dev.rondo.etcd.coordination.Counter;
 import dev.rondo.etcd.coordination.Election;
 import dev.rondo.etcd.coordination.HeldLock;
@@ -41,6 +42,8 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -200,6 +203,7 @@ record MethodCase(
         on(Election.class, "campaignAsync", caller -> election(caller.behindAHolder()))
             .waitingAfter(2),
         onEach(HeldLock.class, "closeAsync", MethodCase::heldLocks),
+        onEach(Campaign.class, "closeAsync", MethodCase::leaders),
         on(Counter.class, "addAsync", caller -> caller.etcd.coordination().counter("counter")));
   }
 
@@ -209,6 +213,22 @@ record MethodCase(
 
   private static Election election(MethodCaller caller) {
     return caller.coordination().election(NAME);
+  }
+
+  private static Supplier<Campaign> leaders(MethodCaller caller) {
+    Election election = election(caller);
+    return () -> {
+      CompletableFuture<Void> leads = new CompletableFuture<>();
+      Campaign campaign =
+          election.startCampaign(
+              NAME,
+              leadership -> {
+                leads.complete(null);
+                new CountDownLatch(1).await();
+              });
+      leads.join();
+      return campaign;
+    };
   }
 
   private static Supplier<HeldLock> heldLocks(MethodCaller caller) {

@@ -3,6 +3,7 @@ package dev.rondo.etcd.integration.futures;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.coordination.Campaign;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.lease.LeaseHandle;
 import dev.rondo.etcd.simulation.RecordingObserver;
@@ -25,7 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Calls every asynchronous method of Rondo's clients with an observer. */
 class ObservedMethodsTest {
   /** Their futures wait for work that goes on in the background. */
-  private static final Set<Class<?>> NO_CALLS = Set.of(KeyCache.class, LeaseHandle.class);
+  private static final Set<Class<?>> NO_CALLS =
+      Set.of(KeyCache.class, LeaseHandle.class, Campaign.class);
 
   private static EtcdCluster cluster;
 

@@ -2,6 +2,7 @@ package dev.rondo.etcd.coordination.registry.sync;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -12,6 +13,7 @@ public record InstanceKey(String service, String id) {
   /** Checks both parts. */
   public InstanceKey {
     checkService(service);
+    Objects.requireNonNull(id, "id");
     if (id.isEmpty() || id.contains("/") || !isText(id)) {
       throw new IllegalArgumentException(
           "the id of an instance must be a text without slashes, was \"" + id + '"');
@@ -19,6 +21,7 @@ public record InstanceKey(String service, String id) {
   }
 
   private static void checkService(String service) {
+    Objects.requireNonNull(service, "service");
     if (service.isEmpty() || service.endsWith("/") || !isText(service)) {
       throw new IllegalArgumentException(
           "the name of a service must be a text that does not end with a slash, was \""

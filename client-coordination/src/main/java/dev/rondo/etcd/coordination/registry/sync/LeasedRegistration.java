@@ -89,6 +89,7 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
   }
 
   private Bytes encode(T value) {
+    Objects.requireNonNull(value, "value");
     return Objects.requireNonNull(context.codec().encode(value), "the codec returned null");
   }
 

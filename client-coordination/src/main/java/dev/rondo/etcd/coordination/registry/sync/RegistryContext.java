@@ -13,6 +13,7 @@ import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.lease.LeaseClient;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -47,6 +48,7 @@ public record RegistryContext<T>(
    * after a timeout or an interrupt, and preserves the interrupt.
    */
   boolean await(LatestValue<?> signal, BooleanSupplier isDone, Duration timeout) {
+    Objects.requireNonNull(timeout, "timeout");
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     Runnable test =
         () -> {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -35,7 +36,7 @@ final class ServiceLists<T> {
   }
 
   Map<String, T> instances(String service) {
-    return lists.getOrDefault(service, Map.of());
+    return lists.getOrDefault(Objects.requireNonNull(service, "service"), Map.of());
   }
 
   void set(String service, Map<String, T> instances) {

@@ -1,0 +1,195 @@
+package dev.rondo.etcd.coordination;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.coordination.Election.LeaderTask;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A candidate that stands for election until it is closed, and runs a task whenever it leads; see
+ * {@link Election#startCampaign(String, LeaderTask)}. Safe for use by many threads.
+ *
+ * <p>It stands again after each loss, failure and outage, and whenever its task has returned or
+ * thrown. It pauses for 0.1 seconds before that, and for up to 5 seconds after repeated failures.
+ * It warns of each exception of the task, and once of each kind of failure to stand.
+ *
+ * <p>It also ends when the connection is closed. It ends with a warning when the session that its
+ * client {@linkplain CoordinationClient#with(Session) was given} has ended, or when somebody else
+ * interrupts its thread.
+ */
+public final class Campaign implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(Election.class);
+
+  private final Recipes recipes;
+  private final String name;
+  private final String value;
+  private final LeaderTask<?> task;
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+  /** The thread that runs the campaign, or one that has closed it before it began. */
+  private final AtomicReference<@Nullable Thread> owner = new AtomicReference<>();
+
+  private volatile boolean isStopped;
+  private volatile CompletableFuture<?> step = new CompletableFuture<>(); // cancelled by a close
+  private volatile @Nullable Leadership leadership; // the last one
+
+  // Used by the campaign's thread only.
+  private final ElectionBackoff backoff;
+  private @Nullable Code lastFailure; // since the last leadership
+
+  Campaign(Recipes recipes, String name, String value, LeaderTask<?> task) {
+    this.recipes = recipes;
+    this.name = name;
+    this.value = value;
+    this.task = task;
+    this.backoff = new ElectionBackoff(recipes.scheduler());
+  }
+
+  /** Returns the current leadership, without a call to etcd; empty unless this candidate leads. */
+  public Optional<Leadership> leadership() {
+    return Optional.ofNullable(leadership).filter(Leadership::isHeld);
+  }
+
+  /** Returns whether this campaign goes on: it was not closed, and has not ended by itself. */
+  public boolean isRunning() {
+    return !isStopped;
+  }
+
+  /**
+   * Withdraws the candidate. If it leads, this interrupts the task, waits for its end, and only
+   * then resigns. It waits for etcd as {@link Session#close} does. An interrupt ends the wait only,
+   * and the task itself does not wait. Closing again has no effect.
+   */
+  @Override
+  public void close() {
+    CompletableFuture<Void> closed = closeAsync();
+    try {
+      if (!Thread.currentThread().equals(owner.get())) {
+        recipes.scheduler().await(closed, ChronoUnit.FOREVER.getDuration());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Closes as {@link #close} does, without blocking. The future completes on the campaign's thread,
+   * and never fails.
+   */
+  public CompletableFuture<Void> closeAsync() {
+    isStopped = true;
+    step.cancel(true);
+    if (owner.compareAndSet(null, Thread.currentThread())) {
+      ended.complete(null);
+    }
+    return ended.copy();
+  }
+
+  void run() {
+    if (!owner.compareAndSet(null, Thread.currentThread())) {
+      return;
+    }
+    try {
+      while (!isStopped) {
+        standOnce();
+        await(backoff.pause());
+      }
+    } catch (CancellationException e) {
+      // by a close
+    } catch (InterruptedException e) {
+      if (!isStopped) {
+        log.warn("this process no longer stands for election: its thread was interrupted");
+      }
+      Thread.currentThread().interrupt();
+    } finally {
+      isStopped = true;
+      ended.complete(null);
+    }
+  }
+
+  /**
+   * Closing a session of its own removes the key, even if the put of the key is still under way.
+   */
+  private void standOnce() throws InterruptedException {
+    Session given = recipes.sessions().given();
+    try (Session own = given == null ? await(openSession()) : null) {
+      Recipes inSession = own == null ? recipes : recipes.with(recipes.sessions().with(own));
+      serve(await(new Election(inSession, name).campaignInTasks(value)));
+    } catch (CompletionException e) {
+      failed(e.getCause());
+    }
+  }
+
+  private CompletableFuture<Session> openSession() {
+    return new AsyncCoordinationClient(recipes, recipes.sessions().leases())
+        .with(settings -> settings.executor(recipes.tasks()))
+        .session(recipes.sessions().ttl());
+  }
+
+  private void serve(Leadership won) throws InterruptedException {
+    long start = recipes.scheduler().nanoTime();
+    lastFailure = null;
+    leadership = won;
+    CompletableFuture<Void> term = begin(new CompletableFuture<>());
+    try {
+      Election.warnIfFailed(Election.<Exception>runTask(won, task::run, term));
+      backoff.reset();
+    } catch (InterruptedException e) {
+      throw e;
+    } catch (Exception | Error e) {
+      log.warn(Election.TASK_FAILED, e);
+      backoff.led(recipes.scheduler().since(start));
+    }
+  }
+
+  private void failed(@Nullable Throwable failure) {
+    Code code = failure instanceof EtcdException known ? known.code() : Code.UNKNOWN;
+    Session given = recipes.sessions().given();
+    if (recipes.scheduler().isClosed()) {
+      isStopped = true;
+    } else if (given != null && !given.isAlive()) {
+      log.warn("this process no longer stands for election: its session has ended", failure);
+      isStopped = true;
+    } else if (code != lastFailure && code != Code.CLOSED) {
+      log.warn(Election.CAMPAIGN_FAILED, failure);
+    }
+    lastFailure = code;
+  }
+
+  private <T> T await(CompletableFuture<T> next) throws InterruptedException {
+    try {
+      return recipes.scheduler().get(begin(next));
+    } catch (ExecutionException e) {
+      throw new CompletionException(e.getCause());
+    } catch (InterruptedException e) {
+      if (next.cancel(true) || next.isCompletedExceptionally()) {
+        throw e;
+      }
+      Thread.currentThread().interrupt(); // for the next step, because this result has to be closed
+      return next.join();
+    }
+  }
+
+  private <T> CompletableFuture<T> begin(CompletableFuture<T> next) {
+    step = next;
+    if (isStopped) {
+      next.cancel(true);
+    }
+    return next;
+  }
+
+  @Override
+  public String toString() {
+    return "Campaign[election=%s, isRunning=%s, isLeader=%s]"
+        .formatted(name, isRunning(), leadership().isPresent());
+  }
+}

@@ -1,0 +1,255 @@
+package dev.rondo.etcd.integration.coordination;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.coordination.Campaign;
+import dev.rondo.etcd.coordination.CoordinationClient;
+import dev.rondo.etcd.coordination.Election;
+import dev.rondo.etcd.coordination.Leadership;
+import dev.rondo.etcd.coordination.Session;
+import dev.rondo.etcd.integration.SingleMember;
+import dev.rondo.etcd.testing.CapturedLog;
+import dev.rondo.etcd.testing.TcpProxy;
+import java.io.IOException;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests a campaign that runs by itself. */
+@ParameterizedClass(name = "{0}")
+@MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
+@Timeout(60)
+class CampaignTest {
+  @RegisterExtension final CapturedLog log = new CapturedLog();
+  @Parameter SingleMember given;
+  private final List<Leadership> terms = new CopyOnWriteArrayList<>();
+  private TcpProxy network;
+  private Etcd etcd;
+  private CoordinationClient coordination;
+  private String name;
+  private Election election;
+
+  @BeforeEach
+  void connect() {
+    URI member = URI.create(given.cluster().endpoints().get(0));
+    network = TcpProxy.to(member.getHost(), member.getPort());
+    etcd = Etcd.builder().endpoints(network.authority()).build();
+    coordination = etcd.coordination().withTtl(ofMinutes(10)); // no key goes away by itself
+    name = given.newPrefix() + "election";
+    election = coordination.election(name);
+  }
+
+  @AfterEach
+  void close() {
+    etcd.close();
+    network.close();
+  }
+
+  private void leadUntilInterrupted(Leadership leadership) throws InterruptedException {
+    terms.add(leadership);
+    new CountDownLatch(1).await();
+  }
+
+  private void awaitTerms(int count) {
+    await().until(() -> terms.size() == count);
+  }
+
+  private List<KeyValue> queue() {
+    return given.kv().get(KeyRange.prefix(name + "/")).kvs();
+  }
+
+  @Test
+  void aCloseInterruptsTheTaskAndResignsOnlyAfterItsEnd() {
+    Campaign campaign =
+        election.startCampaign(
+            "me",
+            leadership -> {
+              try {
+                leadUntilInterrupted(leadership);
+              } finally {
+                leadership.kv().put(name + "-farewell", "");
+              }
+            });
+    awaitTerms(1);
+    assertThat(campaign.leadership()).contains(terms.get(0));
+    KeyValue key = queue().get(0);
+    assertThat(etcd.leases().timeToLive(key.lease()).orElseThrow().granted())
+        .isEqualTo(ofMinutes(10));
+
+    campaign.close();
+
+    assertThat(given.kv().get(name + "-farewell")).isPresent();
+    assertThat(etcd.leases().timeToLive(key.lease())).isEmpty();
+    assertThat(campaign.leadership()).isEmpty();
+    assertThat(campaign.isRunning()).isFalse();
+    assertThat(log.text()).doesNotContain("WARN");
+  }
+
+  @Test
+  void aCandidateThatWaitsHasLeftTheQueueWhenItIsClosed() {
+    election.campaign("other", ofSeconds(30));
+    Campaign campaign = election.startCampaign("me", terms::add);
+    await().until(() -> queue().size() == 2);
+
+    campaign.close();
+    etcd.close();
+
+    assertThat(queue()).map(key -> key.value().utf8()).containsExactly("other");
+    assertThat(terms).isEmpty();
+  }
+
+  @Test
+  void aCloseAtAnyMomentLeavesNoKey() {
+    for (int i = 0; i < 100; i++) {
+      Campaign campaign = election.startCampaign("me", this::leadUntilInterrupted);
+      for (int calls = 0; calls < i % 5; calls++) {
+        queue(); // gives the campaign a head start
+      }
+
+      campaign.close();
+
+      assertThat(queue()).isEmpty();
+    }
+  }
+
+  @Test
+  void standsAgainAfterALoss() {
+    try (Campaign campaign = election.startCampaign("me", this::leadUntilInterrupted)) {
+      awaitTerms(1);
+
+      etcd.leases().revoke(queue().get(0).lease());
+
+      awaitTerms(2);
+      assertThat(campaign.leadership().orElseThrow().token()).isGreaterThan(terms.get(0).token());
+    }
+  }
+
+  @Test
+  void standsAgainWhateverTheTaskDoes() {
+    Campaign campaign =
+        election.startCampaign(
+            "me",
+            leadership -> {
+              terms.add(leadership);
+              switch (terms.size()) {
+                case 1 -> throw new IOException("an exception of the task");
+                case 2 -> throw new AssertionError("an error of the task");
+                case 3 -> {}
+                default -> new CountDownLatch(1).await();
+              }
+            });
+
+    try (campaign) {
+      awaitTerms(4);
+      assertThat(queue()).hasSize(1);
+      assertThat(log.text()).contains("an exception of the task", "an error of the task");
+    }
+  }
+
+  @Test
+  void startsWhileEtcdIsDownAndOutlastsALaterOutage() {
+    network.refuse();
+    try (Etcd late = Etcd.builder().endpoints(network.authority()).build();
+        Campaign campaign =
+            late.coordination()
+                .withTtl(ofSeconds(2))
+                .with(call -> call.waitForReady(false))
+                .election(name)
+                .startCampaign("me", this::leadUntilInterrupted)) {
+      await().until(() -> log.text().contains("the campaign has failed"));
+      network.accept();
+      awaitTerms(1);
+
+      network.blackhole();
+      await().until(() -> campaign.leadership().isEmpty());
+      network.heal();
+
+      await().until(() -> terms.size() > 1);
+    }
+  }
+
+  @Test
+  void theTaskMayCloseItsOwnCampaign() {
+    var self = new CompletableFuture<Campaign>();
+    var hasReturned = new CompletableFuture<Void>();
+
+    self.complete(
+        election.startCampaign(
+            "me",
+            leadership -> {
+              self.join().close();
+              hasReturned.complete(null);
+            }));
+
+    await().until(() -> hasReturned.isDone() && queue().isEmpty());
+    assertThat(self.join().isRunning()).isFalse();
+  }
+
+  @Test
+  void aCloseDoesNotWaitForAnExecutorThatHasNotStartedTheCampaign() {
+    List<Runnable> queued = new ArrayList<>();
+
+    election.startCampaign("me", terms::add, queued::add).close();
+    queued.get(0).run();
+
+    assertThat(terms).isEmpty();
+  }
+
+  @Test
+  void endsWithAWarningWhenItsExecutorIsShutDown() {
+    ExecutorService executor = Executors.newSingleThreadExecutor();
+    Campaign campaign = election.startCampaign("me", this::leadUntilInterrupted, executor);
+    awaitTerms(1);
+
+    executor.shutdownNow();
+
+    await().until(executor::isTerminated);
+    assertThat(campaign.isRunning()).isFalse();
+    assertThat(queue()).isEmpty();
+    assertThat(log.text()).contains("no longer stands for election: its thread was interrupted");
+  }
+
+  @Test
+  void usesAGivenSessionAndEndsWithIt() {
+    Session session = coordination.session(ofMinutes(1));
+    Campaign campaign =
+        coordination.with(session).election(name).startCampaign("me", this::leadUntilInterrupted);
+    awaitTerms(1);
+    assertThat(queue().get(0).lease()).isEqualTo(session.lease());
+
+    session.close();
+
+    await().until(() -> !campaign.isRunning());
+    assertThat(log.text()).contains("no longer stands for election: its session has ended");
+  }
+
+  @Test
+  void endsWithItsConnection() {
+    Campaign leader = election.startCampaign("one", this::leadUntilInterrupted);
+    Campaign waiting = election.startCampaign("two", this::leadUntilInterrupted);
+    await().until(() -> queue().size() == 2);
+
+    etcd.close();
+
+    await().until(() -> !leader.isRunning() && !waiting.isRunning());
+  }
+}
