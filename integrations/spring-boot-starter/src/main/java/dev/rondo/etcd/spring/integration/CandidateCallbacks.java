@@ -1,5 +1,6 @@
 package dev.rondo.etcd.spring.integration;
 
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
@@ -10,7 +11,7 @@ import org.springframework.integration.leader.event.OnRevokedEvent;
 import org.springframework.integration.support.SmartLifecycleRoleController;
 
 /**
- * Runs the application's code for a term, and logs what it throws.
+ * Runs the application's code for a term, and reports what it throws.
  *
  * @param source of the events
  */
@@ -21,26 +22,26 @@ record CandidateCallbacks(Candidate candidate, ApplicationEventPublisher events,
    * Grants the term, waits for its end, and revokes it. The first event comes before {@code
    * onGranted}, because that may block for the whole term.
    *
-   * @return false if a listener of the grant, or {@code onGranted}, has failed
+   * @return the failure of a listener of the grant, or of {@code onGranted}; others are logged
    */
-  boolean serve(LeaderTerm term) {
+  Optional<RuntimeException> serve(LeaderTerm term) {
     String role = term.getRole();
-    boolean isPublished =
+    Optional<RuntimeException> failure =
         run(
             "a listener of OnGrantedEvent",
             () -> events.publishEvent(new OnGrantedEvent(source, term, role)));
-    boolean hasServed = isPublished && run("Candidate.onGranted", () -> term.serve(candidate));
-    if (isPublished) {
-      run("Candidate.onRevoked", () -> candidate.onRevoked(term));
+    if (failure.isEmpty()) {
+      failure = run("Candidate.onGranted", () -> term.serve(candidate));
+      runAndLog("Candidate.onRevoked", () -> candidate.onRevoked(term));
     } else {
       term.yield(); // or it would lead although the endpoints of its role may not have started
     }
-    if (!run(
+    if (!runAndLog(
         "a listener of OnRevokedEvent",
         () -> events.publishEvent(new OnRevokedEvent(source, term, role)))) {
-      run("an endpoint of the role", () -> stopEndpoints(role));
+      runAndLog("an endpoint of the role", () -> stopEndpoints(role));
     }
-    return hasServed;
+    return failure;
   }
 
   /** Spring skips the listeners after one that throws, and its own may be among them. */
@@ -52,15 +53,20 @@ record CandidateCallbacks(Candidate candidate, ApplicationEventPublisher events,
     }
   }
 
-  private static boolean run(String name, Runnable code) {
+  private static boolean runAndLog(String name, Runnable code) {
+    Optional<RuntimeException> failure = run(name, code);
+    failure.ifPresent(thrown -> log.warn(thrown.getMessage(), thrown.getCause()));
+    return failure.isEmpty();
+  }
+
+  private static Optional<RuntimeException> run(String name, Runnable code) {
     try {
       code.run();
-      return true;
+      return Optional.empty();
     } catch (Exception | Error e) { // Kotlin throws checked exceptions without declaring them
-      log.warn("{} has thrown an exception", name, e);
-      return false;
+      return Optional.of(new IllegalStateException(name + " has thrown an exception", e));
     } finally {
-      var unused = Thread.interrupted(); // the next callback and the resignation may have to wait
+      var unused = Thread.interrupted(); // the next callback may have to wait
     }
   }
 }

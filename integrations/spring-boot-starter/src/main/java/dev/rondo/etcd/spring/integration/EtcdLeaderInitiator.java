@@ -2,7 +2,6 @@ package dev.rondo.etcd.spring.integration;
 
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.Election;
-import dev.rondo.etcd.lease.LeaseClient;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,19 +28,16 @@ import org.springframework.integration.leader.Context;
  * systems.
  */
 public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEventPublisherAware {
-  private static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
-
-  private final CoordinationClient coordination;
+  private final Election election;
   private final Candidate candidate;
-  private final Duration ttl;
   private volatile ApplicationEventPublisher events = event -> {};
   private volatile boolean isAutoStartup = true;
   private volatile int phase = Integer.MAX_VALUE - 1000;
   private volatile @Nullable Candidacy candidacy; // of the last start; written under this
 
-  /** Creates an initiator with a time to live of 10 seconds. */
+  /** Creates an initiator with the time to live of {@code coordination}: 10 seconds by default. */
   public EtcdLeaderInitiator(CoordinationClient coordination, Candidate candidate) {
-    this(coordination, candidate, DEFAULT_TTL);
+    this(coordination, candidate, coordination.ttl());
   }
 
   /**
@@ -52,12 +48,9 @@ public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEve
    * @param ttl how long others wait for a leader that has crashed; at least one second
    */
   public EtcdLeaderInitiator(CoordinationClient coordination, Candidate candidate, Duration ttl) {
-    LeaseClient.checkTtl(ttl);
     Objects.requireNonNull(candidate.getId(), "the id of the candidate");
-    var unused = coordination.election(candidate.getRole()); // checks the name
-    this.coordination = coordination;
+    this.election = coordination.withTtl(ttl).election(candidate.getRole());
     this.candidate = candidate;
-    this.ttl = ttl;
   }
 
   /** Returns the current term; empty unless the candidate leads. */
@@ -88,10 +81,10 @@ public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEve
   @Override
   public synchronized void start() {
     if (!isRunning()) {
-      var next = new Candidacy(coordination, ttl, new CandidateCallbacks(candidate, events, this));
+      var next = new Candidacy(new CandidateCallbacks(candidate, events, this));
       CompletableFuture<Void> previous = withdraw(); // its callbacks may still run
       candidacy = next;
-      var unused = previous.thenRun(next::start);
+      var unused = previous.thenRun(() -> next.start(election));
     }
   }
 

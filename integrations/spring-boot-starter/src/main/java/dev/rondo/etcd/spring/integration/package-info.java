@@ -3,7 +3,7 @@
  * dev.rondo.etcd.spring.integration.EtcdLockRegistry} and {@link
  * dev.rondo.etcd.spring.integration.EtcdLeaderInitiator}.
  *
- * <p>Each start of an initiator makes a {@code Candidacy}, whose thread serves one {@link
+ * <p>Each start of an initiator makes a {@code Candidacy}, whose campaign serves one {@link
  * dev.rondo.etcd.spring.integration.LeaderTerm} after another.
  */
 @NullMarked

@@ -180,6 +180,17 @@ class EtcdLeaderInitiatorTest {
   }
 
   @Test
+  void hasTheTimeToLiveOfItsClient() {
+    var coordination = store.connect().coordination().withTtl(Duration.ofSeconds(42));
+
+    store.start(new EtcdLeaderInitiator(coordination, new RecordingCandidate("a", calls)));
+
+    awaitCalls("a granted");
+    assertThat(store.operator.leases().timeToLive(store.leader().lease()).orElseThrow().granted())
+        .hasSeconds(42);
+  }
+
+  @Test
   void endsWithItsClient() {
     Etcd etcd = store.connect();
     var initiator =
