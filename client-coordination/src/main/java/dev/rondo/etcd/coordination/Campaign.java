@@ -54,7 +54,10 @@ public final class Campaign implements AutoCloseable {
     this.backoff = new ElectionBackoff(recipes.scheduler());
   }
 
-  /** Returns the current leadership, without a call to etcd; empty unless this candidate leads. */
+  /**
+   * Returns the current leadership, without a call to etcd; empty unless this candidate leads. Do
+   * not close it: the campaign resigns when the task ends.
+   */
   public Optional<Leadership> leadership() {
     return Optional.ofNullable(leadership).filter(Leadership::isHeld);
   }

@@ -270,7 +270,7 @@ final class Contender<H extends HeldLock> {
               Code.FAILED_PRECONDITION,
               WriteOutcome.NOT_APPLIED,
               role.operation(),
-              "others use another number of permits than %d, namely %d"
+              "others use another number of permits than %s, namely %s"
                   .formatted(role.permits(), QueueRole.permitsOf(older.get(0))),
               null));
     } else if (older.size() < role.permits()) {
