@@ -12,7 +12,7 @@
 
   <artifactId>rondo-example-recipes</artifactId>
   <name>Rondo example: recipes</name>
-  <description>Whole programs to copy: a registry, typed configuration and an elected job.</description>
+  <description>Whole programs to copy: a registry, typed configuration, an elected job, a work queue and shards.</description>
 
   <dependencies>
     <dependency>
@@ -40,6 +40,11 @@
     <dependency>
       <groupId>dev.rondo</groupId>
       <artifactId>rondo-client-testing</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-simulation</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

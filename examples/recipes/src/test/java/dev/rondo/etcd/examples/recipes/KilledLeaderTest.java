@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.examples.recipes.LiveConfiguration.Limits;
@@ -15,6 +16,9 @@ import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.run.Lengths;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -118,5 +122,63 @@ class KilledLeaderTest {
           .map(order -> order.key().utf8() + "=" + order.value().utf8())
           .containsExactly("orders/billed/17=12.50", "orders/billed/18=3.00");
     }
+  }
+
+  @Test
+  void theWorkQueueSetsABadJobAsideAndGoesOn() throws IOException {
+    kv.put("jobs/waiting/bad", "many");
+    kv.put("jobs/waiting/first", "3");
+    try (var program = new RecipeProcess(WorkQueue.class, endpoints, "a")) {
+      program.awaitOutput("job first gives 9");
+
+      killLeader.run();
+      kv.put("jobs/waiting/second", "4");
+
+      program.awaitOutput("job second gives 16");
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(kv.get(KeyRange.prefix("jobs/")).kvs())
+                      .map(job -> job.key().utf8() + "=" + job.value().utf8())
+                      .containsExactly("jobs/failed/bad=many"));
+    }
+  }
+
+  @Test
+  void theWorkQueueSkipsAJobThatIsTooLargeForItsTransactions() throws IOException {
+    kv.with(call -> call.exactlyOnce(false)).put("jobs/waiting/" + "x".repeat(600_000), "1");
+    kv.put("jobs/waiting/next", "3");
+
+    try (var program = new RecipeProcess(WorkQueue.class, endpoints, "a")) {
+      program.awaitOutput("skipping a job");
+      program.awaitOutput("job next gives 9");
+    }
+  }
+
+  @Test
+  void theShardsAreDividedAndThoseOfAKilledProcessAreTakenOver() throws IOException {
+    try (var first = new RecipeProcess(Shards.class, endpoints, "a")) {
+      first.awaitOutput("a owns [0, 1, 2, 3, 4, 5, 6, 7]");
+      try (var second = new RecipeProcess(Shards.class, endpoints, "b")) {
+        second.awaitOutput("b owns [1, 5, 6]");
+        first.awaitOutput("a owns [0, 2, 3, 4, 7]");
+      }
+
+      killLeader.run();
+
+      await().atMost(Duration.ofSeconds(60)).until(() -> owners().equals(Set.of("a")));
+      long count = kv.get("shards/counts/1").orElseThrow().version();
+      await().until(() -> kv.get("shards/counts/1").orElseThrow().version() > count);
+      assertThat(kv.get(KeyRange.prefix("shards/counts/")).kvs())
+          .hasSize(Shards.COUNT)
+          .allMatch(shard -> shard.value(Codec.int64()) == shard.version(), "has lost no count");
+    }
+  }
+
+  private Set<String> owners() {
+    return IntStream.range(0, Shards.COUNT)
+        .mapToObj(shard -> etcd.coordination().lock(Shards.OWNERS + shard).holders())
+        .map(holders -> holders.isEmpty() ? "nobody" : holders.get(0).name().orElseThrow())
+        .collect(Collectors.toSet());
   }
 }

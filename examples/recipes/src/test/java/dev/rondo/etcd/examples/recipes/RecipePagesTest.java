@@ -27,6 +27,16 @@ class RecipePagesTest {
         .containsExactly(source("main", ElectedJob.class), source("test", ElectedJobTest.class));
   }
 
+  @Test
+  void thePageOfTheWorkQueueShowsItsProgram() throws IOException {
+    assertThat(codeOn("work-queue.md")).containsExactly(source("main", WorkQueue.class));
+  }
+
+  @Test
+  void thePageOfTheShardsShowsItsProgram() throws IOException {
+    assertThat(codeOn("shards.md")).containsExactly(source("main", Shards.class));
+  }
+
   private static List<String> codeOn(String page) {
     return new ManualPage(Path.of("../../docs/recipes", page)).blocks("java");
   }

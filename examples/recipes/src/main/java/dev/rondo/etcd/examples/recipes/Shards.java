@@ -1,0 +1,121 @@
+package dev.rondo.etcd.examples.recipes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.Codec;
+import dev.rondo.etcd.coordination.CoordinationClient;
+import dev.rondo.etcd.coordination.Group;
+import dev.rondo.etcd.coordination.GroupMember;
+import dev.rondo.etcd.coordination.HeldLock;
+import dev.rondo.etcd.kv.KvClient;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** One of the processes that divide a fixed number of shards among them. Used by one thread. */
+public final class Shards implements AutoCloseable {
+  public static final String MEMBERS = "shards/members";
+  public static final String OWNERS = "shards/owners/";
+  public static final int COUNT = 8;
+
+  /** Does a short piece of the work of one shard. */
+  @FunctionalInterface
+  public interface Work {
+    /**
+     * @param kv etcd refuses its writes as soon as another process can own the shard
+     * @param token is larger for each new owner of the shard
+     */
+    void step(int shard, KvClient kv, long token);
+  }
+
+  private final CoordinationClient coordination;
+  private final String name;
+  private final Work work;
+  private final Group group;
+  private final GroupMember self;
+  private final Map<Integer, HeldLock> owned = new TreeMap<>();
+
+  /** Joins the group, under a name that no other process has. */
+  public Shards(Etcd etcd, String name, Work work) {
+    this.coordination = etcd.coordination().withHolderName(name);
+    this.name = name;
+    this.work = work;
+    this.group = coordination.group(MEMBERS);
+    try {
+      this.self = group.join(name, "");
+    } catch (RuntimeException e) {
+      group.close();
+      throw e;
+    }
+  }
+
+  /** Takes the endpoints and the name of this process. The work of a shard is to count. */
+  public static void main(String[] arguments) throws InterruptedException {
+    Work count =
+        (shard, kv, token) -> {
+          String key = "shards/counts/" + shard;
+          long last = kv.get(key).map(found -> found.value(Codec.int64())).orElse(0L);
+          kv.put(key, last + 1, Codec.int64());
+        };
+    try (Etcd etcd = Etcd.builder().endpoints(arguments[0]).build();
+        Shards shards = new Shards(etcd, arguments[1], count)) {
+      while (true) {
+        System.out.println(arguments[1] + " owns " + shards.doRound());
+        Thread.sleep(500);
+      }
+    }
+  }
+
+  /** Hands over and takes shards, works once on each of its own, and returns their numbers. */
+  public List<Integer> doRound() {
+    for (int shard = 0; shard < COUNT; shard++) {
+      if (!isAssignedToMe(shard)) {
+        release(shard);
+        continue;
+      }
+      try {
+        workOn(shard);
+      } catch (RuntimeException e) {
+        // Once the lock is gone, a write with an unknown outcome can no longer be applied.
+        release(shard);
+        System.out.println("shard " + shard + " has failed: " + e);
+      }
+    }
+    return List.copyOf(owned.keySet());
+  }
+
+  /** Each member draws a fixed lot for each shard, so only the shards that have to move do. */
+  private boolean isAssignedToMe(int shard) {
+    Comparator<String> byLot =
+        Comparator.comparing(
+            member -> UUID.nameUUIDFromBytes((member + "/" + shard).getBytes(UTF_8)));
+    return group.members().keySet().stream().max(byLot).equals(Optional.of(name));
+  }
+
+  /** Members learn of a change at different times, so only the lock makes one the owner. */
+  private void workOn(int shard) {
+    if (!owned.containsKey(shard)) {
+      coordination.lock(OWNERS + shard).tryAcquire().ifPresent(held -> owned.put(shard, held));
+    }
+    HeldLock held = owned.get(shard);
+    if (held != null) {
+      work.step(shard, held.kv(), held.token()); // kv() throws if the lock is lost
+    }
+  }
+
+  private void release(int shard) {
+    Optional.ofNullable(owned.remove(shard)).ifPresent(HeldLock::close);
+  }
+
+  /** Leaves the group, so that the others take over at once. */
+  @Override
+  public void close() {
+    List.copyOf(owned.keySet()).forEach(this::release);
+    self.close();
+    group.close();
+  }
+}

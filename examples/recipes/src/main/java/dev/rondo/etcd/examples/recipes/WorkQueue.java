@@ -1,0 +1,135 @@
+package dev.rondo.etcd.examples.recipes;
+
+import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.coordination.CoordinationClient;
+import dev.rondo.etcd.coordination.HeldLock;
+import dev.rondo.etcd.kv.Compare;
+import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.kv.Op;
+import dev.rondo.etcd.kv.PutOptions;
+import dev.rondo.etcd.kv.SortOrder;
+import dev.rondo.etcd.kv.SortTarget;
+import dev.rondo.etcd.kv.Txn;
+import dev.rondo.etcd.kv.TxnResult;
+import java.util.List;
+import java.util.Optional;
+
+/** A worker of a queue that loses no job. To add a job, put a key below {@link #WAITING}. */
+public final class WorkQueue {
+  public static final String WAITING = "jobs/waiting/";
+  public static final String FAILED = "jobs/failed/";
+  public static final String CLAIMS = "jobs/claims/";
+  public static final int MAX_ATTEMPTS = 5;
+
+  /** Does a job. It may get the same job again, even after it has returned. */
+  @FunctionalInterface
+  public interface Handler {
+    void handle(String id, Bytes job) throws Exception;
+  }
+
+  private final KvClient kv;
+  private final CoordinationClient coordination;
+  private final Handler handler;
+
+  public WorkQueue(Etcd etcd, String name, Handler handler) {
+    this.kv = etcd.kv();
+    this.coordination = etcd.coordination().withHolderName(name);
+    this.handler = handler;
+  }
+
+  /** Takes the endpoints and the name of this worker. Each job is a number to square. */
+  public static void main(String[] arguments) throws InterruptedException {
+    Handler square =
+        (id, job) -> {
+          long number = Integer.parseInt(job.utf8());
+          System.out.println("job " + id + " gives " + number * number);
+        };
+    try (Etcd etcd = Etcd.builder().endpoints(arguments[0]).build()) {
+      WorkQueue worker = new WorkQueue(etcd, arguments[1], square);
+      while (true) {
+        if (!worker.doNextJob()) {
+          Thread.sleep(500);
+        }
+      }
+    }
+  }
+
+  /** Attempts the job that has waited longest. Returns false unless that has finished a job. */
+  public boolean doNextJob() throws InterruptedException {
+    try {
+      for (KeyValue job : oldestJobs()) {
+        try (HeldLock claim = claim(job).orElse(null)) {
+          if (claim != null && job.version() > MAX_ATTEMPTS) {
+            setAside(job, claim.kv());
+          } else if (claim != null) {
+            return attempt(job, claim.kv());
+          }
+        } catch (EtcdException e) {
+          if (e.code().category() != Code.Category.INVALID_REQUEST) {
+            throw e;
+          }
+          System.out.println("skipping a job that may be too large: " + e.getMessage());
+        }
+      }
+    } catch (EtcdException e) { // the job stays in the queue, whatever became of the call
+      if (e.code().category() == Code.Category.CANCELLED) {
+        throw e; // the thread was interrupted, or the client closed
+      }
+      System.out.println("trying again later: " + e.getMessage());
+    }
+    return false;
+  }
+
+  private List<KeyValue> oldestJobs() {
+    return kv.get(
+            KeyRange.prefix(WAITING),
+            get -> get.sort(SortTarget.MOD, SortOrder.ASCEND).limit(100).keysOnly())
+        .kvs();
+  }
+
+  /** Returns empty if another worker has the job. Only the claim ends with a worker that dies. */
+  private Optional<HeldLock> claim(KeyValue job) {
+    return coordination.lock(CLAIMS + id(job).utf8()).tryAcquire();
+  }
+
+  /** Counts the attempt before the work, because the job may be one that crashes its worker. */
+  private boolean attempt(KeyValue listed, KvClient claimed) throws InterruptedException {
+    // The put keeps the value, raises the version, and moves the job to the end of the queue.
+    Op count = Op.put(listed.key(), Bytes.EMPTY, PutOptions::ignoreValue);
+    TxnResult begun = claimed.txn(ifUnchanged(listed).then(count, Op.get(listed.key())));
+    if (!begun.succeeded()) {
+      return false; // another worker was faster
+    }
+    KeyValue job = begun.get(1).kvs().get(0);
+    try {
+      handler.handle(id(job).utf8(), job.value());
+    } catch (InterruptedException e) {
+      throw e;
+    } catch (Exception e) {
+      System.out.println("job " + id(job).utf8() + " has failed: " + e);
+      return false;
+    }
+    return kv.txn(ifUnchanged(job).then(Op.delete(job.key()))).succeeded();
+  }
+
+  private void setAside(KeyValue listed, KvClient claimed) {
+    Bytes job = kv.get(listed.key()).map(KeyValue::value).orElse(Bytes.EMPTY);
+    Op keep = Op.put(Bytes.utf8(FAILED).append(id(listed)), job);
+    if (claimed.txn(ifUnchanged(listed).then(keep, Op.delete(listed.key()))).succeeded()) {
+      System.out.println("job " + id(listed).utf8() + " is set aside");
+    }
+  }
+
+  private static Txn ifUnchanged(KeyValue job) {
+    return Txn.when(Compare.modRevision(job.key()).isEqualTo(job.modRevision()));
+  }
+
+  private static Bytes id(KeyValue job) {
+    return job.key().from(WAITING.length());
+  }
+}
