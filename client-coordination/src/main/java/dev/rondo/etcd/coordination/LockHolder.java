@@ -1,7 +1,6 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Bytes;
-import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
 import java.util.Optional;
 
@@ -17,10 +16,9 @@ import java.util.Optional;
  */
 public record LockHolder(
     Optional<String> name, Bytes key, LeaseId lease, long token, boolean isReader) {
-  /** Shows the key, which ends with the name. */
   @Override
   public String toString() {
-    return "LockHolder[key=%s, lease=%s, token=%s, isReader=%s]"
-        .formatted(KeyRange.key(key), lease, token, isReader);
+    return "LockHolder[name=%s, lease=%s, token=%s, isReader=%s]"
+        .formatted(name.orElse(""), lease, token, isReader);
   }
 }
