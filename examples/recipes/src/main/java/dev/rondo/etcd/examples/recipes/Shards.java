@@ -22,10 +22,12 @@ public final class Shards implements AutoCloseable {
   public static final String OWNERS = "shards/owners/";
   public static final int COUNT = 8;
 
-  /** Does a short piece of the work of one shard. */
+  /** What the owner of a shard does. */
   @FunctionalInterface
   public interface Work {
     /**
+     * Does a short piece of the work of one shard.
+     *
      * @param kv etcd refuses its writes as soon as another process can own the shard
      * @param token is larger for each new owner of the shard
      */

@@ -38,7 +38,7 @@ final class SimulatedWorkers implements AutoCloseable {
   final class Worker {
     final String name = "worker-" + ++started;
     final SimulatedProcess process = cluster.newProcess();
-    final Etcd etcd = process.connect(Etcd.builder());
+    final Etcd etcd = connect(process);
     private boolean isDead;
 
     /** Lets the work take some time, in which the process may stall or die. */
@@ -113,6 +113,7 @@ final class SimulatedWorkers implements AutoCloseable {
   double riskOfWork;
 
   private final Lane faults;
+  private final List<Etcd> clients = new ArrayList<>();
   private Function<Worker, Callable<Boolean>> recipe;
   private boolean hasFaults = true;
   private int started;
@@ -136,6 +137,13 @@ final class SimulatedWorkers implements AutoCloseable {
                     "-Drondo.seeds=%d..%d: %s".formatted(seed, seed, e.getMessage()), e);
               }
             });
+  }
+
+  /** Returns a client that is closed at the end. */
+  Etcd connect(SimulatedProcess process) {
+    Etcd etcd = process.connect(Etcd.builder());
+    clients.add(etcd);
+    return etcd;
   }
 
   Epoch store() {
@@ -198,8 +206,11 @@ final class SimulatedWorkers implements AutoCloseable {
     }
   }
 
+  /** gRPC keeps each channel that is open, and with it the whole simulation. */
   @Override
   public void close() {
-    cluster.close();
+    alive.forEach(worker -> worker.isDead = true);
+    List.copyOf(clients).forEach(Etcd::close);
+    cluster.advance(TIME_OF_FAULTS);
   }
 }

@@ -8,7 +8,6 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
@@ -115,7 +114,7 @@ class WorkQueueSeedsTest {
   /** Adds jobs throughout the faults, each until etcd has confirmed it. */
   private static void produce(SimulatedWorkers workers, Set<String> submitted) {
     SimulatedProcess producer = workers.cluster.newProcess();
-    AsyncKvClient kv = producer.connect(Etcd.builder()).kv().async();
+    AsyncKvClient kv = workers.connect(producer).kv().async();
     for (int id = 0; id < JOBS; id++) {
       String name = Integer.toString(id);
       String value = id < 2 ? List.of(THROWS, CRASHES).get(id) : "job-" + id;
