@@ -189,6 +189,11 @@ final class GrpcConnection
   }
 
   @Override
+  public void reportUnhandledEnd(String kind, Code code, String warning) {
+    calls().reportUnhandledEnd(kind, code, warning);
+  }
+
+  @Override
   public CallObservers observers() {
     return observers;
   }

@@ -110,7 +110,7 @@ public final class Campaign implements AutoCloseable {
       // by a close
     } catch (InterruptedException e) {
       if (!isStopped) {
-        log.warn("this process no longer stands for election: its thread was interrupted");
+        reportEnd(Code.CANCELLED, "its thread was interrupted; to stop a campaign, close it");
       }
       Thread.currentThread().interrupt();
     } finally {
@@ -160,12 +160,19 @@ public final class Campaign implements AutoCloseable {
     if (recipes.scheduler().isClosed()) {
       isStopped = true;
     } else if (given != null && !given.isAlive()) {
-      log.warn("this process no longer stands for election: its session has ended", failure);
+      reportEnd(
+          Code.LEASE_NOT_FOUND,
+          "its session has ended; a campaign without a given session opens its own");
       isStopped = true;
     } else if (code != lastFailure && code != Code.CLOSED) {
       log.warn(Election.CAMPAIGN_FAILED, failure);
     }
     lastFailure = code;
+  }
+
+  private void reportEnd(Code code, String reason) {
+    recipes.reportUnhandledEnd(
+        "campaign", code, "this process no longer stands for the election " + name + ": " + reason);
   }
 
   private <T> T await(CompletableFuture<T> next) throws InterruptedException {

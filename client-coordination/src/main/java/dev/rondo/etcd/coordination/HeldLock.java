@@ -32,6 +32,7 @@ public class HeldLock implements AutoCloseable {
   private final QueueKey key;
   private final KvClient guarded;
   private volatile boolean isClosed;
+  private volatile boolean isLossHandled;
   private volatile boolean isKeyGone; // as a call of the holder has shown
 
   HeldLock(Recipes recipes, QueueKey key) {
@@ -39,6 +40,21 @@ public class HeldLock implements AutoCloseable {
     this.key = key;
     this.guarded =
         recipes.kv().guardedBy(Compare.createRevision(key.key()).isEqualTo(key.created()));
+    var unused = key.loss().thenRun(this::reportIfUnhandled);
+  }
+
+  private void reportIfUnhandled() {
+    if (isClosed || isLossHandled || key.session().wasClosed()) {
+      return;
+    }
+    boolean isAlive = key.session().isAlive();
+    String warning =
+        "the %s at %s is lost, and others may hold it now: %s; stop the work in onLoss, and write through kv()"
+            .formatted(
+                key.role().operation(),
+                key.role().keys(),
+                isAlive ? "its key was deleted" : "its session has ended");
+    recipes.reportUnhandledEnd("lock", isAlive ? Code.GUARD_FAILED : Code.LEASE_NOT_FOUND, warning);
   }
 
   /**
@@ -135,6 +151,7 @@ public class HeldLock implements AutoCloseable {
 
   /** Returns a future that completes at once when this lock is lost, in the recipes' tasks. */
   CompletableFuture<Void> loss() {
+    isLossHandled = true;
     return key.loss();
   }
 

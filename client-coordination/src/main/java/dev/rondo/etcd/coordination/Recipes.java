@@ -51,6 +51,11 @@ record Recipes(
         .start(new CallStart(operation, kv.settings().isBackground()));
   }
 
+  /** Warns that something has ended by itself, and has that counted. */
+  void reportUnhandledEnd(String kind, Code code, String warning) {
+    ((CallObservers.ObservedConnection) connection).reportUnhandledEnd(kind, code, warning);
+  }
+
   /** Returns the background client for the steps of {@code call}. */
   AsyncKvClient stepsOf(ObservedCall call) {
     return call.isOpen() ? background.with(call::addTo) : background;

@@ -52,6 +52,7 @@ public final class Session implements AutoCloseable {
 
   private final Map<Long, QueueKey> queueKeys = new HashMap<>(); // by number; used by tasks only
   private volatile boolean isOver;
+  private volatile boolean wasClosed; // by the application
 
   /**
    * Creates a session.
@@ -99,6 +100,7 @@ public final class Session implements AutoCloseable {
    */
   @Override
   public void close() {
+    wasClosed = true;
     isOver = true;
     lease.close();
     end();
@@ -146,6 +148,10 @@ public final class Session implements AutoCloseable {
       lease.release();
     }
     end();
+  }
+
+  boolean wasClosed() {
+    return wasClosed;
   }
 
   OutageWait releaseWait() {

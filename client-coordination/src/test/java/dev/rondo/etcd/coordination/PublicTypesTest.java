@@ -22,9 +22,6 @@ class PublicTypesTest extends TwoProcesses {
   private static final String SECRET = "secret";
   private static final Executor NEVER = task -> {};
 
-  /** A directory that is loaded does not look at the timeout. */
-  private static final List<String> UNCHECKED = List.of("equals", "awaitLoaded");
-
   private List<Object> oneOfEach() {
     Group group = first.group("workers");
     ServiceRegistry<String> registry = first.registry("services", Codec.utf8());
@@ -76,7 +73,7 @@ class PublicTypesTest extends TwoProcesses {
 
     for (Object receiver : receivers) {
       for (Method method : receiver.getClass().getDeclaredMethods()) {
-        if (Modifier.isPublic(method.getModifiers()) && !UNCHECKED.contains(method.getName())) {
+        if (Modifier.isPublic(method.getModifiers()) && !method.getName().equals("equals")) {
           refusals.addAll(refusals(receiver, method));
         }
       }

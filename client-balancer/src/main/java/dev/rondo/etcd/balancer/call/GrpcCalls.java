@@ -247,8 +247,11 @@ public record GrpcCalls(
   }
 
   @Override
-  public void publish(ConnectionEvent event) {
-    context.events().accept(event);
+  public void reportUnhandledEnd(String kind, Code code, String warning) {
+    if (!context.inFlight().isClosing()) { // or else the application has asked for the end
+      Calls.super.reportUnhandledEnd(kind, code, warning);
+      context.events().accept(new ConnectionEvent.UnhandledEnd(kind, code));
+    }
   }
 
   @Override

@@ -110,7 +110,7 @@ public interface ConnectionEvent {
    * Something has ended by itself, and the application has no handler for that. A warning in the
    * log says what it was, and what helps.
    *
-   * @param kind {@code watch}, {@code cache}, {@code lease} or {@code lock}
+   * @param kind {@code watch}, {@code cache}, {@code lease}, {@code lock} or {@code campaign}
    * @param code the reason
    */
   record UnhandledEnd(String kind, Code code) implements ConnectionEvent {}

@@ -8,7 +8,6 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
@@ -208,13 +207,9 @@ public interface Calls {
   /** Returns the detector that sees the responses of all calls over this connection. */
   RestoreDetector history();
 
-  /** Sends an event to the listeners of the connection. */
-  default void publish(ConnectionEvent event) {}
-
   /** Reports that something has ended by itself, and that the application has no handler. */
   default void reportUnhandledEnd(String kind, Code code, String warning) {
     ConnectionLog.get().warn(warning);
-    publish(new ConnectionEvent.UnhandledEnd(kind, code));
   }
 
   /** Returns the connection's clock, timers, random numbers and threads. */

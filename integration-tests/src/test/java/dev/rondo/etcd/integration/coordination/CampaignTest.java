@@ -225,7 +225,8 @@ class CampaignTest {
     await().until(executor::isTerminated);
     assertThat(campaign.isRunning()).isFalse();
     assertThat(queue()).isEmpty();
-    assertThat(log.text()).contains("no longer stands for election: its thread was interrupted");
+    assertThat(log.text())
+        .contains("no longer stands for the election", ": its thread was interrupted");
   }
 
   @Test
@@ -239,7 +240,7 @@ class CampaignTest {
     session.close();
 
     await().until(() -> !campaign.isRunning());
-    assertThat(log.text()).contains("no longer stands for election: its session has ended");
+    assertThat(log.text()).contains("no longer stands for the election", ": its session has ended");
   }
 
   @Test

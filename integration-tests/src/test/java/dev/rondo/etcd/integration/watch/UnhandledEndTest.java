@@ -10,6 +10,7 @@ import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.coordination.Session;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.kv.TypedKv;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass
 @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
 class UnhandledEndTest {
+  private static final Duration WAIT = Duration.ofSeconds(30);
   private static final KeyRange ORDERS = KeyRange.prefix("a/orders/");
 
   @RegisterExtension final CapturedLog log = new CapturedLog();
@@ -206,11 +208,44 @@ class UnhandledEndTest {
   }
 
   @Test
+  void aLockWarnsOfItsLossUnlessSomebodyListens() {
+    CompletableFuture<Boolean> loss = new CompletableFuture<>();
+    alice.coordination().lock("a/handled").acquire(WAIT).onLoss(() -> loss.complete(true));
+    alice.coordination().lock("a/unhandled").acquire(WAIT);
+
+    root.kv().delete(KeyRange.prefix("a/"));
+
+    loss.join();
+    await().until(() -> !ends.isEmpty());
+    assertThat(ends).containsExactly(new ConnectionEvent.UnhandledEnd("lock", Code.GUARD_FAILED));
+    assertThat(warnings("a/unhandled"))
+        .singleElement()
+        .asString()
+        .contains("key was deleted", "onLoss");
+    assertThat(warnings("a/handled")).isEmpty();
+  }
+
+  @Test
+  void aLockIsReportedWhenItsSessionIsLostButNotWhenThatIsClosed() {
+    Session closed = alice.coordination().session(Duration.ofMinutes(1));
+    Session revoked = alice.coordination().session(Duration.ofSeconds(10));
+    alice.coordination().with(closed).lock("a/closed").acquire(WAIT);
+    alice.coordination().with(revoked).lock("a/revoked").acquire(WAIT);
+
+    closed.close();
+    root.leases().revoke(revoked.lease());
+
+    await().until(() -> !ends.isEmpty());
+    assertThat(warnings("is lost")).singleElement().asString().contains("a/revoked");
+  }
+
+  @Test
   void closingTheClientIsNoReasonToWarn() {
     RecordedEvents last = new RecordedEvents();
     alice.kv().watch(ORDERS, batch -> {});
     KeyCache cache = alice.kv().cache(ORDERS);
     alice.leases().keep(Duration.ofMinutes(1));
+    alice.coordination().lock("a/lock").acquire(WAIT);
     alice.kv().watch(ORDERS, last);
 
     alice.close();

@@ -23,7 +23,8 @@ import java.util.Objects;
  * threads.
  */
 public final class EtcdMetrics implements MeterBinder, AutoCloseable {
-  private static final List<String> ENDING_KINDS = List.of("watch", "cache", "lease", "lock");
+  private static final List<String> ENDING_KINDS =
+      List.of("watch", "cache", "lease", "lock", "campaign");
 
   private final Connection connection;
   private final Tags tags;

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.internal.observed;
 
+import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.observer.CallObservation;
@@ -15,6 +16,9 @@ public final class CallObservers {
   public interface ObservedConnection {
     /** Returns the connection's observers. */
     CallObservers observers();
+
+    /** Reports that something has ended by itself, and that the application has no handler. */
+    void reportUnhandledEnd(String kind, Code code, String warning);
   }
 
   private final Scheduler scheduler;

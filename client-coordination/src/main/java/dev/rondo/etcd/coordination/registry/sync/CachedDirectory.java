@@ -165,6 +165,7 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
 
   @Override
   public void awaitLoaded(Duration timeout) {
+    Objects.requireNonNull(timeout, "timeout");
     if (!lists.isLoaded()
         && !context.await(statuses, () -> status().state() != State.LOADING, timeout)) {
       throw context.waitFailed(

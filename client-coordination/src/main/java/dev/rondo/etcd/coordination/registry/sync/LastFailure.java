@@ -10,18 +10,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Why the last attempt of something that is retried has failed. Logs a refusal once, however often
- * it is repeated.
+ * Why the last attempt of a registration has failed. Logs a refusal once, however often it is
+ * repeated.
  */
 final class LastFailure {
   private static final Logger log = LoggerFactory.getLogger(LastFailure.class);
 
   private final String operation;
-  private final String permission; // may be more than the refused call names
   private volatile @Nullable EtcdException failure; // written by one thread at a time
 
-  LastFailure(String operation, String permission) {
-    this.permission = permission;
+  LastFailure(String operation) {
     this.operation = operation;
   }
 
@@ -41,8 +39,8 @@ final class LastFailure {
     if (isRepeated || next.code().isTransient() || next.code() == Code.CLOSED) {
       log.debug("an attempt of a {} failed", operation, next);
     } else {
-      String advice =
-          next.code() == Code.PERMISSION_DENIED ? "; it needs the permission " + permission : "";
+      String advice = // more than the refused call names
+          next.code() == Code.PERMISSION_DENIED ? "; it needs the permission readwrite" : "";
       log.warn("a {} was refused, and keeps trying{}: {}", operation, advice, next.getMessage());
     }
     failure = next;

@@ -68,7 +68,7 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
   private final LatestValue<Object> events = new LatestValue<>();
 
   // Written by tasks, read by all.
-  private final LastFailure failure = new LastFailure(OPERATION, "readwrite");
+  private final LastFailure failure = new LastFailure(OPERATION);
   private volatile @Nullable SelfHealingLease lease;
   private volatile @Nullable Goal reached;
 
