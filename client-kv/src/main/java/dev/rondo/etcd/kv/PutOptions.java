@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  */
 public final class PutOptions {
   private static final Duration MIN_TTL = Duration.ofSeconds(1);
-  private static final Duration MAX_TTL = Duration.ofSeconds(9_000_000_000L); // the limit of etcd
+  private static final Duration MAX_TTL = Duration.ofHours(2_500_000); // 9e9 s, the limit of etcd
 
   private final PutRequest.Builder request = PutRequest.newBuilder();
   private long ttlSeconds;
