@@ -1,8 +1,6 @@
 package dev.rondo.etcd.examples.failover;
 
 import dev.rondo.etcd.Etcd;
-import dev.rondo.etcd.api.KeyRange;
-import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionMember;
 import dev.rondo.etcd.lease.KeptLease;
@@ -12,9 +10,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Starts a cluster of three members in this JVM, calls it, kills the member that responded last,
- * and prints what the client notices. A page shows the calls, and has buttons for more faults.
- * Needs no installed etcd.
+ * Starts a cluster of three members in this JVM, calls it, kills the leader, and prints what the
+ * client notices. A page shows the calls, and has buttons for more faults. Needs no installed etcd.
  */
 public final class Failover {
   private static final Duration DOWN = Duration.ofSeconds(2);
@@ -57,7 +54,7 @@ public final class Failover {
         .forEach(member -> story.tell("member " + member.name() + " " + member.clientUrls()));
   }
 
-  private static void survive(CompanionCluster cluster, Etcd etcd, Story story)
+  static void survive(CompanionCluster cluster, Etcd etcd, Story story)
       throws InterruptedException {
     Traffic traffic = Traffic.start(etcd.kv());
     try (KeptLease lease = etcd.leases().keep(Duration.ofSeconds(5))) {
@@ -65,18 +62,14 @@ public final class Failover {
       story.tell("keeping lease " + lease.id() + " while one thread reads and one writes");
       Thread.sleep(2000);
 
-      CompanionMember inUse = lastToAnswer(cluster, etcd);
-      story.tell(
-          "killing "
-              + inUse.name()
-              + ", which answered last"
-              + (inUse.isLeader() ? " and leads" : ""));
-      inUse.kill();
+      CompanionMember leader = cluster.awaitLeader();
+      story.tell("killing " + leader.name() + ", the leader");
+      leader.kill();
       story.tell(cluster.awaitLeader().name() + " leads");
       Thread.sleep(DOWN.toMillis());
 
-      story.tell("restarting " + inUse.name());
-      inUse.restart();
+      story.tell("restarting " + leader.name());
+      leader.restart();
       Thread.sleep(2000);
 
       traffic.stop();
@@ -94,13 +87,5 @@ public final class Failover {
     traffic.stop();
     story.tell("reads: " + traffic.reads());
     story.tell("writes: " + traffic.writes());
-  }
-
-  private static CompanionMember lastToAnswer(CompanionCluster cluster, Etcd etcd) {
-    MemberId answered = etcd.kv().get(KeyRange.key("orders/17")).header().memberId();
-    return cluster.members().stream()
-        .filter(member -> member.id() == answered.value())
-        .findAny()
-        .orElseThrow();
   }
 }
