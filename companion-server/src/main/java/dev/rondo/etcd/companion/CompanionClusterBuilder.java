@@ -1,5 +1,7 @@
 package dev.rondo.etcd.companion;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.companion.auth.InitialUsers;
 import dev.rondo.etcd.companion.console.ConsoleSettings;
 import dev.rondo.etcd.companion.data.Disk;
@@ -34,6 +36,7 @@ public final class CompanionClusterBuilder {
   private RequestLimits limits = RequestLimits.DEFAULT;
   private InitialUsers users = InitialUsers.NONE;
   private Duration tokenTtl = EngineSettings.DEFAULT_TOKEN_TTL;
+  private CompanionAuthRules authRules = CompanionAuthRules.ETCD_3_5;
   private Duration watchProgressInterval = CompanionSettings.DEFAULT_PROGRESS_INTERVAL;
   private Duration leaseCheckpointInterval = CompanionSettings.DEFAULT_CHECKPOINT_INTERVAL;
   private boolean preVote = true;
@@ -163,6 +166,17 @@ public final class CompanionClusterBuilder {
    */
   public CompanionClusterBuilder tokenTtl(Duration ttl) {
     this.tokenTtl = positive("tokenTtl", ttl);
+    return this;
+  }
+
+  /**
+   * Sets who may make which request while authentication is on. The default is {@link
+   * CompanionAuthRules#ETCD_3_5}. To test a role for a current etcd, choose {@link
+   * CompanionAuthRules#ETCD_3_7}. The version that members report does not change, and a data
+   * directory does not keep the rules.
+   */
+  public CompanionClusterBuilder authRules(CompanionAuthRules rules) {
+    this.authRules = requireNonNull(rules, "rules");
     return this;
   }
 
@@ -366,6 +380,7 @@ public final class CompanionClusterBuilder {
             limits,
             users,
             tokenTtl,
+            authRules,
             watchProgressInterval,
             leaseCheckpointInterval,
             preVote,
@@ -379,5 +394,12 @@ public final class CompanionClusterBuilder {
             front,
             failureListener),
         disks);
+  }
+
+  /** Returns the main settings, but no password. */
+  @Override
+  public String toString() {
+    return "CompanionClusterBuilder[members=%s, timings=%s, tls=%s, dataDir=%s]"
+        .formatted(members, timings, tls, dataDir);
   }
 }

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -175,5 +176,10 @@ public final class CompanionExtension
     return context.getRequiredTestClass().getSimpleName()
         + "."
         + context.getRequiredTestMethod().getName();
+  }
+
+  @Override
+  public String toString() {
+    return "CompanionExtension[" + Objects.requireNonNullElse(cluster, builder) + "]";
   }
 }

@@ -145,4 +145,9 @@ public final class CompanionMemberOptions {
   @Nullable IdentityFiles identity() {
     return identityFiles;
   }
+
+  @Override
+  public String toString() {
+    return "CompanionMemberOptions[name=%s, host=%s, port=%s]".formatted(name, host, port);
+  }
 }

@@ -21,6 +21,7 @@ record CompanionSettings(
     RequestLimits limits,
     InitialUsers users,
     Duration tokenTtl,
+    CompanionAuthRules authRules,
     Duration watchProgressInterval,
     Duration leaseCheckpointInterval,
     boolean preVote,

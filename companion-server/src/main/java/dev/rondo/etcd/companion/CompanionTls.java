@@ -58,6 +58,11 @@ public final class CompanionTls {
     return file;
   }
 
+  @Override
+  public String toString() {
+    return "CompanionTls[identity=" + shared + ", clientCa=" + clientCa + "]";
+  }
+
   /** Builds {@link CompanionTls}. */
   public static final class Builder {
     private @Nullable IdentityFiles shared;
@@ -83,6 +88,11 @@ public final class CompanionTls {
     /** Returns the settings. */
     public CompanionTls build() {
       return new CompanionTls(this);
+    }
+
+    @Override
+    public String toString() {
+      return "CompanionTls.Builder[identity=" + shared + ", clientCa=" + clientCa + "]";
     }
   }
 }

@@ -30,4 +30,9 @@ record MemberLink(
   private void note(String what) {
     journal.note(from.name() + " -> " + to.name(), what);
   }
+
+  @Override
+  public String toString() {
+    return "CompanionLink[from=" + from.name() + ", to=" + to.name() + "]";
+  }
 }

@@ -2,6 +2,7 @@ package dev.rondo.etcd.companion.program;
 
 import static dev.rondo.etcd.companion.program.Invocation.NO_VALUE;
 
+import dev.rondo.etcd.companion.CompanionAuthRules;
 import dev.rondo.etcd.companion.CompanionClusterBuilder;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,15 @@ final class RequestFlags {
       description = "How long a token lasts after its last use. Default: 300.")
   private int tokenSeconds;
 
+  @Option(
+      names = "--auth-rules",
+      arity = "0..1",
+      fallbackValue = NO_VALUE,
+      paramLabel = "VERSION",
+      description =
+          "The etcd whose rules say who may make which request: 3.5 or 3.7. Default: 3.5.")
+  private String authRules = "3.5";
+
   void configure(CompanionClusterBuilder cluster, Findings findings) {
     if (maxBytes != null && isAtLeast(1, maxBytes, "--max-request-bytes", findings)) {
       if (maxBytes > MOST_BYTES) {
@@ -58,6 +68,11 @@ final class RequestFlags {
     // As in etcd, 0 stands for the default.
     if (isAtLeast(0, tokenSeconds, "--auth-token-ttl", findings) && tokenSeconds > 0) {
       cluster.tokenTtl(Duration.ofSeconds(tokenSeconds));
+    }
+    switch (authRules) {
+      case "3.5" -> cluster.authRules(CompanionAuthRules.ETCD_3_5);
+      case "3.7" -> cluster.authRules(CompanionAuthRules.ETCD_3_7);
+      default -> findings.refuse("--auth-rules must be 3.5 or 3.7");
     }
     switch (tokenKind.split(",", 2)[0]) { // options may follow
       case "", "simple" -> {}

@@ -60,6 +60,7 @@ class InvocationTest {
       --max-request-bytes=-1                     | --max-request-bytes must be at least 1, was -1
       --auth-token=jwt,priv-key=secret           | --auth-token=jwt is refused
       --auth-token=secret                        | --auth-token must be simple
+      --auth-rules=3.6                           | --auth-rules must be 3.5 or 3.7
       --auth-token-ttl=-1                        | --auth-token-ttl must be at least 0, was -1
       --config-file                              | --config-file needs a value
       --cert-file=a.pem --cipher-suites=A        | --cipher-suites is refused

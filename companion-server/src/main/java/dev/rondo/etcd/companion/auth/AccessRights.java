@@ -114,6 +114,22 @@ public final class AccessRights {
     }
   }
 
+  /** Checks that the client is logged in, and may write all keys of a lease. */
+  public void checkRenew(long lease) {
+    checkLogin();
+    checkRevoke(lease);
+  }
+
+  /** Checks that the client is logged in, and may read the keys of all leases. */
+  public void checkListLeases() {
+    checkLogin();
+    if (accounts.isEnabled() && !isRoot()) {
+      for (long lease : leases.ids()) {
+        leases.keys(lease).forEach(key -> checkRead(Interval.of(key)));
+      }
+    }
+  }
+
   private void check(Permission.Type access, Interval keys) {
     if (!accounts.isEnabled()) {
       return;

@@ -21,18 +21,29 @@ public final class AuthRequestHandler {
   private final LinearizableReads reads;
   private final AppliedIndex applied;
   private final EngineExecutors executors;
+  private final boolean hasNewerRules;
 
   AuthRequestHandler(
       AuthState auth,
       Proposals proposals,
       LinearizableReads reads,
       AppliedIndex applied,
-      EngineExecutors executors) {
+      EngineExecutors executors,
+      boolean hasNewerRules) {
     this.auth = auth;
     this.proposals = proposals;
     this.reads = reads;
     this.applied = applied;
     this.executors = executors;
+    this.hasNewerRules = hasNewerRules;
+  }
+
+  /**
+   * Returns whether callers are checked as in etcd 3.7. The services do that before they propose a
+   * command, so a log is applied alike under all rules.
+   */
+  public boolean hasNewerRules() {
+    return hasNewerRules;
   }
 
   /** Checks a password, and creates a token that all members accept. */

@@ -155,7 +155,9 @@ public final class Engine implements AutoCloseable {
             peerMonitor,
             responseHeaders,
             executors);
-    authRequests = new AuthRequestHandler(auth, proposals, reads, applied, executors);
+    authRequests =
+        new AuthRequestHandler(
+            auth, proposals, reads, applied, executors, settings.hasNewerAuthRules());
     publisher = new Publisher(settings, proposals, executors);
   }
 

@@ -18,6 +18,7 @@ import java.util.Set;
  * @param quota the maximum size of this member's store in bytes, beyond which it raises an alarm
  * @param strictReconfiguration whether to refuse membership changes that could cost the quorum
  * @param tokenTtl how long the token of a login lasts after its last use
+ * @param hasNewerAuthRules whether callers are checked as in etcd 3.7, and not as in 3.5.16
  */
 public record EngineSettings(
     long clusterId,
@@ -31,7 +32,8 @@ public record EngineSettings(
     long quota,
     boolean strictReconfiguration,
     RequestLimits limits,
-    Duration tokenTtl) {
+    Duration tokenTtl,
+    boolean hasNewerAuthRules) {
   /** The default quota of etcd, 2 GiB. */
   public static final long DEFAULT_QUOTA = 2L << 30;
 
@@ -68,7 +70,8 @@ public record EngineSettings(
         DEFAULT_QUOTA,
         true,
         RequestLimits.DEFAULT,
-        DEFAULT_TOKEN_TTL);
+        DEFAULT_TOKEN_TTL,
+        false);
   }
 
   /** Returns the timeout of requests: five seconds and two election timeouts. */

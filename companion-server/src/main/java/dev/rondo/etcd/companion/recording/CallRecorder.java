@@ -164,5 +164,10 @@ public final class CallRecorder {
         recordings.remove(this);
       }
     }
+
+    @Override
+    public String toString() {
+      return "CallRecording[capacity=" + CAPACITY + "]";
+    }
   }
 }

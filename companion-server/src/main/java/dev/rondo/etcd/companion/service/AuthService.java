@@ -2,6 +2,7 @@ package dev.rondo.etcd.companion.service;
 
 import com.google.protobuf.MessageLite;
 import dev.rondo.etcd.companion.auth.AuthCommand;
+import dev.rondo.etcd.companion.auth.Caller;
 import dev.rondo.etcd.companion.auth.PasswordHash;
 import dev.rondo.etcd.companion.auth.UserAccount;
 import dev.rondo.etcd.companion.engine.Engine;
@@ -106,7 +107,18 @@ final class AuthService extends AuthGrpc.AuthImplBase {
 
   @Override
   public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> client) {
-    send(client, AuthCommand.newBuilder().setStatus(request));
+    var command = AuthCommand.newBuilder().setStatus(request);
+    if (engine.auth().hasNewerRules()) { // which ask for no login here
+      UnaryResponder.send(
+          client,
+          () ->
+              Callers.serveIf(
+                  engine,
+                  rights -> {},
+                  () -> engine.auth().administer(command.build(), Caller.SERVER)));
+    } else {
+      send(client, command);
+    }
   }
 
   @Override

@@ -26,6 +26,14 @@ final class Callers implements ServerInterceptor {
           Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
           Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER));
 
+  private static final String BEARER = "Bearer ";
+
+  private final boolean acceptsBearer;
+
+  Callers(boolean acceptsBearer) {
+    this.acceptsBearer = acceptsBearer;
+  }
+
   @Override
   public <RequestT, ResponseT> ServerCall.Listener<RequestT> interceptCall(
       ServerCall<RequestT, ResponseT> call,
@@ -34,11 +42,16 @@ final class Callers implements ServerInterceptor {
     for (var name : TOKENS) {
       var tokens = headers.getAll(name);
       if (tokens != null) {
-        var context = Context.current().withValue(CALLER, Caller.with(tokens.iterator().next()));
+        var context = Context.current().withValue(CALLER, callerWith(tokens.iterator().next()));
         return Contexts.interceptCall(context, call, headers, next);
       }
     }
     return next.startCall(call, headers);
+  }
+
+  private Caller callerWith(String token) {
+    return Caller.with(
+        acceptsBearer && token.startsWith(BEARER) ? token.substring(BEARER.length()) : token);
   }
 
   /** Returns the caller of the call that this thread serves. */
@@ -73,9 +86,18 @@ final class Callers implements ServerInterceptor {
     return serveIf(engine, AccessRights::checkRoot, request);
   }
 
-  /** Starts a request that needs no login. An invalid token is refused nevertheless. */
-  static <T> CompletableFuture<T> serveAnyone(
-      Engine engine, Supplier<CompletableFuture<T>> request) {
-    return serveIf(engine, rights -> {}, request);
+  /**
+   * Starts a request that needs no login under the older rules, and has to pass {@code newer} under
+   * those of etcd 3.7. An invalid token is refused under both.
+   */
+  static <T> CompletableFuture<T> serveAnyoneOr(
+      Engine engine, Consumer<AccessRights> newer, Supplier<CompletableFuture<T>> request) {
+    return serveIf(engine, engine.auth().hasNewerRules() ? newer : rights -> {}, request);
+  }
+
+  /** As {@link #serveAnyoneOr}, for a request at whose token the older rules do not look. */
+  static <T> CompletableFuture<T> serveUncheckedOr(
+      Engine engine, Consumer<AccessRights> newer, Supplier<CompletableFuture<T>> request) {
+    return engine.auth().hasNewerRules() ? serveIf(engine, newer, request) : request.get();
   }
 }

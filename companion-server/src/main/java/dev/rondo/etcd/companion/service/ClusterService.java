@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.service;
 
+import dev.rondo.etcd.companion.auth.AccessRights;
 import dev.rondo.etcd.companion.engine.Engine;
 import dev.rondo.etcd.companion.membership.PeerUrlValidator;
 import dev.rondo.etcd.wire.ClusterGrpc;
@@ -54,7 +55,11 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
   @Override
   public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> client) {
-    UnaryResponder.send(client, () -> engine.memberList(request));
+    UnaryResponder.send(
+        client,
+        () ->
+            Callers.serveUncheckedOr(
+                engine, AccessRights::checkLogin, () -> engine.memberList(request)));
   }
 
   @Override

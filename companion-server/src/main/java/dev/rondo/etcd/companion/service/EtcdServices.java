@@ -13,7 +13,7 @@ public final class EtcdServices {
 
   /** Returns all services of etcd that the companion has. */
   public static List<BindableService> of(Engine engine, WatchHub watches) {
-    var callers = new Callers();
+    var callers = new Callers(engine.auth().hasNewerRules());
     return Stream.<BindableService>of(
             new KvService(engine)::definition,
             new WatchService(

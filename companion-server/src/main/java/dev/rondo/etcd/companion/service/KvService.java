@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.service;
 
+import dev.rondo.etcd.companion.auth.AccessRights;
 import dev.rondo.etcd.companion.engine.Engine;
 import dev.rondo.etcd.wire.CompactionRequest;
 import dev.rondo.etcd.wire.CompactionResponse;
@@ -81,6 +82,9 @@ final class KvService extends KVGrpc.KVImplBase {
 
   @Override
   public void compact(CompactionRequest request, StreamObserver<CompactionResponse> client) {
-    UnaryResponder.send(client, () -> Callers.serveAnyone(engine, () -> engine.compact(request)));
+    UnaryResponder.send(
+        client,
+        () ->
+            Callers.serveAnyoneOr(engine, AccessRights::checkRoot, () -> engine.compact(request)));
   }
 }

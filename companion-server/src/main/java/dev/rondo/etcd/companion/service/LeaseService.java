@@ -1,5 +1,7 @@
 package dev.rondo.etcd.companion.service;
 
+import dev.rondo.etcd.companion.auth.AccessRights;
+import dev.rondo.etcd.companion.auth.Caller;
 import dev.rondo.etcd.companion.engine.Engine;
 import dev.rondo.etcd.companion.storage.Interval;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
@@ -28,20 +30,32 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
   @Override
   public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> client) {
     UnaryResponder.send(
-        client, () -> Callers.serveAnyone(engine, () -> engine.leaseGrant(request)));
+        client,
+        () ->
+            Callers.serveAnyoneOr(
+                engine, AccessRights::checkLogin, () -> engine.leaseGrant(request)));
   }
 
   @Override
   public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> client) {
-    UnaryResponder.send(
-        client, () -> Callers.serve(engine, caller -> engine.leaseRevoke(request, caller)));
+    UnaryResponder.send(client, () -> Callers.serve(engine, caller -> revoke(request, caller)));
+  }
+
+  private CompletableFuture<LeaseRevokeResponse> revoke(LeaseRevokeRequest request, Caller caller) {
+    if (engine.auth().hasNewerRules()) {
+      engine.auth().rights(caller).checkLogin();
+    }
+    return engine.leaseRevoke(request, caller);
   }
 
   @Override
   public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(
       StreamObserver<LeaseKeepAliveResponse> client) {
     return KeepAliveStream.open(
-        engine::leaseRenew, (ServerCallStreamObserver<LeaseKeepAliveResponse>) client);
+        id ->
+            Callers.serveUncheckedOr(
+                engine, rights -> rights.checkRenew(id), () -> engine.leaseRenew(id)),
+        (ServerCallStreamObserver<LeaseKeepAliveResponse>) client);
   }
 
   @Override
@@ -49,7 +63,11 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
       LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> client) {
     UnaryResponder.send(
         client,
-        () -> request.getKeys() ? timeToLiveWithKeys(request) : engine.leaseTimeToLive(request));
+        () ->
+            request.getKeys()
+                ? timeToLiveWithKeys(request)
+                : Callers.serveUncheckedOr(
+                    engine, AccessRights::checkLogin, () -> engine.leaseTimeToLive(request)));
   }
 
   /** Checks the keys in the leader's response, of which this member may not know all yet. */
@@ -72,6 +90,8 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   @Override
   public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> client) {
-    UnaryResponder.send(client, engine::leaseLeases);
+    UnaryResponder.send(
+        client,
+        () -> Callers.serveUncheckedOr(engine, AccessRights::checkListLeases, engine::leaseLeases));
   }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.companion.service;
 
+import dev.rondo.etcd.companion.auth.AccessRights;
 import dev.rondo.etcd.companion.engine.Engine;
 import dev.rondo.etcd.companion.error.EtcdErrorException;
 import dev.rondo.etcd.wire.AlarmRequest;
@@ -18,6 +19,7 @@ import dev.rondo.etcd.wire.StatusResponse;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** etcd's Maintenance service, without snapshots. */
@@ -30,12 +32,18 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
   @Override
   public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> client) {
-    UnaryResponder.send(client, () -> Callers.serveAnyone(engine, () -> engine.alarm(request)));
+    Consumer<AccessRights> newer =
+        request.getAction() == AlarmRequest.AlarmAction.GET
+            ? AccessRights::checkLogin
+            : AccessRights::checkRoot;
+    UnaryResponder.send(
+        client, () -> Callers.serveAnyoneOr(engine, newer, () -> engine.alarm(request)));
   }
 
   @Override
   public void status(StatusRequest request, StreamObserver<StatusResponse> client) {
-    UnaryResponder.send(client, engine::status);
+    UnaryResponder.send(
+        client, () -> Callers.serveUncheckedOr(engine, AccessRights::checkLogin, engine::status));
   }
 
   @Override
@@ -53,8 +61,11 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     UnaryResponder.send(client, () -> serveRoot(() -> engine.hashKv(request)));
   }
 
-  /** Unlike elsewhere, etcd gives these refusals no code, and the texts that it uses inside. */
+  /** Unlike elsewhere, etcd 3.5 gives these refusals no code, and the texts that it uses inside. */
   private <T> CompletableFuture<T> serveRoot(Supplier<CompletableFuture<T>> request) {
+    if (engine.auth().hasNewerRules()) {
+      return Callers.serveRoot(engine, request);
+    }
     return Callers.serve(
         engine,
         caller -> {
@@ -71,6 +82,10 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
   @Override
   public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> client) {
-    UnaryResponder.send(client, () -> engine.moveLeader(request));
+    UnaryResponder.send(
+        client,
+        () ->
+            Callers.serveUncheckedOr(
+                engine, AccessRights::checkRoot, () -> engine.moveLeader(request)));
   }
 }

@@ -51,6 +51,19 @@ class ProgramSetUpTest {
   }
 
   @Test
+  void theRulesOfANewerEtcdRefuseALeaseWithoutALogin() throws Exception {
+    try (var server =
+        ServerProcess.start("--listen-client-urls=http://127.0.0.1:0", "--auth-rules=3.7")) {
+      var curl = Curl.of(server);
+      curl.post("/v3/auth/user/add", "{'name':'root','password':'secret'}");
+      curl.post("/v3/auth/user/grant", "{'user':'root','role':'root'}");
+      curl.post("/v3/auth/enable", "{}");
+
+      assertThat(curl.post("/v3/lease/grant", "{'TTL':60}")).contains("user name is empty");
+    }
+  }
+
+  @Test
   void aTokenEndsAfterTheTimeThatIsSet() throws Exception {
     var text = "listen-client-urls: http://127.0.0.1:0\nauth-token-ttl: 1\n";
     try (var server =
