@@ -61,6 +61,7 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <mockito.version>5.20.0</mockito.version>
     <jqwik.version>1.9.3</jqwik.version>
     <lincheck.version>3.4</lincheck.version>
     <jazzer.version>0.30.0</jazzer.version>

@@ -1,5 +1,7 @@
 package dev.rondo.etcd;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
@@ -66,7 +68,7 @@ public final class Etcd implements AutoCloseable {
    * keys of {@code tenant-70}.
    */
   public EtcdNamespace namespace(String prefix) {
-    return namespace(Bytes.utf8(prefix));
+    return namespace(Bytes.utf8(requireNonNull(prefix, "prefix")));
   }
 
   /**
@@ -113,6 +115,7 @@ public final class Etcd implements AutoCloseable {
    * @param timeout the maximum time to wait
    */
   public void awaitReady(Duration timeout) {
+    requireNonNull(timeout, "timeout");
     connection.awaitReady(timeout);
   }
 

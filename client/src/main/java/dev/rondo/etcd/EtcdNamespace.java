@@ -1,5 +1,7 @@
 package dev.rondo.etcd;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.kv.KvClient;
@@ -50,7 +52,7 @@ public final class EtcdNamespace {
    * deletes the keys of {@code tenant-70}.
    */
   public EtcdNamespace namespace(String prefix) {
-    return namespace(Bytes.utf8(prefix));
+    return namespace(Bytes.utf8(requireNonNull(prefix, "prefix")));
   }
 
   /**
@@ -61,5 +63,10 @@ public final class EtcdNamespace {
   public EtcdNamespace namespace(Bytes prefix) {
     return new EtcdNamespace(
         kv.namespace(prefix), leases.namespace(prefix), coordination.namespace(prefix));
+  }
+
+  @Override
+  public String toString() {
+    return "EtcdNamespace[" + kv + "]";
   }
 }

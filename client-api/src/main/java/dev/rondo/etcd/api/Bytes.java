@@ -170,9 +170,13 @@ public final class Bytes implements Comparable<Bytes> {
     return Arrays.hashCode(array);
   }
 
-  /** Returns the size, never the content: for that, call {@link #utf8()} or {@link #hex}. */
+  /**
+   * Returns the size, never the content: for that, call {@link #utf8()} or {@link #hex}. It shows
+   * no hash either, because a short secret could be found by trying. So different bytes of one size
+   * print alike, and a test should compare their {@code utf8()}.
+   */
   @Override
   public String toString() {
-    return "Bytes[size=" + array.length + ", read with utf8() or hex()]";
+    return "Bytes[size=" + array.length + ", content hidden: compare or print utf8() or hex()]";
   }
 }

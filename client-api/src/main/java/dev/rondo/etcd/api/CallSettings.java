@@ -269,5 +269,10 @@ public final class CallSettings {
     public CallSettings build() {
       return new CallSettings(this);
     }
+
+    @Override
+    public String toString() {
+      return "Builder[" + build() + "]";
+    }
   }
 }

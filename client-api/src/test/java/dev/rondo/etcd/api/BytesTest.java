@@ -94,7 +94,8 @@ class BytesTest {
   void tellsItsSizeAndNeverWhatIsInside() {
     Bytes secret = Bytes.utf8("hunter2");
 
-    assertThat(secret).hasToString("Bytes[size=7, read with utf8() or hex()]");
+    assertThat(secret)
+        .hasToString("Bytes[size=7, content hidden: compare or print utf8() or hex()]");
   }
 
   @Test

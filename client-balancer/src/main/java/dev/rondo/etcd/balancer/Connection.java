@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
@@ -40,6 +42,7 @@ public sealed interface Connection extends AutoCloseable permits GrpcConnection 
    * @param client creates the client over the connection
    */
   static <T> ConnectionBuilder<T> builder(Function<Connection, T> client) {
+    requireNonNull(client, "client");
     return new ConnectionBuilder<>(client);
   }
 

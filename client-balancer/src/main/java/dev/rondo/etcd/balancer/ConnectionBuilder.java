@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
@@ -103,7 +105,7 @@ public final class ConnectionBuilder<T> {
    * Finds the endpoints in DNS, and follows changes there. Calls that are made before the first DNS
    * response wait for it, within their timeout.
    */
-  public ConnectionBuilder<T> discover(DnsSrv srv) {
+  public ConnectionBuilder<T> discover(@Nullable DnsSrv srv) {
     discovery = srv;
     return this;
   }
@@ -112,7 +114,7 @@ public final class ConnectionBuilder<T> {
    * Replaces the endpoints with those in the cluster's own member list, and follows changes to that
    * list. Off by default.
    */
-  public ConnectionBuilder<T> followMembers(MemberSync sync) {
+  public ConnectionBuilder<T> followMembers(@Nullable MemberSync sync) {
     memberSync = sync;
     return this;
   }
@@ -126,6 +128,7 @@ public final class ConnectionBuilder<T> {
    * @throws IllegalArgumentException if there is none, or if one has an unresolved host name
    */
   public ConnectionBuilder<T> dnsServers(InetSocketAddress... servers) {
+    requireNonNull(servers, "servers");
     if (servers.length == 0) {
       throw new IllegalArgumentException("dnsServers must name at least one server, was empty");
     }
@@ -169,7 +172,7 @@ public final class ConnectionBuilder<T> {
   }
 
   /** Sets the TLS settings. The default for {@code https} endpoints is {@link Tls#system}. */
-  public ConnectionBuilder<T> tls(Tls tls) {
+  public ConnectionBuilder<T> tls(@Nullable Tls tls) {
     this.tls = tls;
     return this;
   }
@@ -356,7 +359,7 @@ public final class ConnectionBuilder<T> {
 
   /** Sets the listener that is notified of the events of the connection. */
   public ConnectionBuilder<T> listener(ConnectionListener listener) {
-    this.listener = listener;
+    this.listener = requireNonNull(listener, "listener");
     return this;
   }
 
@@ -375,7 +378,7 @@ public final class ConnectionBuilder<T> {
    * complete. Blocking calls and deadlines do not depend on the executor. A callback that waits for
    * a future of this client needs another thread of the executor.
    */
-  public ConnectionBuilder<T> executor(Executor executor) {
+  public ConnectionBuilder<T> executor(@Nullable Executor executor) {
     this.executor = executor;
     return this;
   }
@@ -403,7 +406,7 @@ public final class ConnectionBuilder<T> {
    * Sets how calls are distributed over the endpoints. The default is {@link PickPolicy#QUICKEST}.
    */
   public ConnectionBuilder<T> policy(PickPolicy policy) {
-    this.policy = policy;
+    this.policy = requireNonNull(policy, "policy");
     return this;
   }
 
@@ -429,6 +432,8 @@ public final class ConnectionBuilder<T> {
    * @param probe 100 ms to one hour; 500 ms by default
    */
   public ConnectionBuilder<T> liveness(Duration threshold, Duration probe) {
+    requireNonNull(threshold, "threshold");
+    requireNonNull(probe, "probe");
     requireTick("threshold", threshold);
     requireTick("probe", probe);
     liveness = new LivenessSettings(threshold, probe);
@@ -447,6 +452,7 @@ public final class ConnectionBuilder<T> {
    *     #liveness} if that is longer
    */
   public ConnectionBuilder<T> heartbeat(Duration interval) {
+    requireNonNull(interval, "interval");
     requireTick("interval", interval);
     heartbeat = interval;
     return this;
@@ -490,7 +496,7 @@ public final class ConnectionBuilder<T> {
 
   /** Adds gRPC interceptors, or customizes the gRPC channel. */
   public ConnectionBuilder<T> grpc(GrpcTuning tuning) {
-    this.tuning = tuning;
+    this.tuning = requireNonNull(tuning, "tuning");
     return this;
   }
 
@@ -572,5 +578,12 @@ public final class ConnectionBuilder<T> {
       throw new IllegalStateException("a connection needs at least one endpoint, was given none");
     }
     return endpoints.get(0).scheme();
+  }
+
+  /** Returns the main settings, but no password and no token. */
+  @Override
+  public String toString() {
+    return "ConnectionBuilder[endpoints=%s, discovery=%s, tls=%s, hasCredentials=%s, calls=%s]"
+        .formatted(givenEndpoints.list(), discovery, tls, userCredentials != null, calls);
   }
 }

@@ -143,5 +143,11 @@ public final class DnsSrv {
     public DnsSrv build() {
       return new DnsSrv(this);
     }
+
+    @Override
+    public String toString() {
+      return "DnsSrv.Builder[domain=%s, serviceName=%s, plaintext=%s]"
+          .formatted(domain, serviceName, plaintext);
+    }
   }
 }

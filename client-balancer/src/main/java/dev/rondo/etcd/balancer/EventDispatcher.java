@@ -31,9 +31,17 @@ final class EventDispatcher {
   Subscription add(ConnectionListener listener) {
     ListenerQueue queue = new ListenerQueue(listener, executor);
     queues.add(queue);
-    return () -> {
-      queue.isRemoved = true;
-      queues.remove(queue);
+    return new Subscription() {
+      @Override
+      public void close() {
+        queue.isRemoved = true;
+        queues.remove(queue);
+      }
+
+      @Override
+      public String toString() {
+        return "Subscription[connection events, isClosed=" + queue.isRemoved + "]";
+      }
     };
   }
 

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Subscription;
@@ -262,6 +264,7 @@ final class GrpcConnection
 
   @Override
   public void awaitReady(Duration timeout) {
+    requireNonNull(timeout, "timeout");
     boolean isInTime =
         await(
             timeout, () -> inFlight.isClosing() || reachability.isConnected() || isIncompatible());
@@ -350,6 +353,7 @@ final class GrpcConnection
 
   @Override
   public boolean close(Duration timeout) {
+    requireNonNull(timeout, "timeout");
     inFlight.startClosing();
     discovery.stop();
     sharedObjects().forEach(GrpcConnection::close);

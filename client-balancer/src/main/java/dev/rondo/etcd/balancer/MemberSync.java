@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.balancer.discovery.EndpointSource;
 import java.time.Duration;
 import java.util.Optional;
@@ -65,6 +67,7 @@ public final class MemberSync {
      * @param interval from one second to one day; one minute by default
      */
     public Builder interval(Duration interval) {
+      requireNonNull(interval, "interval");
       if (interval.compareTo(MIN_INTERVAL) < 0 || interval.compareTo(MAX_INTERVAL) > 0) {
         throw new IllegalArgumentException(
             "interval must be between "
@@ -86,13 +89,18 @@ public final class MemberSync {
      *     endpoint; is called on the connection's executor, and must not block
      */
     public Builder mapping(Function<String, Optional<String>> mapping) {
-      this.mapping = mapping;
+      this.mapping = requireNonNull(mapping, "mapping");
       return this;
     }
 
     /** Returns the settings. */
     public MemberSync build() {
       return new MemberSync(this);
+    }
+
+    @Override
+    public String toString() {
+      return "MemberSync.Builder[interval=" + interval + "]";
     }
   }
 }

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.internal.UrlText;
 import dev.rondo.etcd.balancer.credentials.CertificateFile;
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
@@ -162,6 +164,7 @@ public final class Tls {
      * @throws IllegalArgumentException if a file cannot be read or has no certificate
      */
     public Builder trust(Path... files) {
+      requireNonNull(files, "files");
       if (files.length == 0) {
         throw new IllegalArgumentException("trust must name at least one file, was empty");
       }
@@ -257,7 +260,7 @@ public final class Tls {
      * @param context an initialized context; cannot be combined with other trust or identity
      *     settings
      */
-    public Builder sslContext(SSLContext context) {
+    public Builder sslContext(@Nullable SSLContext context) {
       this.context = context;
       return this;
     }
@@ -297,6 +300,7 @@ public final class Tls {
      * @param interval at least 100 ms, 10 s by default; {@link Duration#ZERO} disables reloading
      */
     public Builder reloadEvery(Duration interval) {
+      requireNonNull(interval, "interval");
       if (!interval.isZero() && interval.compareTo(SHORTEST_RELOAD) < 0) {
         throw new IllegalArgumentException(
             "reloadEvery must be at least "
@@ -324,6 +328,12 @@ public final class Tls {
             "sslContext has trust and identity of its own, so neither must be given beside it");
       }
       return new Tls(this);
+    }
+
+    @Override
+    public String toString() {
+      return "Tls.Builder[hasIdentity=%s, serverName=%s, reloadEvery=%s]"
+          .formatted(identity != null, serverName, reloadEvery);
     }
   }
 }

@@ -33,4 +33,10 @@ public final class UserPassword {
   Account toAccount() {
     return account.copy();
   }
+
+  /** Returns neither the name nor the password. */
+  @Override
+  public String toString() {
+    return "UserPassword[hidden]";
+  }
 }

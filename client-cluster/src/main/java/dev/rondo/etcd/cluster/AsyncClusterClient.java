@@ -1,5 +1,7 @@
 package dev.rondo.etcd.cluster;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.internal.Calls;
@@ -41,6 +43,7 @@ public class AsyncClusterClient {
 
   /** Returns a client with these call settings in place of all current ones. */
   public AsyncClusterClient with(CallSettings settings) {
+    requireNonNull(settings, "settings");
     return new AsyncClusterClient(calls.with(settings));
   }
 
@@ -72,11 +75,13 @@ public class AsyncClusterClient {
 
   /** See {@link ClusterClient#add}. */
   public CompletableFuture<MemberAdded> add(URI... peerUrls) {
+    requireNonNull(peerUrls, "peerUrls");
     return add(false, peerUrls);
   }
 
   /** See {@link ClusterClient#addLearner}. */
   public CompletableFuture<MemberAdded> addLearner(URI... peerUrls) {
+    requireNonNull(peerUrls, "peerUrls");
     return add(true, peerUrls);
   }
 
@@ -93,6 +98,7 @@ public class AsyncClusterClient {
 
   /** See {@link ClusterClient#promote}. */
   public CompletableFuture<List<Member>> promote(MemberId member) {
+    requireNonNull(member, "member");
     return MemberChanges.call(
         calls,
         Rpcs.Cluster.PROMOTE,
@@ -102,6 +108,8 @@ public class AsyncClusterClient {
 
   /** See {@link ClusterClient#update}. */
   public CompletableFuture<List<Member>> update(MemberId member, URI... peerUrls) {
+    requireNonNull(member, "member");
+    requireNonNull(peerUrls, "peerUrls");
     return MemberChanges.call(
         calls,
         Rpcs.Cluster.UPDATE,
@@ -114,6 +122,7 @@ public class AsyncClusterClient {
 
   /** See {@link ClusterClient#remove}. */
   public CompletableFuture<List<Member>> remove(MemberId member) {
+    requireNonNull(member, "member");
     return MemberChanges.call(
         calls,
         Rpcs.Cluster.REMOVE,
@@ -143,5 +152,10 @@ public class AsyncClusterClient {
 
   Scheduler scheduler() {
     return calls.scheduler();
+  }
+
+  @Override
+  public String toString() {
+    return "AsyncClusterClient[settings=" + calls.settings() + "]";
   }
 }

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.cluster;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
@@ -71,6 +73,7 @@ public class ClusterClient {
 
   /** Returns a client with these call settings in place of all current ones. */
   public ClusterClient with(CallSettings settings) {
+    requireNonNull(settings, "settings");
     return new ClusterClient(calls.with(settings), endpoints, connector);
   }
 
@@ -178,6 +181,9 @@ public class ClusterClient {
    */
   public Member promoteWhenInSync(
       MemberId learner, Duration timeout, Consumer<? super MembershipEvent> listener) {
+    requireNonNull(learner, "learner");
+    requireNonNull(timeout, "timeout");
+    requireNonNull(listener, "listener");
     try (var change = new MembershipChange(this, direct.scheduler(), connector, listener)) {
       return change.promoteWhenInSync(learner, timeout);
     }
@@ -212,6 +218,10 @@ public class ClusterClient {
    */
   public Member replace(
       MemberId old, URI peerUrl, Duration timeout, Consumer<? super MembershipEvent> listener) {
+    requireNonNull(old, "old");
+    requireNonNull(peerUrl, "peerUrl");
+    requireNonNull(timeout, "timeout");
+    requireNonNull(listener, "listener");
     try (var change = new MembershipChange(this, direct.scheduler(), connector, listener)) {
       return change.replace(old, peerUrl, timeout);
     }
@@ -240,5 +250,10 @@ public class ClusterClient {
    */
   public List<Member> remove(MemberId member) {
     return Blocking.await(direct.remove(member));
+  }
+
+  @Override
+  public String toString() {
+    return "ClusterClient[settings=" + calls.settings() + "]";
   }
 }

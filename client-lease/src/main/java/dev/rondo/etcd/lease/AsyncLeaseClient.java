@@ -1,6 +1,7 @@
 package dev.rondo.etcd.lease;
 
 import static dev.rondo.etcd.balancer.internal.FailureCodes.hasCode;
+import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.CallSettings;
@@ -63,11 +64,13 @@ public class AsyncLeaseClient {
 
   /** Returns a client with these call settings in place of all current ones. */
   public AsyncLeaseClient with(CallSettings settings) {
+    requireNonNull(settings, "settings");
     return new AsyncLeaseClient(calls.with(settings), namespace);
   }
 
   /** See {@link LeaseClient#grant(Duration)}. */
   public CompletableFuture<LeaseGrant> grant(Duration ttl) {
+    requireNonNull(ttl, "ttl");
     return observe(GRANT, steps -> steps.grantNew(ttl));
   }
 
@@ -147,6 +150,8 @@ public class AsyncLeaseClient {
 
   /** See {@link LeaseClient#grant(Duration, LeaseId)}. */
   public CompletableFuture<LeaseGrant> grant(Duration ttl, LeaseId id) {
+    requireNonNull(ttl, "ttl");
+    requireNonNull(id, "id");
     if (id.value() < 0) {
       calls.shared(NegativeIdWarning.class, NegativeIdWarning::new).logOnce(id);
     }
@@ -166,6 +171,7 @@ public class AsyncLeaseClient {
 
   /** See {@link LeaseClient#revoke}. */
   public CompletableFuture<Void> revoke(LeaseId id) {
+    requireNonNull(id, "id");
     return observe(REVOKE, steps -> steps.sendRevoke(id));
   }
 
@@ -186,11 +192,13 @@ public class AsyncLeaseClient {
 
   /** See {@link LeaseClient#timeToLive}. */
   public CompletableFuture<Optional<LeaseTimeToLive>> timeToLive(LeaseId id) {
+    requireNonNull(id, "id");
     return timeToLive(id, false);
   }
 
   /** See {@link LeaseClient#timeToLiveWithKeys}. */
   public CompletableFuture<Optional<LeaseTimeToLive>> timeToLiveWithKeys(LeaseId id) {
+    requireNonNull(id, "id");
     return timeToLive(id, true);
   }
 
@@ -232,6 +240,7 @@ public class AsyncLeaseClient {
 
   /** See {@link LeaseClient#keepAliveOnce}. */
   public CompletableFuture<LeaseGrant> keepAliveOnce(LeaseId id) {
+    requireNonNull(id, "id");
     return calls.call(
         Rpcs.Lease.KEEP_ALIVE,
         LeaseKeepAliveRequest.newBuilder().setID(checked(id)).build(),
@@ -258,6 +267,7 @@ public class AsyncLeaseClient {
    * KeptLease#closeAsync}.
    */
   public CompletableFuture<KeptLease> keep(Duration ttl) {
+    requireNonNull(ttl, "ttl");
     return keepNew(ttl, grant -> revokeClosed(grant.id(), grant.ttl()), AsyncLeaseClient::started);
   }
 
@@ -338,6 +348,7 @@ public class AsyncLeaseClient {
 
   /** See {@link LeaseClient#keep(LeaseId)}. */
   public CompletableFuture<KeptLease> keep(LeaseId id) {
+    requireNonNull(id, "id");
     checked(id);
     return observe(KEEP, steps -> steps.keepExisting(id));
   }
@@ -417,6 +428,7 @@ public class AsyncLeaseClient {
 
   /** See {@link LeaseClient#selfHealing}. */
   public CompletableFuture<SelfHealingLease> selfHealing(Duration ttl) {
+    requireNonNull(ttl, "ttl");
     return keepNew(ttl, AsyncLeaseClient::revokeNothing, first -> startedHealing(first, ttl));
   }
 
@@ -450,11 +462,12 @@ public class AsyncLeaseClient {
 
   /** See {@link LeaseClient#namespace(String)}. */
   public AsyncLeaseClient namespace(String prefix) {
-    return namespace(Bytes.utf8(prefix));
+    return namespace(Bytes.utf8(requireNonNull(prefix, "prefix")));
   }
 
   /** See {@link LeaseClient#namespace(Bytes)}. */
   public AsyncLeaseClient namespace(Bytes prefix) {
+    requireNonNull(prefix, "prefix");
     return new AsyncLeaseClient(calls, namespace.nested(prefix));
   }
 
@@ -488,5 +501,10 @@ public class AsyncLeaseClient {
     return failure instanceof EtcdException refused
         && refused.code() == refusal
         && refused.outcome() == WriteOutcome.UNKNOWN;
+  }
+
+  @Override
+  public String toString() {
+    return "AsyncLeaseClient[namespace=" + namespace + ", settings=" + calls.settings() + "]";
   }
 }

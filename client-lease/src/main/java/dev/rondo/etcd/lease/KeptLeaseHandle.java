@@ -1,5 +1,7 @@
 package dev.rondo.etcd.lease;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Subscription;
 import java.time.Duration;
@@ -113,6 +115,7 @@ final class KeptLeaseHandle implements KeptLease {
 
   @Override
   public Subscription onStateChange(Consumer<LeaseStatus> listener) {
+    requireNonNull(listener, "listener");
     return lease.notifier().onStateChange(listener);
   }
 
@@ -124,11 +127,14 @@ final class KeptLeaseHandle implements KeptLease {
 
   @Override
   public Subscription onRenewal(Consumer<LeaseGrant> listener) {
+    requireNonNull(listener, "listener");
     return lease.notifier().onRenewal(listener);
   }
 
   @Override
   public Subscription onNearExpiry(Duration before, Runnable listener) {
+    requireNonNull(before, "before");
+    requireNonNull(listener, "listener");
     Duration most = ttl().dividedBy(3);
     if (before.isNegative() || before.compareTo(most) > 0) {
       throw new IllegalArgumentException(
@@ -150,6 +156,7 @@ final class KeptLeaseHandle implements KeptLease {
 
   @Override
   public Subscription onLoss(Consumer<LeaseLoss> listener) {
+    requireNonNull(listener, "listener");
     return lease.notifier().onLoss(listener);
   }
 
@@ -191,6 +198,7 @@ final class KeptLeaseHandle implements KeptLease {
 
   @Override
   public void close(Duration timeout) {
+    requireNonNull(timeout, "timeout");
     endOnOwnThread().await(timeout);
   }
 
@@ -224,5 +232,10 @@ final class KeptLeaseHandle implements KeptLease {
     }
     renewer.tasks().execute(() -> leaving.forEach(RenewedLease::leave));
     return isLast;
+  }
+
+  @Override
+  public String toString() {
+    return "KeptLease[id=%s, ttl=%s, state=%s]".formatted(id(), ttl(), status().state());
   }
 }

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.lease;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.EtcdException;
@@ -56,6 +58,7 @@ public class LeaseClient {
 
   /** Returns a client with these call settings in place of all current ones. */
   public LeaseClient with(CallSettings settings) {
+    requireNonNull(settings, "settings");
     return new LeaseClient(calls.with(settings), namespace);
   }
 
@@ -184,7 +187,7 @@ public class LeaseClient {
 
   /** Returns a client for the keys under {@code prefix}; see {@link #namespace(Bytes)}. */
   public LeaseClient namespace(String prefix) {
-    return namespace(Bytes.utf8(prefix));
+    return namespace(Bytes.utf8(requireNonNull(prefix, "prefix")));
   }
 
   /**
@@ -198,6 +201,7 @@ public class LeaseClient {
    * @param prefix at least one byte; use the same as for the key-value client
    */
   public LeaseClient namespace(Bytes prefix) {
+    requireNonNull(prefix, "prefix");
     return new LeaseClient(calls, namespace.nested(prefix));
   }
 
@@ -209,6 +213,12 @@ public class LeaseClient {
    *     etcd
    */
   public static void checkTtl(Duration ttl) {
+    requireNonNull(ttl, "ttl");
     AsyncLeaseClient.checkTtl(ttl);
+  }
+
+  @Override
+  public String toString() {
+    return "LeaseClient[namespace=" + namespace + ", settings=" + calls.settings() + "]";
   }
 }

@@ -78,5 +78,10 @@ final class LeaseListeners<T> {
       isClosed = true;
       tasks.execute(() -> registrations.remove(this));
     }
+
+    @Override
+    public String toString() {
+      return "Subscription[lease events, isClosed=" + isClosed + "]";
+    }
   }
 }

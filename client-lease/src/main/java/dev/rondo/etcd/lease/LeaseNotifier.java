@@ -137,5 +137,10 @@ final class LeaseNotifier {
       isRemoved = true;
       renewer.tasks().execute(() -> expiryListeners.remove(this));
     }
+
+    @Override
+    public String toString() {
+      return "Subscription[near expiry, isClosed=" + isRemoved + "]";
+    }
   }
 }

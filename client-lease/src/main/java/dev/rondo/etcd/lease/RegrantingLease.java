@@ -1,5 +1,7 @@
 package dev.rondo.etcd.lease;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
@@ -199,6 +201,7 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
 
   @Override
   public Subscription onStateChange(Consumer<LeaseStatus> listener) {
+    requireNonNull(listener, "listener");
     return stateListeners.add(listener);
   }
 
@@ -210,6 +213,7 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
 
   @Override
   public Subscription onRenewal(Consumer<LeaseGrant> listener) {
+    requireNonNull(listener, "listener");
     Subscription subscription = renewalListeners.addFromLatest(listener);
     tasks.execute(
         () -> {
@@ -222,6 +226,7 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
 
   @Override
   public Subscription onKeyStateChange(Consumer<BoundKey> listener) {
+    requireNonNull(listener, "listener");
     return bindings.onChange(listener);
   }
 
@@ -238,11 +243,15 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
 
   @Override
   public void bind(Bytes key, Bytes value) {
+    requireNonNull(key, "key");
+    requireNonNull(value, "value");
     Blocking.await(startBind(key, value, Runnable::run));
   }
 
   @Override
   public CompletableFuture<Void> bindAsync(Bytes key, Bytes value) {
+    requireNonNull(key, "key");
+    requireNonNull(value, "value");
     return startBind(key, value, calls.executor());
   }
 
@@ -253,11 +262,13 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
 
   @Override
   public void unbind(Bytes key) {
+    requireNonNull(key, "key");
     Blocking.await(startUnbind(key, Runnable::run));
   }
 
   @Override
   public CompletableFuture<Void> unbindAsync(Bytes key) {
+    requireNonNull(key, "key");
     return startUnbind(key, calls.executor());
   }
 
@@ -278,6 +289,7 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
 
   @Override
   public void close(Duration timeout) {
+    requireNonNull(timeout, "timeout");
     revocationOnOwnThread().await(timeout);
   }
 
@@ -318,5 +330,11 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
     LeaseRegistry.of(calls).remove(this);
     bindings.close();
     stateListeners.deliver(status());
+  }
+
+  @Override
+  public String toString() {
+    return "SelfHealingLease[id=%s, ttl=%s, state=%s, restorations=%s]"
+        .formatted(id(), ttl(), status().state(), restorations);
   }
 }

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.lease;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Subscription;
@@ -42,7 +44,7 @@ public interface SelfHealingLease extends LeaseHandle {
 
   /** Binds a key as {@link #bind(Bytes, Bytes)} does, with key and value in UTF-8. */
   default void bind(String key, String value) {
-    bind(Bytes.utf8(key), Bytes.utf8(value));
+    bind(Bytes.utf8(requireNonNull(key, "key")), Bytes.utf8(requireNonNull(value, "value")));
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer.endpoint;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.internal.UrlText;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -93,6 +95,7 @@ public record Endpoint(Scheme scheme, String host, int port) {
    *     has user info, a path, a query or a fragment; the message has the URL without any password
    */
   public static Endpoint parse(String url) {
+    requireNonNull(url, "url");
     int colon = url.indexOf(':');
     boolean isSocketFile = SOCKET_FILE.matcher(url).lookingAt();
     if (!isSocketFile && url.contains("@")) {

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer.grpc;
 
+import static java.util.Objects.requireNonNull;
+
 import io.grpc.ClientInterceptor;
 import io.grpc.netty.NettyChannelBuilder;
 import java.util.ArrayList;
@@ -42,6 +44,12 @@ public final class GrpcTuning {
     return builder -> changes.forEach(change -> change.accept(builder));
   }
 
+  @Override
+  public String toString() {
+    return "GrpcTuning[interceptors=%s, channelChanges=%s]"
+        .formatted(interceptors.size(), changes.size());
+  }
+
   /** Builds a {@link GrpcTuning}. Not safe for use by many threads. */
   public static final class Builder {
     private final List<ClientInterceptor> interceptors = new ArrayList<>();
@@ -51,12 +59,14 @@ public final class GrpcTuning {
 
     /** Adds an interceptor. */
     public Builder interceptor(ClientInterceptor interceptor) {
+      requireNonNull(interceptor, "interceptor");
       interceptors.add(interceptor);
       return this;
     }
 
     /** Calls {@code tuning} with the channel's builder after Rondo has configured it. */
     public Builder channel(Consumer<NettyChannelBuilder> tuning) {
+      requireNonNull(tuning, "tuning");
       changes.add(tuning);
       return this;
     }
@@ -64,6 +74,12 @@ public final class GrpcTuning {
     /** Returns the settings. */
     public GrpcTuning build() {
       return new GrpcTuning(this);
+    }
+
+    @Override
+    public String toString() {
+      return "GrpcTuning.Builder[interceptors=%s, channelChanges=%s]"
+          .formatted(interceptors.size(), changes.size());
     }
   }
 }

@@ -47,4 +47,9 @@ public final class NettySslContext {
   public SslContext context() {
     return context;
   }
+
+  @Override
+  public String toString() {
+    return "NettySslContext[" + context.getClass().getSimpleName() + "]";
+  }
 }

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.cluster.auth;
 
 import static dev.rondo.etcd.balancer.internal.Wire.bytes;
+import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -57,6 +58,7 @@ public class AsyncAuthClient {
 
   /** Returns a client with these call settings in place of all current ones. */
   public AsyncAuthClient with(CallSettings settings) {
+    requireNonNull(settings, "settings");
     return new AsyncAuthClient(calls.with(settings));
   }
 
@@ -80,6 +82,8 @@ public class AsyncAuthClient {
 
   /** See {@link AuthClient#addUser(String, char[])}. */
   public CompletableFuture<Void> addUser(String user, char[] password) {
+    requireNonNull(user, "user");
+    requireNonNull(password, "password");
     return change(
         Rpcs.Auth.USER_ADD,
         AuthUserAddRequest.newBuilder()
@@ -90,11 +94,13 @@ public class AsyncAuthClient {
 
   /** See {@link AuthClient#addUser(String, char[])}. */
   public CompletableFuture<Void> addUser(String user, String password) {
+    requireNonNull(password, "password");
     return addUser(user, password.toCharArray());
   }
 
   /** See {@link AuthClient#addUserWithoutPassword}. */
   public CompletableFuture<Void> addUserWithoutPassword(String user) {
+    requireNonNull(user, "user");
     return change(
         Rpcs.Auth.USER_ADD,
         AuthUserAddRequest.newBuilder()
@@ -105,6 +111,7 @@ public class AsyncAuthClient {
 
   /** See {@link AuthClient#deleteUser}. */
   public CompletableFuture<Void> deleteUser(String user) {
+    requireNonNull(user, "user");
     return removal(
         Rpcs.Auth.USER_DELETE,
         AuthUserDeleteRequest.newBuilder().setName(named("user", user)).build(),
@@ -113,6 +120,8 @@ public class AsyncAuthClient {
 
   /** See {@link AuthClient#changePassword(String, char[])}. */
   public CompletableFuture<Void> changePassword(String user, char[] password) {
+    requireNonNull(user, "user");
+    requireNonNull(password, "password");
     return change(
         Rpcs.Auth.USER_CHANGE_PASSWORD,
         AuthUserChangePasswordRequest.newBuilder()
@@ -123,11 +132,13 @@ public class AsyncAuthClient {
 
   /** See {@link AuthClient#changePassword(String, char[])}. */
   public CompletableFuture<Void> changePassword(String user, String password) {
+    requireNonNull(password, "password");
     return changePassword(user, password.toCharArray());
   }
 
   /** See {@link AuthClient#user}. */
   public CompletableFuture<User> user(String user) {
+    requireNonNull(user, "user");
     return calls.call(
         Rpcs.Auth.USER_GET,
         AuthUserGetRequest.newBuilder().setName(named("user", user)).build(),
@@ -144,6 +155,8 @@ public class AsyncAuthClient {
 
   /** See {@link AuthClient#grantRole}. */
   public CompletableFuture<Void> grantRole(String user, String role) {
+    requireNonNull(user, "user");
+    requireNonNull(role, "role");
     return change(
         Rpcs.Auth.USER_GRANT_ROLE,
         AuthUserGrantRoleRequest.newBuilder()
@@ -154,6 +167,8 @@ public class AsyncAuthClient {
 
   /** See {@link AuthClient#revokeRole}. */
   public CompletableFuture<Void> revokeRole(String user, String role) {
+    requireNonNull(user, "user");
+    requireNonNull(role, "role");
     return removal(
         Rpcs.Auth.USER_REVOKE_ROLE,
         AuthUserRevokeRoleRequest.newBuilder()
@@ -165,12 +180,14 @@ public class AsyncAuthClient {
 
   /** See {@link AuthClient#addRole}. */
   public CompletableFuture<Void> addRole(String role) {
+    requireNonNull(role, "role");
     return change(
         Rpcs.Auth.ROLE_ADD, AuthRoleAddRequest.newBuilder().setName(named("role", role)).build());
   }
 
   /** See {@link AuthClient#deleteRole}. */
   public CompletableFuture<Void> deleteRole(String role) {
+    requireNonNull(role, "role");
     return removal(
         Rpcs.Auth.ROLE_DELETE,
         AuthRoleDeleteRequest.newBuilder().setRole(named("role", role)).build(),
@@ -179,6 +196,7 @@ public class AsyncAuthClient {
 
   /** See {@link AuthClient#role}. */
   public CompletableFuture<Role> role(String role) {
+    requireNonNull(role, "role");
     return calls.call(
         Rpcs.Auth.ROLE_GET,
         AuthRoleGetRequest.newBuilder().setRole(named("role", role)).build(),
@@ -195,6 +213,8 @@ public class AsyncAuthClient {
 
   /** See {@link AuthClient#grantPermission}. */
   public CompletableFuture<Void> grantPermission(String role, Permission permission) {
+    requireNonNull(role, "role");
+    requireNonNull(permission, "permission");
     return change(
         Rpcs.Auth.ROLE_GRANT_PERMISSION,
         AuthRoleGrantPermissionRequest.newBuilder()
@@ -205,6 +225,8 @@ public class AsyncAuthClient {
 
   /** See {@link AuthClient#revokePermission}. */
   public CompletableFuture<Void> revokePermission(String role, KeyRange range) {
+    requireNonNull(role, "role");
+    requireNonNull(range, "range");
     return removal(
         Rpcs.Auth.ROLE_REVOKE_PERMISSION,
         AuthRoleRevokePermissionRequest.newBuilder()
@@ -251,5 +273,10 @@ public class AsyncAuthClient {
 
   private static ByteString encoded(char[] password) {
     return UnsafeByteOperations.unsafeWrap(Passwords.encoded(password));
+  }
+
+  @Override
+  public String toString() {
+    return "AsyncAuthClient[settings=" + calls.settings() + "]";
   }
 }

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.cluster.auth;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
@@ -61,6 +63,7 @@ public class AuthClient {
 
   /** Returns a client with these call settings in place of all current ones. */
   public AuthClient with(CallSettings settings) {
+    requireNonNull(settings, "settings");
     return new AuthClient(calls.with(settings));
   }
 
@@ -110,6 +113,7 @@ public class AuthClient {
 
   /** Adds a user with a password; see {@link #addUser(String, char[])}. */
   public void addUser(String user, String password) {
+    requireNonNull(password, "password");
     addUser(user, password.toCharArray());
   }
 
@@ -147,6 +151,7 @@ public class AuthClient {
 
   /** Changes the password of a user; see {@link #changePassword(String, char[])}. */
   public void changePassword(String user, String password) {
+    requireNonNull(password, "password");
     changePassword(user, password.toCharArray());
   }
 
@@ -233,5 +238,10 @@ public class AuthClient {
    */
   public void revokePermission(String role, KeyRange range) {
     Blocking.await(direct.revokePermission(role, range));
+  }
+
+  @Override
+  public String toString() {
+    return "AuthClient[settings=" + calls.settings() + "]";
   }
 }

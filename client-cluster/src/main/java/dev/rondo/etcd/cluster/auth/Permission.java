@@ -1,5 +1,7 @@
 package dev.rondo.etcd.cluster.auth;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.KeyRange;
 
 /**
@@ -21,16 +23,19 @@ public record Permission(Access access, KeyRange range) {
 
   /** Returns the permission to get and watch these keys. */
   public static Permission read(KeyRange range) {
+    requireNonNull(range, "range");
     return new Permission(Access.READ, range);
   }
 
   /** Returns the permission to put and delete these keys. */
   public static Permission write(KeyRange range) {
+    requireNonNull(range, "range");
     return new Permission(Access.WRITE, range);
   }
 
   /** Returns the permission to get, watch, put and delete these keys. */
   public static Permission readWrite(KeyRange range) {
+    requireNonNull(range, "range");
     return new Permission(Access.READWRITE, range);
   }
 }

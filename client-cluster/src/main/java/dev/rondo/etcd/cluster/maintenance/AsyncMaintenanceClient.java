@@ -2,6 +2,7 @@ package dev.rondo.etcd.cluster.maintenance;
 
 import static dev.rondo.etcd.balancer.internal.Wire.header;
 import static dev.rondo.etcd.balancer.internal.Wire.revision;
+import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.MemberId;
@@ -50,16 +51,19 @@ public class AsyncMaintenanceClient {
 
   /** Returns a client with these call settings in place of all current ones. */
   public AsyncMaintenanceClient with(CallSettings settings) {
+    requireNonNull(settings, "settings");
     return new AsyncMaintenanceClient(calls.with(settings));
   }
 
   /** See {@link MaintenanceClient#status}. */
   public CompletableFuture<MemberStatus> status(Endpoint endpoint) {
+    requireNonNull(endpoint, "endpoint");
     return status(calls.at(endpoint));
   }
 
   /** See {@link MaintenanceClient#statusOfMember}. */
   public CompletableFuture<MemberStatus> statusOfMember(MemberId member) {
+    requireNonNull(member, "member");
     return status(calls.at(member));
   }
 
@@ -104,6 +108,7 @@ public class AsyncMaintenanceClient {
 
   /** See {@link MaintenanceClient#disarm}. */
   public CompletableFuture<List<Alarm>> disarm(Alarm alarm) {
+    requireNonNull(alarm, "alarm");
     return alarms(
         Rpcs.Maintenance.ALARM_DISARM,
         AlarmRequest.newBuilder()
@@ -128,11 +133,13 @@ public class AsyncMaintenanceClient {
 
   /** See {@link MaintenanceClient#defragment}. */
   public CompletableFuture<Void> defragment(Endpoint endpoint) {
+    requireNonNull(endpoint, "endpoint");
     return defragment(calls.at(endpoint));
   }
 
   /** See {@link MaintenanceClient#defragmentMember}. */
   public CompletableFuture<Void> defragmentMember(MemberId member) {
+    requireNonNull(member, "member");
     return defragment(calls.at(member));
   }
 
@@ -143,11 +150,15 @@ public class AsyncMaintenanceClient {
 
   /** See {@link MaintenanceClient#hashKv}. */
   public CompletableFuture<KeyValueHash> hashKv(Endpoint endpoint, Revision revision) {
+    requireNonNull(revision, "revision");
+    requireNonNull(endpoint, "endpoint");
     return hashKv(calls.at(endpoint), revision);
   }
 
   /** See {@link MaintenanceClient#hashKvOfMember}. */
   public CompletableFuture<KeyValueHash> hashKvOfMember(MemberId member, Revision revision) {
+    requireNonNull(revision, "revision");
+    requireNonNull(member, "member");
     return hashKv(calls.at(member), revision);
   }
 
@@ -165,6 +176,7 @@ public class AsyncMaintenanceClient {
 
   /** See {@link MaintenanceClient#moveLeader}. */
   public CompletableFuture<Void> moveLeader(MemberId target) {
+    requireNonNull(target, "target");
     if (target.isNone()) {
       throw new IllegalArgumentException("target must be the id of a member, was 0");
     }
@@ -185,6 +197,9 @@ public class AsyncMaintenanceClient {
    */
   public CompletableFuture<Snapshot> snapshot(
       Endpoint endpoint, Path file, SnapshotProgress progress) {
+    requireNonNull(file, "file");
+    requireNonNull(progress, "progress");
+    requireNonNull(endpoint, "endpoint");
     return snapshot(steps -> steps.at(endpoint), String.valueOf(endpoint), file, progress);
   }
 
@@ -196,6 +211,9 @@ public class AsyncMaintenanceClient {
   /** As {@link #snapshot(Endpoint, Path, SnapshotProgress)}, for the member with this ID. */
   public CompletableFuture<Snapshot> snapshotOfMember(
       MemberId member, Path file, SnapshotProgress progress) {
+    requireNonNull(file, "file");
+    requireNonNull(progress, "progress");
+    requireNonNull(member, "member");
     return snapshot(steps -> steps.at(member), "member " + member, file, progress);
   }
 
@@ -215,5 +233,10 @@ public class AsyncMaintenanceClient {
           download.start();
           return download;
         });
+  }
+
+  @Override
+  public String toString() {
+    return "AsyncMaintenanceClient[settings=" + calls.settings() + "]";
   }
 }

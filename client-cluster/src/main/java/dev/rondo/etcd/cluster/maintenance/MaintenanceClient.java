@@ -1,5 +1,7 @@
 package dev.rondo.etcd.cluster.maintenance;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
@@ -57,6 +59,7 @@ public class MaintenanceClient {
 
   /** Returns a client with these call settings in place of all current ones. */
   public MaintenanceClient with(CallSettings settings) {
+    requireNonNull(settings, "settings");
     return new MaintenanceClient(calls.with(settings));
   }
 
@@ -182,5 +185,10 @@ public class MaintenanceClient {
   /** As {@link #snapshot(Endpoint, Path, SnapshotProgress)}, for the member with this ID. */
   public Snapshot snapshotOfMember(MemberId member, Path file, SnapshotProgress progress) {
     return Blocking.await(direct.snapshotOfMember(member, file, progress));
+  }
+
+  @Override
+  public String toString() {
+    return "MaintenanceClient[settings=" + calls.settings() + "]";
   }
 }

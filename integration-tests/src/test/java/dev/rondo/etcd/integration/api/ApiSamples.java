@@ -186,6 +186,8 @@ final class ApiSamples implements AutoCloseable {
         cluster.recordCalls(),
         CompanionTls.builder());
     add(CompanionExtension.members(1), CompanionCluster.builder().user("app", SECRET, "orders/"));
+    add(CompanionTls.builder().build());
+    CompanionCluster.builder().member(0, this::add);
   }
 
   @Override

@@ -26,10 +26,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Calls each public method of the client with null in place of each of its arguments. */
+@Timeout(60) // a null that gets through may block its call forever
 class NullArgumentsTest {
+  /** The builder of a connection names the setting, and asks for its environment variable. */
+  private static final String SETTING = "|.+ must not be null \\(is its environment.*";
+
   @AutoClose private final ApiSamples samples = new ApiSamples();
   private final Set<String> faults = new TreeSet<>();
   private final Set<Method> called = new HashSet<>();
@@ -60,20 +65,23 @@ class NullArgumentsTest {
     return Stream.of(type.getDeclaredMethods())
         .filter(method -> Modifier.isPublic(method.getModifiers()) && !method.isSynthetic())
         .filter(method -> !Set.of("equals", "valueOf").contains(method.getName()))
-        .filter(method -> !PublicApi.isInternal(method));
+        .filter(method -> method.getParameterCount() > 0 && !PublicApi.isInternal(method));
   }
 
   private void check(@Nullable Object target, Method method) {
     Parameter[] parameters = method.getParameters();
     for (int i = 0; i < parameters.length; i++) {
       if (mustNotBeNull(parameters[i])) {
-        Object[] arguments = parameterTypes(target, method).map(this::valid).toArray();
-        arguments[i] = null;
+        Object[] arguments = new Object[parameters.length];
+        List<Class<?>> types = parameterTypes(target, method).toList();
+        for (int other = 0; other < arguments.length; other++) {
+          arguments[other] = other == i ? null : valid(types.get(other));
+        }
         called.add(method);
         Throwable thrown = thrownBy(target, method, arguments);
         String name = parameters[i].getName();
         if (!(thrown instanceof NullPointerException
-            && String.valueOf(thrown.getMessage()).matches(name + "( must not be null.*)?"))) {
+            && String.valueOf(thrown.getMessage()).matches(name + SETTING))) {
           String on = target == null ? "" : " on " + target.getClass().getName();
           faults.add("%s of %s%s: %s".formatted(name, describe(method), on, thrown));
         }

@@ -19,10 +19,21 @@ final class PublicApi {
   /** A package that is added here needs samples of its handles in {@link ApiSamples}. */
   private static final Set<String> PACKAGES =
       Set.of(
+          "dev.rondo.etcd",
           "dev.rondo.etcd.api",
+          "dev.rondo.etcd.balancer",
+          "dev.rondo.etcd.balancer.endpoint",
+          "dev.rondo.etcd.balancer.grpc",
+          "dev.rondo.etcd.balancer.observer",
+          "dev.rondo.etcd.cluster",
+          "dev.rondo.etcd.cluster.auth",
+          "dev.rondo.etcd.cluster.maintenance",
+          "dev.rondo.etcd.companion",
+          "dev.rondo.etcd.companion.activity",
           "dev.rondo.etcd.kv",
           "dev.rondo.etcd.kv.bulk",
-          "dev.rondo.etcd.kv.transact");
+          "dev.rondo.etcd.kv.transact",
+          "dev.rondo.etcd.lease");
 
   private static final JavaClasses CLASSES =
       new ClassFileImporter()

@@ -93,7 +93,7 @@ class PrintedResultsTest {
     assertThat(found.value().utf8()).isEqualTo(value);
     assertThat(found)
         .hasToString(
-            "KeyValue[key=\"a\", value=Bytes[size=%s, read with utf8() or hex()],"
+            "KeyValue[key=\"a\", value=Bytes[size=%s, content hidden: compare or print utf8() or hex()],"
                 + " createRevision=%s, modRevision=%s, version=%s, lease=0]",
             size, found.createRevision(), found.modRevision(), found.version());
   }

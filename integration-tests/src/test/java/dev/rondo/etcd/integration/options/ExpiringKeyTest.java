@@ -33,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -45,7 +44,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
 class ExpiringKeyTest {
   private static final Duration TTL = Duration.ofMinutes(10);
-  private static final Consumer<PutOptions> EXPIRING = put -> put.ttl(TTL);
 
   private final SingleMember member;
   private final String key;
@@ -112,7 +110,7 @@ class ExpiringKeyTest {
         .guardedBy(Compare.missing("stop"))
         .with(call -> call.batching(true))
         .async()
-        .put("a", "1", EXPIRING)
+        .put("a", "1", this::expiring)
         .join();
 
     assertThat(ttlOf(key + "/a")).isEqualTo(TTL);
@@ -122,7 +120,7 @@ class ExpiringKeyTest {
   void aGrantWhoseResponseIsLostLeavesOneLease() {
     losesNextResponse.add("LeaseGrant");
 
-    kv.put(key, "1", EXPIRING);
+    kv.put(key, "1", this::expiring);
 
     assertThat(losesNextResponse).isEmpty();
     assertThat(leasesAfterClose()).containsExactly(stored(key).lease());
@@ -132,7 +130,7 @@ class ExpiringKeyTest {
   void ifTheGrantFailsNothingIsWrittenAndNoLeaseStays() {
     failsNext.add("LeaseGrant");
 
-    EtcdException failure = failureOf(() -> kv.put(key, "1", EXPIRING));
+    EtcdException failure = failureOf(() -> kv.put(key, "1", this::expiring));
 
     assertThat(failure.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
     assertThat(failure).hasMessageStartingWith("put: no lease was granted for the ttl: ");
@@ -145,7 +143,7 @@ class ExpiringKeyTest {
     EtcdException missing =
         failureOf(() -> kv.put(key, Bytes.EMPTY, put -> put.ttl(TTL).ignoreValue()));
     EtcdException guarded =
-        failureOf(() -> kv.guardedBy(Compare.exists(key)).put(key, "1", EXPIRING));
+        failureOf(() -> kv.guardedBy(Compare.exists(key)).put(key, "1", this::expiring));
 
     assertThat(missing.code()).isEqualTo(Code.KEY_NOT_FOUND);
     assertThat(guarded.code()).isEqualTo(Code.GUARD_FAILED);
@@ -156,7 +154,7 @@ class ExpiringKeyTest {
   void afterAnUnknownOutcomeTheKeyKeepsItsLease() {
     losesNextResponse.add("Put");
 
-    EtcdException failure = failureOf(() -> kv.put(key, "1", EXPIRING));
+    EtcdException failure = failureOf(() -> kv.put(key, "1", this::expiring));
 
     assertThat(failure.outcome()).isEqualTo(WriteOutcome.UNKNOWN);
     assertThat(leasesAfterClose()).containsExactly(stored(key).lease());
@@ -168,7 +166,7 @@ class ExpiringKeyTest {
     once.put(key + "/first", "opens a slot");
     losesNextResponse.add("Txn");
 
-    once.put(key, "1", EXPIRING);
+    once.put(key, "1", this::expiring);
 
     assertThat(losesNextResponse).isEmpty();
     assertThat(stored(key).version()).isOne();
@@ -177,7 +175,7 @@ class ExpiringKeyTest {
 
   @Test
   void aFailedConditionLeavesNoLease() {
-    Txn ifAbsent = Txn.when(Compare.missing(key)).then(Op.put(key, "1", EXPIRING));
+    Txn ifAbsent = Txn.when(Compare.missing(key)).then(Op.put(key, "1", this::expiring));
 
     assertThat(kv.txn(ifAbsent).succeeded()).isTrue();
     assertThat(kv.txn(ifAbsent).succeeded()).isFalse();
@@ -187,7 +185,7 @@ class ExpiringKeyTest {
 
   @Test
   void aConditionThatFailsOnlyInARetryDoesNotCostTheKeyItsLease() {
-    Txn ifAbsent = Txn.when(Compare.missing(key)).then(Op.put(key, "1", EXPIRING));
+    Txn ifAbsent = Txn.when(Compare.missing(key)).then(Op.put(key, "1", this::expiring));
     losesNextResponse.add("Txn");
 
     boolean succeeded = kv.with(call -> call.idempotent(true)).txn(ifAbsent).succeeded();
@@ -205,7 +203,10 @@ class ExpiringKeyTest {
             .orElse(Op.put(key + "/c", "", put -> put.ttl(longer)));
 
     kv.txn(
-        Txn.of(Op.put(key + "/a", "", EXPIRING), Op.put(key + "/b", "", EXPIRING), Op.txn(nested)));
+        Txn.of(
+            Op.put(key + "/a", "", this::expiring),
+            Op.put(key + "/b", "", this::expiring),
+            Op.txn(nested)));
 
     assertThat(stored(key + "/b").lease()).isEqualTo(stored(key + "/a").lease());
     assertThat(ttlOf(key + "/c")).isEqualTo(longer);
@@ -216,7 +217,7 @@ class ExpiringKeyTest {
 
   @Test
   void compareAndSetKeepsTheExpiry() {
-    kv.put(key, "1", EXPIRING);
+    kv.put(key, "1", this::expiring);
     LeaseId lease = stored(key).lease();
 
     kv.compareAndSet(key, "1", "2");
@@ -227,7 +228,7 @@ class ExpiringKeyTest {
   @Test
   void whatCannotWorkIsRefusedBeforeAnyRequest() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> kv.putAll(Map.of(key, "1"), EXPIRING))
+        .isThrownBy(() -> kv.putAll(Map.of(key, "1"), this::expiring))
         .withMessageStartingWith("putAll grants no lease, was given ttl");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> kv.put(key, "1", put -> put.ttl(TTL).lease(LeaseId.of(7))))
@@ -240,6 +241,10 @@ class ExpiringKeyTest {
         .withMessage("ttl must be between PT1S and PT2500000H, was PT0.999S");
 
     assertThat(requests.count()).isZero();
+  }
+
+  private void expiring(PutOptions put) {
+    put.ttl(TTL);
   }
 
   private static EtcdException failureOf(ThrowingCallable call) {

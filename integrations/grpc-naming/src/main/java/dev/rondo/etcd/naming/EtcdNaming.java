@@ -146,4 +146,9 @@ public final class EtcdNaming {
   public Subscription installResolver(String scheme) {
     return new ServiceResolverProvider(scheme, registry, isRoundRobin).install();
   }
+
+  @Override
+  public String toString() {
+    return "EtcdNaming[drainTime=" + drainTime + ", roundRobin=" + isRoundRobin + "]";
+  }
 }

@@ -55,4 +55,9 @@ public final class RegisteredServer implements AutoCloseable {
       server.shutdownNow();
     }
   }
+
+  @Override
+  public String toString() {
+    return "RegisteredServer[isShutdown=" + server.isShutdown() + ", drainTime=" + drainTime + "]";
+  }
 }

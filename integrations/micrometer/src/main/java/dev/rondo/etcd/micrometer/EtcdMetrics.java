@@ -80,4 +80,9 @@ public final class EtcdMetrics implements MeterBinder, AutoCloseable {
     registries.values().forEach(RegisteredMeters::close);
     registries.clear();
   }
+
+  @Override
+  public String toString() {
+    return "EtcdMetrics[tags=" + tags + "]";
+  }
 }

@@ -62,4 +62,9 @@ public final class EtcdObservations implements CallObserver {
         .addLowCardinalityKeyValues(tags)
         .addLowCardinalityKeyValue(KeyValue.of(CallTags.OPERATION, call.operation()));
   }
+
+  @Override
+  public String toString() {
+    return "EtcdObservations[tags=" + tags + "]";
+  }
 }

@@ -169,4 +169,9 @@ public final class EtcdContainerCluster implements Startable {
       members.forEach(EtcdContainer::stop);
     }
   }
+
+  @Override
+  public String toString() {
+    return "EtcdContainerCluster[members=" + members.size() + "]";
+  }
 }

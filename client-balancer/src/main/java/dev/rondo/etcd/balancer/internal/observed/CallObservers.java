@@ -38,7 +38,17 @@ public final class CallObservers {
   public Subscription add(CallObserver observer) {
     CallObserver guarded = new GuardedObserver(observer);
     observers.add(guarded);
-    return () -> observers.remove(guarded);
+    return new Subscription() {
+      @Override
+      public void close() {
+        observers.remove(guarded);
+      }
+
+      @Override
+      public String toString() {
+        return "Subscription[calls, isClosed=" + !observers.contains(guarded) + "]";
+      }
+    };
   }
 
   /** Returns whether nobody observes. */

@@ -213,4 +213,9 @@ final class TransactionRun implements Transaction {
       throw failedRead;
     }
   }
+
+  @Override
+  public String toString() {
+    return "Transaction[isRunning=" + (owner != null) + "]";
+  }
 }

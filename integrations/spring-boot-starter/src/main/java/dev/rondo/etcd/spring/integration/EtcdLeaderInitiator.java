@@ -148,4 +148,10 @@ public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEve
   public void setApplicationEventPublisher(ApplicationEventPublisher events) {
     this.events = events;
   }
+
+  @Override
+  public String toString() {
+    return "EtcdLeaderInitiator[role=%s, ttl=%s, isRunning=%s]"
+        .formatted(candidate.getRole(), ttl, isRunning());
+  }
 }

@@ -75,4 +75,9 @@ public final class EtcdLockRegistry implements LockRegistry<FencedLock> {
       this.name = name;
     }
   }
+
+  @Override
+  public String toString() {
+    return "EtcdLockRegistry[prefix=" + prefix + "]";
+  }
 }
