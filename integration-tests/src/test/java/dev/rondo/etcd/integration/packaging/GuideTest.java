@@ -112,7 +112,9 @@ class GuideTest {
     try {
       kv.put("orders/17", "paid");
     } catch (OutcomeUnknownException e) { // the server may have applied it: read the key
-      show(kv.get("orders/17").map(found -> found.value().utf8()).orElse("missing"));
+      if (kv.get("orders/17").filter(found -> found.value().utf8().equals("paid")).isEmpty()) {
+        throw e; // it is not applied so far, but may be yet
+      }
     }
 
     assertThat(kv.get("orders/17")).isPresent();
@@ -125,7 +127,8 @@ class GuideTest {
     for (int i = 0; i < 100; i++) {
       puts.add(kv.async().put("invoices/" + i, "paid"));
     }
-    puts.forEach(CompletableFuture::join); // each has its own result or failure
+    // Each has its own result or failure. This waits for all, and then throws if one has failed.
+    CompletableFuture.allOf(puts.toArray(CompletableFuture<?>[]::new)).join();
 
     assertThat(kv.delete(KeyRange.prefix("invoices/")).deleted()).isEqualTo(100);
   }
@@ -136,7 +139,7 @@ class GuideTest {
     try {
       kv.putAll(Map.of("prices/apple", "3", "prices/pear", "4"));
     } catch (BulkException e) {
-      show(e.done().size() + " written, " + e.unknown().size() + " perhaps");
+      e.unknown().forEach(key -> show("perhaps written: " + key.utf8()));
       e.notDone().forEach(key -> show("not written: " + key.utf8()));
     }
     Map<String, KeyValue> prices =
