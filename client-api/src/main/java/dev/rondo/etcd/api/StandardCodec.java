@@ -1,5 +1,6 @@
 package dev.rondo.etcd.api;
 
+import java.util.Objects;
 import java.util.function.Function;
 
 /** A codec that consists of two functions, as the built-in ones do. */
@@ -17,7 +18,7 @@ record StandardCodec<T>(Function<? super T, Bytes> encoder, Function<Bytes, ? ex
 
   @Override
   public T decode(Bytes bytes) {
-    return decoder.apply(bytes);
+    return decoder.apply(Objects.requireNonNull(bytes, "bytes"));
   }
 
   @Override

@@ -88,4 +88,10 @@ public final class CacheOptions {
   public long maxBytes() {
     return maxBytes;
   }
+
+  @Override
+  public String toString() {
+    return "CacheOptions[maxKeys=%s, maxBytes=%s, keepTrying=%s]"
+        .formatted(maxKeys, maxBytes, keepsTrying);
+  }
 }

@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -28,7 +29,7 @@ public interface CacheSnapshot {
 
   /** Returns the key-value pair of a UTF-8 key; empty if the key does not exist. */
   default Optional<KeyValue> get(String key) {
-    return get(Bytes.utf8(key));
+    return get(Bytes.utf8(Objects.requireNonNull(key, "key")));
   }
 
   /** Returns the key-value pair of a key; empty if the key does not exist. */

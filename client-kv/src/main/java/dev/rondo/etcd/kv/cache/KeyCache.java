@@ -7,6 +7,7 @@ import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.Subscription;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -54,7 +55,7 @@ public interface KeyCache extends AutoCloseable {
 
   /** Returns the key-value pair of a UTF-8 key, as {@link #get(Bytes)} does. */
   default Optional<KeyValue> get(String key) {
-    return get(Bytes.utf8(key));
+    return get(Bytes.utf8(Objects.requireNonNull(key, "key")));
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.rondo.etcd.kv.watch;
 
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.internal.Internal;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /** Options of a watch. By default, it delivers all changes from now on. */
@@ -42,7 +43,7 @@ public final class WatchOptions {
    * @param revision {@link Revision#NONE}, the default, for all changes after the watch was created
    */
   public WatchOptions startRevision(Revision revision) {
-    this.startRevision = revision;
+    this.startRevision = Objects.requireNonNull(revision, "revision");
     return this;
   }
 
@@ -198,5 +199,21 @@ public final class WatchOptions {
   /** Returns whether the watch reads the range again after changes it missed. */
   public boolean resyncsWhenCompacted() {
     return resyncsWhenCompacted || isCurrentFirst;
+  }
+
+  @Override
+  public String toString() {
+    return ("WatchOptions[startRevision=%s, currentFirst=%s, resyncWhenCompacted=%s, prevKv=%s,"
+            + " noPuts=%s, noDeletes=%s, progressNotify=%s, bufferEvents=%s, bufferBytes=%s]")
+        .formatted(
+            startRevision,
+            isCurrentFirst,
+            resyncsWhenCompacted(),
+            isPrevKv,
+            !hasPuts,
+            !hasDeletes,
+            isProgressNotify,
+            bufferEvents,
+            bufferBytes);
   }
 }

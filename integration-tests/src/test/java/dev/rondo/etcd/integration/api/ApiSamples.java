@@ -3,6 +3,7 @@ package dev.rondo.etcd.integration.api;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.CallSettings;
+import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.MemberId;
@@ -26,8 +27,13 @@ import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
+import dev.rondo.etcd.kv.TypedKv;
+import dev.rondo.etcd.kv.cache.CacheEnd;
 import dev.rondo.etcd.kv.cache.KeyCache;
+import dev.rondo.etcd.kv.typed.TypedCache;
+import dev.rondo.etcd.kv.typed.TypedChange;
 import dev.rondo.etcd.kv.watch.Watch;
+import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.SelfHealingLease;
 import io.grpc.netty.GrpcSslContexts;
@@ -35,6 +41,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
@@ -60,6 +67,7 @@ final class ApiSamples implements AutoCloseable {
     addConnection();
     addKeys(etcd.kv());
     addWatches(etcd.kv());
+    addTypedView(etcd.kv());
     addLeases();
     addCluster();
     addCompanion();
@@ -135,18 +143,20 @@ final class ApiSamples implements AutoCloseable {
   }
 
   private void addWatches(KvClient kv) {
-    if (PublicApi.TYPES.contains(Watch.class)) {
-      Watch watch = kv.watch(RANGE, this::add, batch -> {});
-      add(
-          watch,
-          watch.onStateChange(state -> {}),
-          kv.watchIterator(RANGE),
-          kv.watchPublisher(RANGE));
-    }
-    if (PublicApi.TYPES.contains(KeyCache.class)) {
-      KeyCache cache = kv.cache(RANGE, this::add);
-      add(cache, cache.snapshot(), cache.onChange(batch -> {}), cache.onStateChange(state -> {}));
-    }
+    Watch watch = kv.watch(RANGE, this::add, batch -> {});
+    add(watch, watch.onStateChange(state -> {}), kv.watchIterator(RANGE), kv.watchPublisher(RANGE));
+    KeyCache cache = kv.cache(RANGE, this::add);
+    add(cache, cache.snapshot(), cache.onChange(batch -> {}), cache.onStateChange(state -> {}));
+    add(kv.watches().get(0), kv.caches().get(0));
+    add(new WatchEnd.Compacted(Revision.of(1)), new CacheEnd.Exceeded(1, 1));
+  }
+
+  private void addTypedView(KvClient kv) {
+    TypedKv<String> view = kv.typed("orders/", Codec.utf8());
+    TypedCache<String> cache = view.cache();
+    add(view, view.async(), view.page(1), view.putIfAbsent("17", SECRET), Codec.utf8());
+    add(cache, cache.onChange(change -> {}));
+    add(new TypedChange<>("17", Optional.of(SECRET), Revision.of(1)));
   }
 
   private void addLeases() {

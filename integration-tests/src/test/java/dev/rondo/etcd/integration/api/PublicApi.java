@@ -32,7 +32,10 @@ final class PublicApi {
           "dev.rondo.etcd.companion.activity",
           "dev.rondo.etcd.kv",
           "dev.rondo.etcd.kv.bulk",
+          "dev.rondo.etcd.kv.cache",
           "dev.rondo.etcd.kv.transact",
+          "dev.rondo.etcd.kv.typed",
+          "dev.rondo.etcd.kv.watch",
           "dev.rondo.etcd.lease");
 
   private static final JavaClasses CLASSES =

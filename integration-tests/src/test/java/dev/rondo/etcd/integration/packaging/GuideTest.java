@@ -252,6 +252,7 @@ class GuideTest {
             CompanionCluster.builder().members(3).front(CompanionFront.CONNECTIONS).start();
         Etcd etcd = Etcd.builder().endpoints(cluster.frontEndpoint().orElseThrow()).build()) {
       etcd.kv().put("orders/17", "paid");
+      assertThat(etcd.kv().get("orders/17")).isPresent();
     }
   }
 

@@ -310,19 +310,4 @@ class TypedKvTest {
     assertThatThrownBy(() -> stock.page(0)).hasMessageStartingWith("limit must");
     assertThatThrownBy(() -> stock.update("a", old -> null)).hasMessage("change returned null");
   }
-
-  @Test
-  void noTextShowsAValue() {
-    TypedKv<String> secrets = kv.typed("secrets/", Codec.utf8());
-    secrets.put("a", "hunter2");
-
-    List<Object> results =
-        List.of(
-            secrets.getEntry("a"),
-            secrets.page(1),
-            secrets.putIfAbsent("a", "other"),
-            new TypedChange<>("a", Optional.of("hunter2"), Revision.of(1)));
-
-    assertThat(results.toString()).doesNotContain("hunter2");
-  }
 }

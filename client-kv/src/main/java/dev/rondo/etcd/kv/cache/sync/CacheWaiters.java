@@ -14,6 +14,7 @@ import dev.rondo.etcd.kv.watch.stream.WatchHandle;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -68,6 +69,7 @@ final class CacheWaiters {
    * @param completion the executor on which the future completes
    */
   CompletableFuture<CacheSnapshot> whenAtLeast(Revision revision, Executor completion) {
+    Objects.requireNonNull(revision, "revision");
     HeldSnapshot now = current();
     if (now != null && now.revision().compareTo(revision) >= 0) {
       return CompletableFuture.completedFuture(now);

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
@@ -132,7 +133,7 @@ final class HeldSnapshot implements CacheSnapshot {
 
   @Override
   public Optional<KeyValue> get(Bytes key) {
-    return Optional.ofNullable(keys.get(key));
+    return Optional.ofNullable(keys.get(Objects.requireNonNull(key, "key")));
   }
 
   /** Returns the revision and the number of keys. */

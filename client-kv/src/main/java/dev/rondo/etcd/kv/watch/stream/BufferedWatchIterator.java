@@ -11,6 +11,7 @@ import dev.rondo.etcd.kv.watch.WatchEndedException;
 import dev.rondo.etcd.kv.watch.WatchIterator;
 import java.time.Duration;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,7 @@ final class BufferedWatchIterator implements WatchIterator {
 
   @Override
   public Optional<WatchBatch> next(Duration timeout) {
+    Objects.requireNonNull(timeout, "timeout");
     Optional<WatchBatch> batch = waitFor(timeout) ? Optional.ofNullable(next) : Optional.empty();
     next = null;
     return batch;
@@ -79,5 +81,10 @@ final class BufferedWatchIterator implements WatchIterator {
   @Override
   public void close() {
     watch.close();
+  }
+
+  @Override
+  public String toString() {
+    return "WatchIterator[" + watch + "]";
   }
 }

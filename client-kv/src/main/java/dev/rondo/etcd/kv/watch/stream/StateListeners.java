@@ -28,9 +28,17 @@ final class StateListeners {
                   }
                 });
     listeners.add(queued);
-    return () -> {
-      isClosed.set(true);
-      listeners.remove(queued);
+    return new Subscription() {
+      @Override
+      public void close() {
+        isClosed.set(true);
+        listeners.remove(queued);
+      }
+
+      @Override
+      public String toString() {
+        return "Subscription[isClosed=" + isClosed + "]";
+      }
     };
   }
 

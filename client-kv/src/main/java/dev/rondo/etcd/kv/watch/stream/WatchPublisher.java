@@ -34,4 +34,9 @@ public final class WatchPublisher implements Flow.Publisher<WatchBatch> {
               return new WatchSubscription(watch, subscriber, calls.executor()).start();
             });
   }
+
+  @Override
+  public String toString() {
+    return "WatchPublisher[range=" + range + ", options=" + options + "]";
+  }
 }
