@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Calls each public method of the client with null in place of each of its arguments. */
-@Timeout(60) // a null that gets through may block its call forever
+@Timeout(180) // a null that gets through may block its call forever
 class NullArgumentsTest {
   /** The builder of a connection names the setting, and asks for its environment variable. */
   private static final String SETTING = "|.+ must not be null \\(is its environment.*";

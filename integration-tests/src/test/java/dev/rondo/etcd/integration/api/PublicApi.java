@@ -4,7 +4,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.core.importer.Location;
 import dev.rondo.etcd.api.internal.Internal;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -38,10 +37,13 @@ final class PublicApi {
           "dev.rondo.etcd.kv.watch",
           "dev.rondo.etcd.lease");
 
+  private static final Pattern IN_A_PACKAGE =
+      Pattern.compile(".*/(" + String.join("|", PACKAGES).replace('.', '/') + ")/[^/]+");
+
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
-          .withImportOption(file -> PACKAGES.stream().anyMatch(name -> isIn(name, file)))
+          .withImportOption(file -> file.matches(IN_A_PACKAGE))
           .importPackages(PACKAGES);
 
   /** All public types in these packages, nested ones included. */
@@ -53,10 +55,6 @@ final class PublicApi {
           .toList();
 
   private PublicApi() {}
-
-  private static boolean isIn(String packageName, Location file) {
-    return file.matches(Pattern.compile(".*/" + packageName.replace('.', '/') + "/[^/]+"));
-  }
 
   /** Returns whether a method is public only for Rondo's own use. */
   static boolean isInternal(Method method) {
