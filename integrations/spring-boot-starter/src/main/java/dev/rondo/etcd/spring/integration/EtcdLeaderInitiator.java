@@ -151,7 +151,6 @@ public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEve
 
   @Override
   public String toString() {
-    return "EtcdLeaderInitiator[role=%s, ttl=%s, isRunning=%s]"
-        .formatted(candidate.getRole(), ttl, isRunning());
+    return "EtcdLeaderInitiator[role=%s, isRunning=%s]".formatted(candidate.getRole(), isRunning());
   }
 }
