@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DecodingException extends EtcdException {
   private static final long serialVersionUID = 1L;
+  private static final String RETURNED_NULL = "the codec returned null";
 
   private final transient @Nullable KeyValue kv; // null if the key is unknown
   private final transient Exception thrown;
@@ -23,7 +24,7 @@ public final class DecodingException extends EtcdException {
         Code.UNDECODABLE,
         WriteOutcome.NOT_APPLIED,
         new Call("decode", null, 0),
-        what + " cannot be decoded: the codec threw " + name(thrown) + "; see thrown()",
+        what + " cannot be decoded: " + reason(thrown),
         null);
     this.kv = kv;
     this.thrown = thrown;
@@ -36,7 +37,7 @@ public final class DecodingException extends EtcdException {
    */
   static <T> T decode(Codec<T> codec, Bytes bytes, @Nullable KeyValue kv) {
     try {
-      return Objects.requireNonNull(codec.decode(bytes), "the codec returned null");
+      return Objects.requireNonNull(codec.decode(bytes), RETURNED_NULL);
     } catch (Exception e) { // codecs in Kotlin throw checked exceptions
       throw new DecodingException(
           kv == null ? bytes.size() + " bytes" : describe(kv), kv, CodecFailure.original(e));
@@ -44,10 +45,15 @@ public final class DecodingException extends EtcdException {
   }
 
   /** Names the class of an exception, and that of its cause: wrappers alone say little. */
-  private static String name(Exception thrown) {
+  private static String reason(Exception thrown) {
+    if (RETURNED_NULL.equals(thrown.getMessage())) {
+      return RETURNED_NULL;
+    }
     Throwable cause = thrown.getCause();
-    return thrown.getClass().getName()
-        + (cause == null ? "" : ", caused by " + cause.getClass().getName());
+    return "the codec threw "
+        + thrown.getClass().getName()
+        + (cause == null ? "" : ", caused by " + cause.getClass().getName())
+        + "; see thrown()";
   }
 
   private static String describe(KeyValue kv) {

@@ -144,7 +144,11 @@ public final class Campaign implements AutoCloseable {
     leadership = won;
     CompletableFuture<Void> term = begin(new CompletableFuture<>());
     try {
-      Election.warnIfFailed(Election.<Exception>runTask(won, task::run, term));
+      Election.Loss loss = Election.<Exception>runTask(won, task::run, term);
+      Election.warnIfFailed(loss);
+      if (loss != null && !isStopped && !recipes.scheduler().isClosed()) {
+        log.info("this process has lost its leadership in {}, and stands again", name);
+      }
       backoff.reset();
     } catch (InterruptedException e) {
       throw e;

@@ -237,6 +237,7 @@ public final class Election {
   /** Returns whether the thread was interrupted or the client closed. */
   private static boolean isStop(Exception thrown) {
     return thrown instanceof InterruptedException
+        || thrown.getCause() instanceof InterruptedException
         || hasCode(thrown, Code.CANCELLED)
         || hasCode(thrown, Code.CLOSED);
   }

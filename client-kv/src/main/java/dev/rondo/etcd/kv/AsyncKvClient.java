@@ -19,6 +19,7 @@ import dev.rondo.etcd.kv.batch.KvSender;
 import dev.rondo.etcd.kv.bulk.BulkResult;
 import dev.rondo.etcd.kv.cache.CacheOptions;
 import dev.rondo.etcd.kv.cache.KeyCache;
+import dev.rondo.etcd.kv.cache.sync.CacheMirror;
 import dev.rondo.etcd.kv.cache.sync.WatchedKeyCache;
 import dev.rondo.etcd.kv.transact.TransactResult;
 import dev.rondo.etcd.kv.transact.Transaction;
@@ -593,11 +594,16 @@ public class AsyncKvClient {
    *     that, by {@code cancel}, {@code orTimeout} or in any other way, closes the cache
    */
   public CompletableFuture<KeyCache> cache(KeyRange range, Consumer<CacheOptions> options) {
+    return cache(range, options, null);
+  }
+
+  CompletableFuture<KeyCache> cache(
+      KeyRange range, Consumer<CacheOptions> options, @Nullable CacheMirror mirror) {
     requireNonNull(range, "range");
     requireNonNull(options, "options");
     CacheOptions chosen = CacheOptions.of(options);
     return calls.observe(
-        "cache", steps -> new WatchedKeyCache(steps, namespace, range, chosen).start());
+        "cache", steps -> new WatchedKeyCache(steps, namespace, range, chosen, mirror).start());
   }
 
   /** Returns the namespace, the number of guards and the call settings. */

@@ -10,9 +10,10 @@ import dev.rondo.etcd.kv.typed.TypedEntry;
 import dev.rondo.etcd.kv.typed.TypedListener;
 import dev.rondo.etcd.kv.typed.TypedPage;
 import dev.rondo.etcd.kv.typed.TypedPutResult;
-import dev.rondo.etcd.kv.typed.decode.ChangeDecoder;
 import dev.rondo.etcd.kv.typed.decode.DecodedCache;
+import dev.rondo.etcd.kv.typed.decode.DecodedContents;
 import dev.rondo.etcd.kv.typed.decode.TypedKeys;
+import dev.rondo.etcd.kv.typed.decode.TypedWatchListener;
 import dev.rondo.etcd.kv.watch.Watch;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -134,10 +135,13 @@ public class AsyncTypedKv<T> {
 
   /** See {@link TypedKv#watch(Revision, TypedListener)}. */
   public CompletableFuture<Watch> watch(Revision start, TypedListener<T> listener) {
-    return kv.watch(
-        keys.range(),
-        options -> options.startRevision(Objects.requireNonNull(start, "start")),
-        ChangeDecoder.forWatch(keys, listener));
+    Objects.requireNonNull(start, "start");
+    var decoder = new TypedWatchListener<>(keys, listener);
+    return Operations.open(
+        "watch",
+        kv.watch(keys.range(), options -> options.startRevision(start), decoder),
+        decoder::of,
+        Watch::close);
   }
 
   /** See {@link TypedKv#cache()}. */
@@ -147,10 +151,11 @@ public class AsyncTypedKv<T> {
 
   /** See {@link TypedKv#cache(Consumer)}. */
   public CompletableFuture<TypedCache<T>> cache(Consumer<CacheOptions> options) {
+    var contents = new DecodedContents<>(keys);
     return Operations.open(
         "cache",
-        kv.cache(keys.range(), options),
-        cache -> DecodedCache.over(keys, cache),
+        kv.cache(keys.range(), options, contents),
+        cache -> new DecodedCache<>(contents, cache),
         TypedCache::close);
   }
 

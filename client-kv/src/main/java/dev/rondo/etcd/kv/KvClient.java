@@ -20,6 +20,7 @@ import dev.rondo.etcd.kv.bulk.BulkResult;
 import dev.rondo.etcd.kv.cache.CacheOptions;
 import dev.rondo.etcd.kv.cache.CacheStatus;
 import dev.rondo.etcd.kv.cache.KeyCache;
+import dev.rondo.etcd.kv.cache.sync.CacheMirror;
 import dev.rondo.etcd.kv.cache.sync.CacheRegistry;
 import dev.rondo.etcd.kv.transact.TransactResult;
 import dev.rondo.etcd.kv.transact.Transaction;
@@ -621,6 +622,10 @@ public class KvClient {
    */
   public KeyCache cache(KeyRange range, Consumer<CacheOptions> options) {
     return Blocking.await(direct.cache(range, options));
+  }
+
+  KeyCache cache(KeyRange range, Consumer<CacheOptions> options, CacheMirror mirror) {
+    return Blocking.await(direct.cache(range, options, mirror));
   }
 
   /**

@@ -11,9 +11,10 @@ import dev.rondo.etcd.kv.typed.TypedEntry;
 import dev.rondo.etcd.kv.typed.TypedListener;
 import dev.rondo.etcd.kv.typed.TypedPage;
 import dev.rondo.etcd.kv.typed.TypedPutResult;
-import dev.rondo.etcd.kv.typed.decode.ChangeDecoder;
 import dev.rondo.etcd.kv.typed.decode.DecodedCache;
+import dev.rondo.etcd.kv.typed.decode.DecodedContents;
 import dev.rondo.etcd.kv.typed.decode.TypedKeys;
+import dev.rondo.etcd.kv.typed.decode.TypedWatchListener;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import java.util.Collections;
@@ -154,10 +155,9 @@ public class TypedKv<T> {
 
   /** Does the same as {@link #watch(TypedListener)} with the changes from {@code start} on. */
   public Watch watch(Revision start, TypedListener<T> listener) {
-    return kv.watch(
-        keys.range(),
-        options -> options.startRevision(Objects.requireNonNull(start, "start")),
-        ChangeDecoder.forWatch(keys, listener));
+    Objects.requireNonNull(start, "start");
+    var decoder = new TypedWatchListener<>(keys, listener);
+    return decoder.of(kv.watch(keys.range(), options -> options.startRevision(start), decoder));
   }
 
   /** Keeps a local copy of all values; see {@link KvClient#cache}. The caller closes it. */
@@ -167,7 +167,8 @@ public class TypedKv<T> {
 
   /** Does the same as {@link #cache()} with options. */
   public TypedCache<T> cache(Consumer<CacheOptions> options) {
-    return DecodedCache.over(keys, kv.cache(keys.range(), options));
+    var contents = new DecodedContents<>(keys);
+    return new DecodedCache<>(contents, kv.cache(keys.range(), options, contents));
   }
 
   @Override

@@ -40,7 +40,7 @@ public record CacheBatch(Revision revision, List<CacheChange> changes, boolean i
     for (CacheChange change : changes) {
       try {
         action.accept(change);
-      } catch (Exception e) { // actions in Kotlin may throw checked exceptions
+      } catch (Throwable e) { // as for the listener of a whole batch
         log.warn(
             "skipping a change of revision {}, at which a listener failed", change.revision(), e);
       }

@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A local copy of a typed view: a {@link KeyCache} whose values are decoded when they arrive. Safe
- * for use by many threads, which share the decoded objects, so these should be immutable.
+ * A local copy of a typed view: a {@link KeyCache} whose values are decoded when they arrive, on a
+ * thread of the client. Safe for use by many threads, which share the decoded objects, so these
+ * should be immutable.
  *
  * <p>A value that cannot be decoded is logged with its key. That key then keeps the last value that
  * this cache could decode, or is missing if there was none. Other keys are not affected.

@@ -51,7 +51,7 @@ public record WatchBatch(List<WatchEvent> events, ResponseHeader header) {
     for (WatchEvent event : events) {
       try {
         action.accept(event);
-      } catch (Exception e) { // actions in Kotlin may throw checked exceptions
+      } catch (Throwable e) { // as for the listener of a whole batch
         log.warn(
             "skipping an event of revision {}, at which a listener failed", event.revision(), e);
       }

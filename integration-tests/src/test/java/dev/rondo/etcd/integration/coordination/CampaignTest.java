@@ -105,6 +105,26 @@ class CampaignTest {
   }
 
   @Test
+  void aTaskThatWrapsTheInterruptOfACloseCausesNoWarning() {
+    Campaign campaign =
+        election.startCampaign(
+            "me",
+            leadership -> {
+              try {
+                leadUntilInterrupted(leadership);
+              } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IllegalStateException(e);
+              }
+            });
+    awaitTerms(1);
+
+    campaign.close();
+
+    assertThat(log.text()).doesNotContain("WARN");
+  }
+
+  @Test
   void aCandidateThatWaitsHasLeftTheQueueWhenItIsClosed() {
     election.campaign("other", ofSeconds(30));
     Campaign campaign = election.startCampaign("me", terms::add);

@@ -17,6 +17,8 @@ import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.integration.SingleMember;
 import dev.rondo.etcd.kv.AsyncTypedKv;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.kv.Op;
+import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.kv.TypedKv;
 import dev.rondo.etcd.kv.typed.TypedCache;
 import dev.rondo.etcd.kv.typed.TypedChange;
@@ -33,6 +35,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -199,11 +204,70 @@ class TypedKvTest {
   }
 
   @Test
-  void aPageThatEndsAtAKeyWhichIsNoTextFailsInsteadOfLeadingInACircle() {
+  void aKeyThatIsNoTextIsReportedAndLeadsPagesInNoCircle() {
+    stock.put("a", ONE);
     kv.put(Bytes.utf8("stock/").append(Bytes.of((byte) 0xfe)), CODEC.encode(ONE));
     kv.put(Bytes.utf8("stock/").append(Bytes.of((byte) 0xff)), CODEC.encode(ONE));
+    TypedKv<Stock> tolerant = stock.skippingUndecodable(skipped -> {});
 
-    assertThatThrownBy(() -> stock.page(1)).isInstanceOf(DecodingException.class);
+    assertThatThrownBy(stock::list)
+        .hasMessageContaining("stock/\\xfe")
+        .hasMessageContaining("NotUtf8");
+    assertThat(tolerant.list()).containsOnlyKeys("a");
+    assertThat(tolerant.page(2).next()).contains("a");
+    assertThatThrownBy(() -> tolerant.pageAfter("a", 1)).isInstanceOf(DecodingException.class);
+    assertThatThrownBy(() -> stock.put("\ud800", ONE)).hasMessageContaining("surrogate");
+  }
+
+  @Test
+  void anErrorOfTheCodecCostsOneValue() {
+    Codec<String> deep =
+        Codec.of(
+            Bytes::utf8,
+            bytes -> {
+              if (bytes.isEmpty()) {
+                throw new StackOverflowError();
+              }
+              return bytes.utf8();
+            });
+    TypedKv<String> view = kv.typed("deep/", deep);
+    List<String> heard = new CopyOnWriteArrayList<>();
+    view.watch(change -> heard.add(change.key()));
+
+    kv.txn(Txn.of(Op.put("deep/a", ""), Op.put("deep/b", "good")));
+
+    await().until(() -> heard.equals(List.of("b")));
+    assertThatThrownBy(() -> view.get("a")).hasMessageContaining("StackOverflowError");
+    try (TypedCache<String> cache = view.cache()) {
+      assertThat(cache.values()).containsOnlyKeys("b");
+    }
+  }
+
+  @Test
+  void aListenerThatClosesItsWatchOrCacheIsNotCalledAgain() {
+    ExecutorService executor = Executors.newSingleThreadExecutor();
+    TypedKv<Stock> view = kv.with(call -> call.executor(executor)).typed("stock/", CODEC);
+    List<String> heard = new CopyOnWriteArrayList<>();
+    CompletableFuture<Watch> watch = new CompletableFuture<>();
+    watch.complete(
+        view.watch(
+            change -> {
+              heard.add("watch");
+              watch.join().close();
+            }));
+    TypedCache<Stock> cache = view.cache();
+    cache.onChange(
+        change -> {
+          heard.add("cache");
+          cache.close();
+        });
+
+    kv.txn(Txn.of(Op.put("stock/a", "1"), Op.put("stock/b", "1")));
+
+    await().until(() -> heard.size() >= 2);
+    CompletableFuture.runAsync(() -> {}, executor).join(); // the batches have ended
+    executor.shutdown();
+    assertThat(heard).containsExactlyInAnyOrder("watch", "cache");
   }
 
   @Test
@@ -226,7 +290,7 @@ class TypedKvTest {
     kv.put("stock/pear", "many");
     try (TypedCache<Stock> cache = stock.cache()) {
       cache.awaitRevision(kv.put("stock/apple", "many").header().revision());
-      await().until(() -> cache.values().equals(Map.of("apple", ONE)));
+      assertThat(cache.values()).containsExactly(entry("apple", ONE));
 
       stock.delete("apple");
       cache.awaitRevision(kv.put("stock/apple", "more").header().revision());
@@ -238,13 +302,35 @@ class TypedKvTest {
   }
 
   @Test
-  void theReadsOfACacheShareOneDecodedObject() {
+  void aCacheDecodesOnceAndDoesNotWaitForABusyExecutor() {
+    CompletableFuture<Boolean> goOn = new CompletableFuture<>();
+    ExecutorService busy = Executors.newSingleThreadExecutor();
+    busy.execute(goOn::join);
+    AtomicInteger decoded = new AtomicInteger();
+    Codec<Stock> counting =
+        Codec.of(
+            CODEC::encode,
+            bytes -> {
+              decoded.incrementAndGet();
+              return CODEC.decode(bytes);
+            });
+    List<Stock> heard = new CopyOnWriteArrayList<>();
     stock.put("apple", ONE);
+    try (TypedCache<Stock> cache =
+        kv.with(call -> call.executor(busy)).typed("stock/", counting).cache()) {
+      stock.put("apple", TWO);
+      cache.awaitRevision(kv.put("stock/apple", "many").header().revision());
+      assertThat(cache.get("apple")).contains(TWO);
+      cache.onChange(change -> heard.add(change.value().orElseThrow()));
 
-    try (TypedCache<Stock> cache = stock.cache()) {
-      await()
-          .untilAsserted(
-              () -> assertThat(cache.get("apple")).containsSame(cache.values().get("apple")));
+      goOn.complete(true);
+
+      await().until(() -> !heard.isEmpty());
+      assertThat(cache.get("apple")).containsSame(heard.get(0));
+      assertThat(decoded).hasValue(3);
+    } finally {
+      goOn.complete(true);
+      busy.shutdown();
     }
   }
 

@@ -10,6 +10,7 @@ import dev.rondo.etcd.kv.cache.CacheListener;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
@@ -18,14 +19,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The contents of a cache, and the notifiers of its listeners. The contents advance from one
  * snapshot to a newer one. Older data is ignored, unless the store was replaced. Readers get the
- * latest snapshot without a lock. Safe for use by multiple threads.
+ * latest snapshot without a lock. Safe for use by multiple threads, but only one at a time may load
+ * and apply changes.
  */
 final class CacheContents {
+  private final @Nullable CacheMirror mirror;
   private final ReentrantLock lock = new ReentrantLock();
   private volatile List<CacheNotifier> notifiers = List.of(); // written under the lock
   private volatile boolean isOver; // written under the lock
   private volatile @Nullable HeldSnapshot latest; // written under the lock
   private volatile boolean isOutdated; // the store was replaced; written under the lock
+  private volatile boolean isChanging; // the next snapshot is being made; set under the lock
+
+  CacheContents(@Nullable CacheMirror mirror) {
+    this.mirror = mirror;
+  }
 
   /** Returns the latest snapshot; null before the first one, and after the end of the cache. */
   @Nullable HeldSnapshot latest() {
@@ -67,58 +75,84 @@ final class CacheContents {
 
   /** Replaces the contents with those of a load, and returns whether it did. Refuses older ones. */
   boolean load(HeldSnapshot loaded) {
-    List<CacheNotifier> told;
-    lock.lock();
+    HeldSnapshot before = beginChange();
     try {
-      HeldSnapshot before = latest;
       if (isOver || (!isOutdated && loaded.revision().compareTo(revision()) < 0)) {
         return false;
       }
-      HeldSnapshot after = before == null ? loaded : loaded.after(before);
-      latest = after;
-      isOutdated = false;
-      if (before != null) {
-        told = offer(before, after, after.since(before), true);
+      if (before == null) {
+        publish(null, loaded, mirror == null ? List.of() : asPuts(loaded), true);
       } else {
-        told = notifiers;
-        told.forEach(notifier -> notifier.begin(after));
+        HeldSnapshot after = loaded.after(before);
+        publish(before, after, after.since(before), true);
       }
+      return true;
     } finally {
-      lock.unlock();
+      isChanging = false;
     }
-    told.forEach(CacheNotifier::wake);
-    return true;
+  }
+
+  private static List<CacheChange> asPuts(HeldSnapshot first) {
+    return first.keys().values().stream()
+        .<CacheChange>map(kv -> new CacheChange.Put(kv, Optional.empty()))
+        .toList();
   }
 
   /** Applies changes of whole revisions. Ignores those that the contents already have. */
   void apply(List<WatchEvent> events) {
+    HeldSnapshot before = beginChange();
+    try {
+      Revision last = events.get(events.size() - 1).revision();
+      if (before != null && last.compareTo(before.revision()) > 0) {
+        List<CacheChange> changes = new ArrayList<>(events.size());
+        publish(before, before.with(events, changes), changes, false);
+      }
+    } finally {
+      isChanging = false;
+    }
+  }
+
+  /** Returns the latest snapshot, and keeps other threads from advancing it. */
+  private @Nullable HeldSnapshot beginChange() {
+    lock.lock();
+    try {
+      isChanging = true;
+      return latest;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Updates the mirror, which may run a codec, and then the contents and the listeners. */
+  private void publish(
+      @Nullable HeldSnapshot before,
+      HeldSnapshot after,
+      List<CacheChange> changes,
+      boolean isDifference) {
+    if (mirror != null) {
+      mirror.apply(changes);
+    }
     List<CacheNotifier> told;
     lock.lock();
     try {
-      HeldSnapshot before = latest;
-      Revision last = events.get(events.size() - 1).revision();
-      if (before == null || last.compareTo(before.revision()) <= 0) {
+      if (isOver) {
         return;
       }
-      List<CacheChange> changes = new ArrayList<>(events.size());
-      HeldSnapshot after = before.with(events, changes);
       latest = after;
-      told = offer(before, after, changes, false);
+      if (isDifference) { // a load
+        isOutdated = false;
+      }
+      told = notifiers;
+      if (before == null) {
+        told.forEach(notifier -> notifier.begin(after));
+      } else if (!changes.isEmpty()) {
+        var batch = new CacheBatch(after.revision(), changes, isDifference);
+        told.forEach(notifier -> notifier.offer(before, after, batch));
+      }
     } finally {
       lock.unlock();
     }
     told.forEach(CacheNotifier::wake);
-  }
-
-  /** Offers changes to all notifiers. Returns those to wake, which must happen without the lock. */
-  private List<CacheNotifier> offer(
-      HeldSnapshot before, HeldSnapshot after, List<CacheChange> changes, boolean isDifference) {
-    if (changes.isEmpty()) {
-      return List.of();
-    }
-    var batch = new CacheBatch(after.revision(), changes, isDifference);
-    notifiers.forEach(notifier -> notifier.offer(before, after, batch));
-    return notifiers;
   }
 
   /** Called when there are no more changes up to {@code revision}. */
@@ -139,7 +173,7 @@ final class CacheContents {
     lock.lock();
     try {
       HeldSnapshot held = latest;
-      if (held != null && held.number() == before.number()) {
+      if (!isChanging && held != null && held.number() == before.number()) {
         advance(revision);
       }
     } finally {

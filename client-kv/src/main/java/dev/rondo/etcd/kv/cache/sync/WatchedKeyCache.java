@@ -57,14 +57,20 @@ public final class WatchedKeyCache implements KeyCache {
   private final Namespace namespace;
   private final KeyRange range;
   private final CacheOptions options;
-  private final CacheContents contents = new CacheContents();
+  private final CacheContents contents;
   private final WatchHandle watch;
   private final CacheWaiters waiters;
   private volatile @Nullable CacheEnd end; // written by the watch's listener
   private final CompletableFuture<Void> handedOut = new CompletableFuture<>();
 
   /** Creates a cache that has not started yet; see {@link #start}. */
-  public WatchedKeyCache(Calls calls, Namespace namespace, KeyRange range, CacheOptions options) {
+  public WatchedKeyCache(
+      Calls calls,
+      Namespace namespace,
+      KeyRange range,
+      CacheOptions options,
+      @Nullable CacheMirror mirror) {
+    this.contents = new CacheContents(mirror);
     this.calls = calls;
     this.namespace = namespace;
     this.range = range;

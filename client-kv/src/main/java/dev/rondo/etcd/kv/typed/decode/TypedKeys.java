@@ -11,8 +11,6 @@ import dev.rondo.etcd.api.internal.KeyText;
 import dev.rondo.etcd.kv.transact.Transaction;
 import dev.rondo.etcd.kv.typed.TypedEntry;
 import dev.rondo.etcd.kv.typed.TypedPage;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,11 +29,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record TypedKeys<T>(
     Bytes prefix, Codec<T> codec, @Nullable Consumer<DecodingException> skipped) {
-  private static final Codec<String> STRICT_UTF8 =
-      Codec.ofBytes(
-          text -> text.getBytes(StandardCharsets.UTF_8),
-          bytes -> StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
-
   /** Checks the arguments of a new view. */
   public static <T> TypedKeys<T> of(String prefix, Codec<T> codec) {
     if (Objects.requireNonNull(prefix, "prefix").isEmpty()) {
@@ -53,7 +46,11 @@ public record TypedKeys<T>(
     if (Objects.requireNonNull(key, "key").isEmpty()) {
       throw new IllegalArgumentException("key must have at least one character, was empty");
     }
-    return prefix.append(Bytes.utf8(key));
+    Bytes encoded = Bytes.utf8(key);
+    if (!encoded.utf8().equals(key)) {
+      throw new IllegalArgumentException("key must be Unicode text, had half of a surrogate pair");
+    }
+    return prefix.append(encoded);
   }
 
   /** Returns the view's key for one of the client. */
@@ -75,8 +72,29 @@ public record TypedKeys<T>(
     return codec.encode(Objects.requireNonNull(value, "value"));
   }
 
+  static boolean isText(Bytes key) {
+    return Bytes.utf8(key.utf8()).equals(key);
+  }
+
+  /** Decodes a value. One whose key is no text counts as undecodable: that key has no name. */
   public T decode(KeyValue kv) {
-    return kv.value(codec);
+    return kv.value(Codec.of(codec::encode, value -> decode(kv.key(), value)));
+  }
+
+  private T decode(Bytes key, Bytes value) {
+    if (!isText(key)) {
+      throw new KeyIsNotUtf8Exception();
+    }
+    try {
+      return codec.decode(value);
+    } catch (Error e) { // such as a stack overflow at nested JSON, which must cost one value only
+      throw new IllegalArgumentException(e);
+    }
+  }
+
+  /** Its name is the message, because a {@link DecodingException} shows no other. */
+  private static final class KeyIsNotUtf8Exception extends IllegalArgumentException {
+    private static final long serialVersionUID = 1L;
   }
 
   public TypedEntry<T> entry(KeyValue kv) {
@@ -115,12 +133,19 @@ public record TypedKeys<T>(
   public TypedPage<T> page(List<KeyValue> kvs, Revision revision, boolean hasMore) {
     Map<String, T> values = new LinkedHashMap<>();
     addAll(kvs, values);
-    // A key that is no text would not lead back to its place, and paging might never end.
-    Optional<String> next =
-        hasMore
-            ? Optional.of(kvs.get(kvs.size() - 1).key().from(prefix.size()).decode(STRICT_UTF8))
-            : Optional.empty();
+    Optional<String> next = hasMore ? Optional.of(lastName(kvs)) : Optional.empty();
     return new TypedPage<>(values, revision, next);
+  }
+
+  /** A key that is no text would not lead back to its place, and paging might never end. */
+  private String lastName(List<KeyValue> kvs) {
+    for (int i = kvs.size() - 1; i > 0; i--) {
+      if (isText(kvs.get(i).key())) {
+        return name(kvs.get(i).key());
+      }
+    }
+    KeyValue first = kvs.get(0);
+    return isText(first.key()) ? name(first.key()) : entry(first).key(); // which throws
   }
 
   @Override

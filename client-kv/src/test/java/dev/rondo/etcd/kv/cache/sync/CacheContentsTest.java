@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
 class CacheContentsTest {
-  private final CacheContents held = new CacheContents();
+  private final CacheContents held = new CacheContents(null);
 
   private static KeyValue kv(String key, long revision) {
     Revision at = Revision.of(revision);
@@ -69,7 +69,7 @@ class CacheContentsTest {
   void nothingComesAfterTheEnd() {
     load(2);
 
-    held.end(null);
+    held.close();
     held.apply(put("b", 3));
     held.advance(Revision.of(9));
 

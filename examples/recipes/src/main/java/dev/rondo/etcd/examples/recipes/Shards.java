@@ -101,12 +101,17 @@ public final class Shards implements AutoCloseable {
   /** Members learn of a change at different times, so only the lock makes one the owner. */
   private void workOn(int shard) {
     if (!owned.containsKey(shard)) {
-      coordination.lock(OWNERS + shard).tryAcquire().ifPresent(held -> owned.put(shard, held));
+      coordination.lock(OWNERS + shard).tryAcquire().ifPresent(held -> take(shard, held));
     }
     HeldLock held = owned.get(shard);
     if (held != null) {
       work.step(shard, held.kv(), held.token()); // kv() throws if the lock is lost
     }
+  }
+
+  private void take(int shard, HeldLock held) {
+    owned.put(shard, held);
+    held.onLoss(() -> System.out.println("shard " + shard + " is lost"));
   }
 
   private void release(int shard) {

@@ -1,0 +1,74 @@
+package dev.rondo.etcd.kv.typed.decode;
+
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.DecodingException;
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.kv.typed.TypedChange;
+import dev.rondo.etcd.kv.typed.TypedEntry;
+import dev.rondo.etcd.kv.typed.TypedListener;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Calls a typed listener change by change, so that one failure costs one change. */
+final class ChangeDelivery<T> {
+  private static final Logger log = LoggerFactory.getLogger(ChangeDelivery.class);
+
+  private final TypedKeys<T> keys;
+  private final TypedListener<T> listener;
+  private final BooleanSupplier isClosed;
+
+  ChangeDelivery(TypedKeys<T> keys, TypedListener<T> listener, BooleanSupplier isClosed) {
+    this.keys = keys;
+    this.listener = Objects.requireNonNull(listener, "listener");
+    this.isClosed = isClosed;
+  }
+
+  /** Decodes and delivers a value, and returns the failure if it cannot be decoded. */
+  Optional<DecodingException> put(KeyValue kv) {
+    try {
+      if (keys.isNamed(kv.key()) && !isClosed.getAsBoolean()) {
+        put(keys.entry(kv));
+      }
+      return Optional.empty();
+    } catch (DecodingException e) {
+      return Optional.of(e);
+    }
+  }
+
+  void put(TypedEntry<T> entry) {
+    deliver(new TypedChange<>(entry.key(), Optional.of(entry.value()), entry.modRevision()));
+  }
+
+  void delete(Bytes key, Revision revision) {
+    if (keys.isNamed(key) && TypedKeys.isText(key)) {
+      deliver(new TypedChange<>(keys.name(key), Optional.empty(), revision));
+    }
+  }
+
+  void undecodable(DecodingException failure) {
+    call(failure.modRevision(), () -> listener.onUndecodable(failure));
+  }
+
+  void end(EtcdException reason) {
+    listener.onEnd(reason);
+  }
+
+  private void deliver(TypedChange<T> change) {
+    call(change.revision(), () -> listener.onChange(change));
+  }
+
+  private void call(Revision revision, Runnable callback) {
+    try {
+      if (!isClosed.getAsBoolean()) {
+        callback.run();
+      }
+    } catch (Throwable e) { // as for the listeners of batches
+      log.warn("skipping a change of revision {}, at which a listener failed", revision, e);
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package dev.rondo.etcd.kv.typed.decode;
+
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.DecodingException;
+import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.kv.cache.CacheChange;
+import dev.rondo.etcd.kv.cache.sync.CacheMirror;
+import dev.rondo.etcd.kv.typed.TypedEntry;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The decoded values of a cache. The cache writes them, and any thread reads them. */
+public final class DecodedContents<T> implements CacheMirror {
+  private static final Logger log = LoggerFactory.getLogger(DecodedContents.class);
+
+  /**
+   * What a stored value has become.
+   *
+   * @param good the last value of the key that could be decoded; null if there was none
+   * @param failure null if {@code good} is the stored value
+   */
+  record DecodedValue<T>(
+      KeyValue stored, @Nullable TypedEntry<T> good, @Nullable DecodingException failure) {}
+
+  private final TypedKeys<T> keys;
+  private volatile TreePMap<Bytes, DecodedValue<T>> values = TreePMap.empty();
+
+  public DecodedContents(TypedKeys<T> keys) {
+    this.keys = keys;
+  }
+
+  TypedKeys<T> keys() {
+    return keys;
+  }
+
+  /** Returns all keys at one revision. */
+  Map<Bytes, DecodedValue<T>> values() {
+    return values;
+  }
+
+  @Override
+  public void apply(List<CacheChange> changes) {
+    TreePMap<Bytes, DecodedValue<T>> after = values;
+    for (CacheChange change : changes) {
+      if (change instanceof CacheChange.Put put && keys.isNamed(put.key())) {
+        after = after.plus(put.key(), decode(put.kv(), after.get(put.key())));
+      } else {
+        after = after.minus(change.key());
+      }
+    }
+    values = after;
+  }
+
+  private DecodedValue<T> decode(KeyValue kv, @Nullable DecodedValue<T> before) {
+    try {
+      return new DecodedValue<>(kv, keys.entry(kv), null);
+    } catch (DecodingException e) {
+      log.warn("a typed cache keeps the last good value, if any: {}", e.reason());
+      // A difference leaves out that a key was deleted and created again.
+      return before != null && before.stored().createRevision().equals(kv.createRevision())
+          ? new DecodedValue<>(kv, before.good(), e)
+          : new DecodedValue<>(kv, null, e);
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package dev.rondo.etcd.kv.typed.decode;
+
+import dev.rondo.etcd.api.DecodingException;
+import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.kv.cache.CacheBatch;
+import dev.rondo.etcd.kv.cache.CacheChange;
+import dev.rondo.etcd.kv.cache.CacheEnd;
+import dev.rondo.etcd.kv.cache.CacheEndedException;
+import dev.rondo.etcd.kv.cache.CacheListener;
+import dev.rondo.etcd.kv.cache.CacheSnapshot;
+import dev.rondo.etcd.kv.cache.CacheState;
+import dev.rondo.etcd.kv.cache.CacheSubscription;
+import dev.rondo.etcd.kv.cache.KeyCache;
+import dev.rondo.etcd.kv.typed.TypedEntry;
+import dev.rondo.etcd.kv.typed.TypedListener;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Passes the changes of a cache on to a typed listener, with the values that it has decoded. */
+final class TypedCacheListener<T> implements CacheListener, Subscription {
+  private final DecodedContents<T> contents;
+  private final KeyCache cache;
+  private final ChangeDelivery<T> delivery;
+  private volatile @Nullable CacheSubscription subscription; // null until it is added
+  private volatile boolean isRemoved;
+
+  TypedCacheListener(DecodedContents<T> contents, KeyCache cache, TypedListener<T> listener) {
+    this.contents = contents;
+    this.cache = cache;
+    this.delivery = new ChangeDelivery<>(contents.keys(), listener, this::isClosed);
+  }
+
+  Subscription subscribe() {
+    subscription = cache.onChange(this);
+    return this;
+  }
+
+  private boolean isClosed() {
+    return isRemoved || cache.state() == CacheState.CLOSED;
+  }
+
+  @Override
+  public void onStart(CacheSnapshot start) {
+    start.map().values().forEach(kv -> put(kv, Revision.NONE));
+  }
+
+  @Override
+  public void onChange(CacheBatch batch) {
+    for (CacheChange change : batch.changes()) {
+      if (change instanceof CacheChange.Put put) {
+        put(put.kv(), put.prevKv().map(KeyValue::modRevision).orElse(Revision.NONE));
+      } else {
+        delivery.delete(change.key(), change.revision());
+      }
+    }
+  }
+
+  /** Delivers a value of a key, which the listener knows up to the revision {@code known}. */
+  private void put(KeyValue kv, Revision known) {
+    DecodedContents.DecodedValue<T> latest = contents.values().get(kv.key());
+    TypedEntry<T> good = latest == null ? null : latest.good();
+    if (latest != null && latest.stored().equals(kv)) {
+      if (latest.failure() != null) {
+        undecodable(latest.failure(), good, known);
+      } else if (good != null) {
+        delivery.put(good);
+      }
+    } else { // the listener is behind, and the cache no longer has this value
+      delivery.put(kv).ifPresent(failure -> undecodable(failure, good, known));
+    }
+  }
+
+  /** First delivers the value that the cache keeps instead, if the listener has not had that. */
+  private void undecodable(
+      DecodingException failure, @Nullable TypedEntry<T> kept, Revision known) {
+    if (kept != null
+        && kept.modRevision().compareTo(known) > 0
+        && kept.modRevision().compareTo(failure.modRevision()) < 0) {
+      delivery.put(kept);
+    }
+    delivery.undecodable(failure);
+  }
+
+  @Override
+  public void onEnd(CacheEnd end) {
+    try {
+      cache.snapshot(); // throws the reason as an exception
+    } catch (CacheEndedException reason) {
+      delivery.end(reason);
+    }
+  }
+
+  @Override
+  public void close() {
+    isRemoved = true;
+    Objects.requireNonNull(subscription).close();
+  }
+
+  @Override
+  public String toString() {
+    return "Subscription[typed cache, isClosed=" + isClosed() + "]";
+  }
+}
