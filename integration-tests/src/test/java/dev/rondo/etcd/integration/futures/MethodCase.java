@@ -129,10 +129,9 @@ record MethodCase(
   private static AsyncTypedKv<String> typed(MethodCaller caller) {
     Function<Optional<String>, String> change = old -> NAME;
     TypedListener<String> listener = ignored -> {};
-    return plain(caller.with(change).with(listener).with(1).with(NAME))
-        .kv()
-        .async()
-        .typed(NAME, Codec.utf8());
+    Etcd etcd = plain(caller);
+    caller.with(change).with(listener).with(1).with(NAME); // the last one is also the value
+    return etcd.kv().async().typed(NAME, Codec.utf8());
   }
 
   private static AsyncKvClient batching(MethodCaller caller) {

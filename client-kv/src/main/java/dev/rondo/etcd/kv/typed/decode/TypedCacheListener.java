@@ -15,15 +15,13 @@ import dev.rondo.etcd.kv.cache.CacheSubscription;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.kv.typed.TypedEntry;
 import dev.rondo.etcd.kv.typed.TypedListener;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Passes the changes of a cache on to a typed listener, with the values that it has decoded. */
-final class TypedCacheListener<T> implements CacheListener, Subscription {
+final class TypedCacheListener<T> implements CacheListener {
   private final DecodedContents<T> contents;
   private final KeyCache cache;
   private final ChangeDelivery<T> delivery;
-  private volatile @Nullable CacheSubscription subscription; // null until it is added
   private volatile boolean isRemoved;
 
   TypedCacheListener(DecodedContents<T> contents, KeyCache cache, TypedListener<T> listener) {
@@ -33,8 +31,19 @@ final class TypedCacheListener<T> implements CacheListener, Subscription {
   }
 
   Subscription subscribe() {
-    subscription = cache.onChange(this);
-    return this;
+    CacheSubscription added = cache.onChange(this);
+    return new Subscription() {
+      @Override
+      public void close() {
+        isRemoved = true;
+        added.close();
+      }
+
+      @Override
+      public String toString() {
+        return added.toString();
+      }
+    };
   }
 
   private boolean isClosed() {
@@ -90,16 +99,5 @@ final class TypedCacheListener<T> implements CacheListener, Subscription {
     } catch (CacheEndedException reason) {
       delivery.end(reason);
     }
-  }
-
-  @Override
-  public void close() {
-    isRemoved = true;
-    Objects.requireNonNull(subscription).close();
-  }
-
-  @Override
-  public String toString() {
-    return "Subscription[typed cache, isClosed=" + isClosed() + "]";
   }
 }
