@@ -2,7 +2,8 @@
  * Reads and writes keys: get, put, delete, transactions, compaction and scans.
  *
  * <p>Start with {@link dev.rondo.etcd.kv.KvClient}. For watches see {@link
- * dev.rondo.etcd.kv.watch}, for caches {@link dev.rondo.etcd.kv.cache}.
+ * dev.rondo.etcd.kv.watch}, for caches {@link dev.rondo.etcd.kv.cache}, and for values of your own
+ * type {@link dev.rondo.etcd.kv.TypedKv}.
  *
  * <p>Internally, each operation is written once: {@code AsyncKvClient} makes the request, names its
  * row of {@code Rpcs} and converts the response, and {@code KvClient} waits for it. A new operation

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  *     kv.watch(
  *         KeyRange.prefix("orders/"),
  *         options -> options.startRevision(revision.next()),
- *         batch -> batch.events().forEach(event -> System.out.println(event.revision())));
+ *         batch -> batch.forEachEvent(event -> System.out.println(event.revision())));
  * }</pre>
  */
 public interface Watch extends AutoCloseable {

@@ -184,13 +184,14 @@ final class CacheContents {
   /** Adds a listener; returns null if the cache has ended. */
   @Nullable CacheNotifier listen(CacheListener listener, Executor executor) {
     CacheNotifier notifier;
+    HeldSnapshot held;
     lock.lock();
     try {
       if (isOver) {
         return null;
       }
       notifier = new CacheNotifier(this, listener, executor);
-      HeldSnapshot held = latest;
+      held = latest;
       if (held != null) {
         notifier.begin(held);
       }
@@ -200,7 +201,9 @@ final class CacheContents {
     } finally {
       lock.unlock();
     }
-    notifier.wake();
+    if (held != null) { // an earlier delivery could find a batch, but not yet the start
+      notifier.wake();
+    }
     return notifier;
   }
 

@@ -1,6 +1,7 @@
 /**
  * Decodes for typed views. {@link dev.rondo.etcd.kv.typed.decode.TypedKeys} converts keys and
- * values; the other classes apply it to what a watch or a cache delivers.
+ * values. {@code DecodedContents} holds those of a cache, and {@code ChangeDelivery} calls the
+ * listeners of watches and caches.
  */
 @NullMarked
 package dev.rondo.etcd.kv.typed.decode;
