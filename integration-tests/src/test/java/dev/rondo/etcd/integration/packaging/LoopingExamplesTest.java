@@ -44,7 +44,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(240)
 @FullRun.Programs
 class LoopingExamplesTest {
-  private static final Pattern ENDLESS = Pattern.compile("while \\(|leadRepeatedly");
+  /** A loop that has its condition at the end pages through a range, and so is not endless. */
+  private static final Pattern ENDLESS = Pattern.compile("(?<!} )while \\(|leadRepeatedly");
+
   private static final Pattern OVER_A_RANGE = Pattern.compile("for \\(|printAll");
   private static final String CANDIDATE = "dev.rondo.etcd.examples.leader.Candidate";
   private static final Duration LONG_WAIT = Duration.ofSeconds(60);
