@@ -3,6 +3,7 @@ package dev.rondo.etcd.kv;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.internal.Ttls;
 import dev.rondo.etcd.wire.PutRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,9 +20,6 @@ import java.util.function.Consumer;
  * }</pre>
  */
 public final class PutOptions {
-  private static final Duration MIN_TTL = Duration.ofSeconds(1);
-  private static final Duration MAX_TTL = Duration.ofHours(2_500_000); // 9e9 s, the limit of etcd
-
   private final PutRequest.Builder request = PutRequest.newBuilder();
   private long ttlSeconds;
 
@@ -97,11 +95,7 @@ public final class PutOptions {
    * @param ttl at least one second; rounded up to whole seconds, and the server may choose more
    */
   public PutOptions ttl(Duration ttl) {
-    if (requireNonNull(ttl, "ttl").compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0) {
-      throw new IllegalArgumentException(
-          "ttl must be between " + MIN_TTL + " and " + MAX_TTL + ", was " + ttl);
-    }
-    ttlSeconds = ttl.plusNanos(999_999_999).toSeconds();
+    ttlSeconds = Ttls.seconds(ttl);
     return this;
   }
 

@@ -9,6 +9,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.api.internal.Ttls;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MalformedResponse;
 import dev.rondo.etcd.balancer.internal.Namespace;
@@ -42,8 +43,6 @@ import org.jspecify.annotations.Nullable;
  * orTimeout} does, cancels its call, and revokes a lease whose id the caller would not learn.
  */
 public class AsyncLeaseClient {
-  private static final Duration MIN_TTL = Duration.ofSeconds(1);
-  private static final Duration MAX_TTL = Duration.ofHours(2_500_000); // 9e9 s, the limit of etcd
   private static final Duration LATE_GRANT = Duration.ofSeconds(1);
   private static final String GRANT = "lease grant";
   private static final String REVOKE = "lease revoke";
@@ -157,7 +156,7 @@ public class AsyncLeaseClient {
     }
     return calls.call(
         Rpcs.Lease.GRANT,
-        LeaseGrantRequest.newBuilder().setID(checked(id)).setTTL(seconds(ttl)).build(),
+        LeaseGrantRequest.newBuilder().setID(checked(id)).setTTL(Ttls.seconds(ttl)).build(),
         answer -> {
           if (answer.getID() != id.value() || answer.getTTL() < 1) {
             LeaseId other = LeaseId.of(answer.getID());
@@ -471,21 +470,9 @@ public class AsyncLeaseClient {
     return new AsyncLeaseClient(calls, namespace.nested(prefix));
   }
 
-  static void checkTtl(Duration ttl) {
-    if (ttl.compareTo(MIN_TTL) < 0 || ttl.compareTo(MAX_TTL) > 0) {
-      throw new IllegalArgumentException(
-          "ttl must be between " + MIN_TTL + " and " + MAX_TTL + ", was " + ttl);
-    }
-  }
-
-  private static long seconds(Duration ttl) {
-    checkTtl(ttl);
-    return ttl.getNano() == 0 ? ttl.getSeconds() : ttl.getSeconds() + 1;
-  }
-
   /** Converts the response to a grant or a renewal. */
   static LeaseGrant toGrant(ResponseHeader header, LeaseId id, long seconds) {
-    Duration ttl = Duration.ofSeconds(Math.min(seconds, MAX_TTL.toSeconds()));
+    Duration ttl = Duration.ofSeconds(Math.min(seconds, Ttls.MAX.toSeconds()));
     return new LeaseGrant(Wire.header(header), id, ttl);
   }
 

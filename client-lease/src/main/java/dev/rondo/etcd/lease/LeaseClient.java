@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.api.internal.Ttls;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
@@ -213,8 +214,7 @@ public class LeaseClient {
    *     etcd
    */
   public static void checkTtl(Duration ttl) {
-    requireNonNull(ttl, "ttl");
-    AsyncLeaseClient.checkTtl(ttl);
+    Ttls.check(ttl);
   }
 
   @Override
