@@ -21,6 +21,11 @@ public final class KeyRanges {
     }
   }
 
+  /** Returns the lowest key after {@code key}. */
+  public static Bytes successor(Bytes key) {
+    return key.append(Bytes.of((byte) 0));
+  }
+
   /** Returns whether a key can be in both ranges. */
   public static boolean overlap(KeyRange one, KeyRange other) {
     return one.contains(other.start()) || other.contains(one.start());
@@ -36,7 +41,7 @@ public final class KeyRanges {
     if (key.compareTo(range.start()) < 0) {
       return Optional.of(range);
     }
-    Bytes next = key.append(Bytes.of((byte) 0));
+    Bytes next = successor(key);
     return range.contains(next) ? Optional.of(new KeyRange(next, range.end())) : Optional.empty();
   }
 
@@ -49,7 +54,7 @@ public final class KeyRanges {
     if (!hole.contains(range.start())) {
       parts.add(KeyRange.interval(range.start(), hole.start()));
     }
-    Bytes after = hole.isSingleKey() ? hole.start().append(Bytes.of((byte) 0)) : hole.end();
+    Bytes after = hole.isSingleKey() ? successor(hole.start()) : hole.end();
     if (!hole.isOpenEnded() && range.contains(after)) {
       parts.add(new KeyRange(after, range.end()));
     }

@@ -27,8 +27,6 @@ import org.jspecify.annotations.Nullable;
  * watches that missed changes. Immutable.
  */
 public final class RangeReader {
-  private static final Bytes ZERO = Bytes.of((byte) 0);
-
   /** Pages are planned for half of their limit, because values differ in size. */
   private static final int MAX_PAGE_BYTES = 16 << 20;
 
@@ -158,8 +156,7 @@ public final class RangeReader {
     if (kvs.isEmpty()) {
       throw MalformedResponse.exception(rpc.operation(), "a page without keys is not the last one");
     }
-    Bytes last = kvs.get(kvs.size() - 1).key();
-    return new KeyRange(last.append(ZERO), range.end());
+    return new KeyRange(KeyRanges.successor(kvs.get(kvs.size() - 1).key()), range.end());
   }
 
   /**

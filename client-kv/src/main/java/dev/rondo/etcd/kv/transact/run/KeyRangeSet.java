@@ -91,6 +91,6 @@ final class KeyRangeSet {
       return range;
     }
     Bytes last = found.get(found.size() - 1).key();
-    return KeyRange.interval(range.start(), last.append(Bytes.of((byte) 0)));
+    return KeyRange.interval(range.start(), KeyRanges.successor(last));
   }
 }
