@@ -101,7 +101,7 @@ final class ResumableWatch {
     this.delivery =
         new WatchDelivery(
             options, listener, calls, messages.keys(range), freshness::currentAt, roomAvailable);
-    this.keepsTrying = listener instanceof RevisionListener cache && cache.keepsTrying();
+    this.keepsTrying = delivery.keepsTrying();
     this.attempts = attempts;
     this.isDropIn = calls.settings().isDropIn();
     this.stateSince = new StateSince(WatchState.STARTING, manager.now(), manager.now());

@@ -27,6 +27,7 @@ final class WatchDelivery {
   private static final Logger log = LoggerFactory.getLogger(WatchDelivery.class);
 
   private final @Nullable WatchListener listener; // null for an iterator or a subscription
+  private final @Nullable RevisionListener cache; // the same listener, if it is that of a cache
   private final Calls calls;
   private final KeyRange keys; // with the prefix of the namespace
   private final WatchBuffer buffer;
@@ -42,6 +43,7 @@ final class WatchDelivery {
       LongSupplier currentAt,
       Runnable roomAvailable) {
     this.listener = listener;
+    this.cache = listener instanceof RevisionListener ofCache ? ofCache : null;
     this.calls = calls;
     this.keys = keys;
     this.buffer =
@@ -63,9 +65,14 @@ final class WatchDelivery {
     return listener != null;
   }
 
+  /** See {@link RevisionListener#keepsTrying}. */
+  boolean keepsTrying() {
+    return cache != null && cache.keepsTrying();
+  }
+
   /** Records that the revisions up to {@code revision} have nothing more to deliver. */
   void skipTo(Revision revision, ResponseHeader header) {
-    if (listener instanceof RevisionListener) {
+    if (cache != null) {
       buffer.offerNotice(new WatchEvent.Progress(revision), header);
     } else {
       buffer.upTo(revision);
@@ -74,7 +81,7 @@ final class WatchDelivery {
 
   /** Passes on that an attempt of a watch that keeps trying has failed. */
   void failed(EtcdException failure) {
-    if (listener instanceof RevisionListener cache) {
+    if (cache != null) {
       callbacks.execute(() -> cache.onFailure(failure));
     }
   }
