@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer;
 
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.balancer.internal.observed.NamedSubscription;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -31,18 +32,12 @@ final class EventDispatcher {
   Subscription add(ConnectionListener listener) {
     ListenerQueue queue = new ListenerQueue(listener, executor);
     queues.add(queue);
-    return new Subscription() {
-      @Override
-      public void close() {
-        queue.isRemoved = true;
-        queues.remove(queue);
-      }
-
-      @Override
-      public String toString() {
-        return "Subscription[connection events, isClosed=" + queue.isRemoved + "]";
-      }
-    };
+    return new NamedSubscription(
+        "connection events",
+        () -> {
+          queue.isRemoved = true;
+          queues.remove(queue);
+        });
   }
 
   void dispatch(ConnectionEvent event) {

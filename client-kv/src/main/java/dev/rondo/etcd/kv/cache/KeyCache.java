@@ -142,6 +142,12 @@ public interface KeyCache extends AutoCloseable {
   /** Returns why the cache ended by itself; empty if it did not. */
   Optional<CacheEnd> end();
 
+  /** Returns {@link #end} as the exception that reads throw from then on. */
+  default Optional<CacheEndedException> endException() {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " does not implement endException");
+  }
+
   /**
    * Closes the cache and releases its contents. Never blocks, and may be called from a listener.
    * Closing a cache twice has no effect.

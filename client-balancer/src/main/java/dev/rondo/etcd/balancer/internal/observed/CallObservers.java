@@ -38,17 +38,7 @@ public final class CallObservers {
   public Subscription add(CallObserver observer) {
     CallObserver guarded = new GuardedObserver(observer);
     observers.add(guarded);
-    return new Subscription() {
-      @Override
-      public void close() {
-        observers.remove(guarded);
-      }
-
-      @Override
-      public String toString() {
-        return "Subscription[calls, isClosed=" + !observers.contains(guarded) + "]";
-      }
-    };
+    return new NamedSubscription("calls", () -> observers.remove(guarded));
   }
 
   /** Returns whether nobody observes. */

@@ -224,11 +224,7 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
     @Override
     public void onEnd(CacheEnd reason) {
       CacheListener.super.onEnd(reason); // so that the cache warns of it
-      try {
-        source.snapshot(); // throws the reason as an exception
-      } catch (EtcdException ended) {
-        end(ended);
-      }
+      source.endException().ifPresent(CachedDirectory.this::end);
     }
   }
 }

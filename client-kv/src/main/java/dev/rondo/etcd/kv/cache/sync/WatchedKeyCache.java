@@ -283,6 +283,11 @@ public final class WatchedKeyCache implements KeyCache {
   }
 
   @Override
+  public Optional<CacheEndedException> endException() {
+    return end().map(reason -> CacheEndedException.of(reason, options));
+  }
+
+  @Override
   public void close() {
     watch.close();
     CacheRegistry.of(calls).remove(this);

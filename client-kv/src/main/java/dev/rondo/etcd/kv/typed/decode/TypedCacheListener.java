@@ -4,10 +4,10 @@ import dev.rondo.etcd.api.DecodingException;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.balancer.internal.observed.NamedSubscription;
 import dev.rondo.etcd.kv.cache.CacheBatch;
 import dev.rondo.etcd.kv.cache.CacheChange;
 import dev.rondo.etcd.kv.cache.CacheEnd;
-import dev.rondo.etcd.kv.cache.CacheEndedException;
 import dev.rondo.etcd.kv.cache.CacheListener;
 import dev.rondo.etcd.kv.cache.CacheSnapshot;
 import dev.rondo.etcd.kv.cache.CacheState;
@@ -32,18 +32,12 @@ final class TypedCacheListener<T> implements CacheListener {
 
   Subscription subscribe() {
     CacheSubscription added = cache.onChange(this);
-    return new Subscription() {
-      @Override
-      public void close() {
-        isRemoved = true;
-        added.close();
-      }
-
-      @Override
-      public String toString() {
-        return added.toString();
-      }
-    };
+    return new NamedSubscription(
+        "cache changes",
+        () -> {
+          isRemoved = true;
+          added.close();
+        });
   }
 
   private boolean isClosed() {
@@ -94,10 +88,6 @@ final class TypedCacheListener<T> implements CacheListener {
 
   @Override
   public void onEnd(CacheEnd end) {
-    try {
-      cache.snapshot(); // throws the reason as an exception
-    } catch (CacheEndedException reason) {
-      delivery.end(reason);
-    }
+    cache.endException().ifPresent(delivery::end);
   }
 }

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.kv.watch.stream;
 
 import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.balancer.internal.observed.NamedSubscription;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
 import dev.rondo.etcd.kv.watch.WatchState;
 import java.util.List;
@@ -28,18 +29,12 @@ final class StateListeners {
                   }
                 });
     listeners.add(queued);
-    return new Subscription() {
-      @Override
-      public void close() {
-        isClosed.set(true);
-        listeners.remove(queued);
-      }
-
-      @Override
-      public String toString() {
-        return "Subscription[isClosed=" + isClosed + "]";
-      }
-    };
+    return new NamedSubscription(
+        "state changes",
+        () -> {
+          isClosed.set(true);
+          listeners.remove(queued);
+        });
   }
 
   /** Notifies all listeners. Called by one thread at a time. */
