@@ -1,5 +1,6 @@
 package dev.rondo.etcd.api;
 
+import dev.rondo.etcd.api.internal.Internal;
 import dev.rondo.etcd.api.internal.KeyText;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class DecodingException extends EtcdException {
   private static final long serialVersionUID = 1L;
   private static final String RETURNED_NULL = "the codec returned null";
+  private static final String KEY_IS_NO_TEXT = "the key is not UTF-8";
 
   private final transient @Nullable KeyValue kv; // null if the key is unknown
   private final transient Exception thrown;
@@ -44,10 +46,30 @@ public final class DecodingException extends EtcdException {
     }
   }
 
+  /**
+   * Decodes a value for a typed view, in which any failure must cost that value only. A value whose
+   * key is not UTF-8 counts as undecodable, because the view has no name for it.
+   *
+   * @hidden
+   */
+  @Internal
+  @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
+  public static <T> T decodeEntry(Codec<T> codec, KeyValue kv) {
+    if (!KeyText.isText(kv.key())) {
+      throw new DecodingException(describe(kv), kv, new IllegalArgumentException(KEY_IS_NO_TEXT));
+    }
+    try {
+      return decode(codec, kv.value(), kv);
+    } catch (Error e) { // such as a stack overflow at nested JSON
+      throw new DecodingException(describe(kv), kv, new IllegalArgumentException(e));
+    }
+  }
+
   /** Names the class of an exception, and that of its cause: wrappers alone say little. */
   private static String reason(Exception thrown) {
-    if (RETURNED_NULL.equals(thrown.getMessage())) {
-      return RETURNED_NULL;
+    String message = String.valueOf(thrown.getMessage());
+    if (RETURNED_NULL.equals(message) || KEY_IS_NO_TEXT.equals(message)) {
+      return message;
     }
     Throwable cause = thrown.getCause();
     return "the codec threw "

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
+import java.util.Arrays;
 import java.util.HexFormat;
 
 /** Shows keys as text in one line of limited length, whatever bytes they have. */
@@ -24,6 +25,12 @@ public final class KeyText {
     byte[] bytes = BytesAccess.of(key).unwrap(key);
     String text = '"' + escaped(ByteBuffer.wrap(bytes, 0, Math.min(bytes.length, MAX_BYTES))) + '"';
     return bytes.length > MAX_BYTES ? text + "... (" + bytes.length + " bytes)" : text;
+  }
+
+  /** Returns whether {@code key} is valid UTF-8. */
+  public static <B extends Comparable<B>> boolean isText(B key) {
+    byte[] bytes = BytesAccess.of(key).unwrap(key);
+    return Arrays.equals(new String(bytes, UTF_8).getBytes(UTF_8), bytes);
   }
 
   private static String escaped(ByteBuffer bytes) {

@@ -1,11 +1,10 @@
 package dev.rondo.etcd.kv.cache;
 
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.observed.ListenerCalls;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Changes between two snapshots of a cache.
@@ -20,8 +19,6 @@ import org.slf4j.LoggerFactory;
  * @param isDifference whether intermediate changes may have been left out
  */
 public record CacheBatch(Revision revision, List<CacheChange> changes, boolean isDifference) {
-  private static final Logger log = LoggerFactory.getLogger(CacheBatch.class);
-
   /** Copies the changes. */
   public CacheBatch {
     changes = List.copyOf(changes);
@@ -38,12 +35,7 @@ public record CacheBatch(Revision revision, List<CacheChange> changes, boolean i
   public void forEachChange(Consumer<? super CacheChange> action) {
     Objects.requireNonNull(action, "action");
     for (CacheChange change : changes) {
-      try {
-        action.accept(change);
-      } catch (Throwable e) { // as for the listener of a whole batch
-        log.warn(
-            "skipping a change of revision {}, at which a listener failed", change.revision(), e);
-      }
+      ListenerCalls.runOrSkip("a change", change.revision(), () -> action.accept(change));
     }
   }
 }

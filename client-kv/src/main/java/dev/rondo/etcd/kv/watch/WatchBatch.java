@@ -2,12 +2,11 @@ package dev.rondo.etcd.kv.watch;
 
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.observed.ListenerCalls;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A batch of events that a watch delivers together: either changes or a single notification.
@@ -21,8 +20,6 @@ import org.slf4j.LoggerFactory;
  *     store, which may be later than the batch's {@link #revision}
  */
 public record WatchBatch(List<WatchEvent> events, ResponseHeader header) {
-  private static final Logger log = LoggerFactory.getLogger(WatchBatch.class);
-
   /** Copies the events. */
   public WatchBatch {
     events = List.copyOf(events);
@@ -49,12 +46,7 @@ public record WatchBatch(List<WatchEvent> events, ResponseHeader header) {
   public void forEachEvent(Consumer<? super WatchEvent> action) {
     Objects.requireNonNull(action, "action");
     for (WatchEvent event : events) {
-      try {
-        action.accept(event);
-      } catch (Throwable e) { // as for the listener of a whole batch
-        log.warn(
-            "skipping an event of revision {}, at which a listener failed", event.revision(), e);
-      }
+      ListenerCalls.runOrSkip("an event", event.revision(), () -> action.accept(event));
     }
   }
 

@@ -212,11 +212,13 @@ class TypedKvTest {
 
     assertThatThrownBy(stock::list)
         .hasMessageContaining("stock/\\xfe")
-        .hasMessageContaining("NotUtf8");
+        .hasMessageContaining("the key is not UTF-8");
     assertThat(tolerant.list()).containsOnlyKeys("a");
     assertThat(tolerant.page(2).next()).contains("a");
     assertThatThrownBy(() -> tolerant.pageAfter("a", 1)).isInstanceOf(DecodingException.class);
     assertThatThrownBy(() -> stock.put("\ud800", ONE)).hasMessageContaining("surrogate");
+    assertThatThrownBy(() -> stock.get("a\udc00b")).hasMessageContaining("surrogate");
+    assertThat(stock.get("\ud83d\ude00")).isEmpty();
   }
 
   @Test

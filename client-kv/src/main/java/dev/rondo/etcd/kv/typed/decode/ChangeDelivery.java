@@ -5,19 +5,17 @@ import dev.rondo.etcd.api.DecodingException;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.api.internal.KeyText;
+import dev.rondo.etcd.balancer.internal.observed.ListenerCalls;
 import dev.rondo.etcd.kv.typed.TypedChange;
 import dev.rondo.etcd.kv.typed.TypedEntry;
 import dev.rondo.etcd.kv.typed.TypedListener;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Calls a typed listener change by change, so that one failure costs one change. */
 final class ChangeDelivery<T> {
-  private static final Logger log = LoggerFactory.getLogger(ChangeDelivery.class);
-
   private final TypedKeys<T> keys;
   private final TypedListener<T> listener;
   private final BooleanSupplier isClosed;
@@ -45,7 +43,7 @@ final class ChangeDelivery<T> {
   }
 
   void delete(Bytes key, Revision revision) {
-    if (keys.isNamed(key) && TypedKeys.isText(key)) {
+    if (keys.isNamed(key) && KeyText.isText(key)) {
       deliver(new TypedChange<>(keys.name(key), Optional.empty(), revision));
     }
   }
@@ -63,12 +61,8 @@ final class ChangeDelivery<T> {
   }
 
   private void call(Revision revision, Runnable callback) {
-    try {
-      if (!isClosed.getAsBoolean()) {
-        callback.run();
-      }
-    } catch (Throwable e) { // as for the listeners of batches
-      log.warn("skipping a change of revision {}, at which a listener failed", revision, e);
+    if (!isClosed.getAsBoolean()) {
+      ListenerCalls.runOrSkip("a change", revision, callback);
     }
   }
 }

@@ -46,11 +46,20 @@ public record TypedKeys<T>(
     if (Objects.requireNonNull(key, "key").isEmpty()) {
       throw new IllegalArgumentException("key must have at least one character, was empty");
     }
-    Bytes encoded = Bytes.utf8(key);
-    if (!encoded.utf8().equals(key)) {
+    if (hasLoneSurrogate(key)) {
       throw new IllegalArgumentException("key must be Unicode text, had half of a surrogate pair");
     }
-    return prefix.append(encoded);
+    return prefix.append(Bytes.utf8(key));
+  }
+
+  /** Allocates nothing, because each read of a typed cache comes here. */
+  private static boolean hasLoneSurrogate(String key) {
+    for (int i = 0; i < key.length(); i += Character.charCount(key.codePointAt(i))) {
+      if (Character.getType(key.codePointAt(i)) == Character.SURROGATE) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns the view's key for one of the client. */
@@ -72,29 +81,8 @@ public record TypedKeys<T>(
     return codec.encode(Objects.requireNonNull(value, "value"));
   }
 
-  static boolean isText(Bytes key) {
-    return Bytes.utf8(key.utf8()).equals(key);
-  }
-
-  /** Decodes a value. One whose key is no text counts as undecodable: that key has no name. */
   public T decode(KeyValue kv) {
-    return kv.value(Codec.of(codec::encode, value -> decode(kv.key(), value)));
-  }
-
-  private T decode(Bytes key, Bytes value) {
-    if (!isText(key)) {
-      throw new KeyIsNotUtf8Exception();
-    }
-    try {
-      return codec.decode(value);
-    } catch (Error e) { // such as a stack overflow at nested JSON, which must cost one value only
-      throw new IllegalArgumentException(e);
-    }
-  }
-
-  /** Its name is the message, because a {@link DecodingException} shows no other. */
-  private static final class KeyIsNotUtf8Exception extends IllegalArgumentException {
-    private static final long serialVersionUID = 1L;
+    return DecodingException.decodeEntry(codec, kv);
   }
 
   public TypedEntry<T> entry(KeyValue kv) {
@@ -140,12 +128,12 @@ public record TypedKeys<T>(
   /** A key that is no text would not lead back to its place, and paging might never end. */
   private String lastName(List<KeyValue> kvs) {
     for (int i = kvs.size() - 1; i > 0; i--) {
-      if (isText(kvs.get(i).key())) {
+      if (KeyText.isText(kvs.get(i).key())) {
         return name(kvs.get(i).key());
       }
     }
     KeyValue first = kvs.get(0);
-    return isText(first.key()) ? name(first.key()) : entry(first).key(); // which throws
+    return KeyText.isText(first.key()) ? name(first.key()) : entry(first).key(); // which throws
   }
 
   @Override
