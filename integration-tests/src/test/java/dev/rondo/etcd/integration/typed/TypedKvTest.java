@@ -28,6 +28,7 @@ import dev.rondo.etcd.kv.typed.TypedPutResult;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.testing.RequestCounter;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -243,6 +244,32 @@ class TypedKvTest {
     try (TypedCache<String> cache = view.cache()) {
       assertThat(cache.values()).containsOnlyKeys("b");
     }
+  }
+
+  @Test
+  void aCacheThatIsClosedOrHasEndedReleasesItsValues() {
+    stock.put("a", ONE);
+    TypedCache<Stock> closed = stock.cache();
+    TypedCache<Stock> ended = stock.cache(options -> options.maxKeys(1));
+    ended.onChange(change -> {});
+    List<WeakReference<Stock>> values =
+        List.of(
+            new WeakReference<>(closed.get("a").orElseThrow()),
+            new WeakReference<>(ended.get("a").orElseThrow()));
+
+    closed.close();
+    stock.put("b", TWO);
+
+    await()
+        .untilAsserted(
+            () -> {
+              System.gc();
+              assertThat(values).extracting(WeakReference::get).containsOnlyNulls();
+            });
+    assertThatThrownBy(() -> closed.get("a")).hasMessageContaining("it was closed");
+    assertThat(closed.untyped().endException()).isEmpty();
+    assertThatThrownBy(ended::values)
+        .hasMessage(ended.untyped().endException().orElseThrow().getMessage());
   }
 
   @Test

@@ -136,6 +136,7 @@ final class CacheContents {
     lock.lock();
     try {
       if (isOver) {
+        clearMirror(); // the cache was closed while the mirror took this step
         return;
       }
       latest = after;
@@ -228,6 +229,7 @@ final class CacheContents {
   /** Releases the contents, and removes the listeners. */
   void close() {
     release().forEach(CacheNotifier::close);
+    clearMirror();
   }
 
   /**
@@ -240,7 +242,13 @@ final class CacheContents {
     for (CacheNotifier notifier : release()) {
       isHandled = isHandled.thenCombine(notifier.end(reason), Boolean::logicalOr);
     }
-    return isHandled;
+    return isHandled.whenComplete((handled, failure) -> clearMirror()); // listeners read it
+  }
+
+  private void clearMirror() {
+    if (mirror != null) {
+      mirror.clear();
+    }
   }
 
   private List<CacheNotifier> release() {

@@ -4,11 +4,13 @@ import dev.rondo.etcd.kv.cache.CacheChange;
 import java.util.List;
 
 /** Keeps another form of the contents of a cache, which is never older than they are. */
-@FunctionalInterface
 public interface CacheMirror {
   /**
    * Called with each step of the contents, before readers can see it. The first step puts all keys.
    * Calls are made one at a time, on a thread of the connection that may block.
    */
   void apply(List<CacheChange> changes);
+
+  /** Releases the contents, once the cache can no longer be read. May be called again. */
+  void clear();
 }

@@ -44,8 +44,10 @@ public final class DecodedCache<T> implements TypedCache<T> {
   }
 
   private Map<Bytes, DecodedContents.DecodedValue<T>> readable() {
-    cache.snapshot(); // throws if the cache is not loaded, or is over
-    return contents.values();
+    cache.snapshot(); // throws if the cache is not loaded yet
+    Map<Bytes, DecodedContents.DecodedValue<T>> values = contents.values();
+    cache.snapshot(); // throws if it is over, and the values may have been cleared
+    return values;
   }
 
   @Override

@@ -55,6 +55,11 @@ public final class DecodedContents<T> implements CacheMirror {
     values = after;
   }
 
+  @Override
+  public void clear() {
+    values = TreePMap.empty();
+  }
+
   private DecodedValue<T> decode(KeyValue kv, @Nullable DecodedValue<T> before) {
     try {
       return new DecodedValue<>(kv, keys.entry(kv), null);
