@@ -1,6 +1,8 @@
 package dev.rondo.etcd.integration.classpath;
 
-import static java.util.stream.Collectors.joining;
+import static dev.rondo.etcd.integration.classpath.SpringBootProject.NEWEST;
+import static dev.rondo.etcd.integration.classpath.SpringBootProject.OLDEST;
+import static dev.rondo.etcd.integration.classpath.SpringBootProject.PAGE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,7 +13,6 @@ import dev.rondo.etcd.testing.ManualPage;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramResult;
 import dev.rondo.etcd.testing.run.FullRun;
-import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,24 +20,15 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Makes a project of nothing but the snippets of the page about Spring Boot. So it has the library
- * versions that Spring Boot manages, and none of the starter's optional libraries.
- */
+/** Makes projects of nothing but the snippets of the pages about Spring Boot, and runs them. */
 @FullRun.Programs
 class SpringBootPageTest {
-  private static final ManualPage PAGE =
-      new ManualPage(Path.of("../docs/integrations/spring-boot.md"));
-  private static final String OLDEST = "4.0.10";
-  private static final String NEWEST = "4.2.0";
   private static final String MORE_FOR_TESTS =
       """
       <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-console</artifactId></dependency>
@@ -169,36 +161,9 @@ class SpringBootPageTest {
   private String build(
       ManualPage page, String boot, String dependencies, String endpoint, String... names)
       throws Exception {
-    Path classes = Files.createDirectory(folder.resolve("classes"));
-    Files.writeString(
-        classes.resolve("application.properties"),
-        page.block("properties", "localhost:2379").replace("localhost:2379", endpoint));
-    String classPath = classes + File.pathSeparator + resolve(boot, dependencies);
-    List<String> arguments =
-        new ArrayList<>(
-            List.of("-parameters", "-proc:none", "-cp", classPath, "-d", classes.toString()));
-    for (String name : names) {
-      arguments.add(
-          Files.writeString(
-                  folder.resolve(name + ".java"), page.block("java", "class " + name + " "))
-              .toString());
-    }
-    assertThat(
-            ToolProvider.getSystemJavaCompiler()
-                .run(null, null, null, arguments.toArray(String[]::new)))
-        .isZero();
-    return classPath;
-  }
-
-  private String resolve(String boot, String dependencies) throws Exception {
-    String pom =
-        PAGE.block("xml", "<project>")
-            .replace(NEWEST, boot)
-            .replace("</dependencies>", dependencies + "</dependencies>");
-    try (ClassPaths classPaths = new ClassPaths()) {
-      return classPaths.ofProject(Files.writeString(folder.resolve("pom.xml"), pom)).stream()
-          .map(File::toString)
-          .collect(joining(File.pathSeparator));
-    }
+    return new SpringBootProject(folder, boot, dependencies)
+        .configure(page.block("properties", "localhost:2379"), endpoint)
+        .compile(page, names)
+        .classPath();
   }
 }
