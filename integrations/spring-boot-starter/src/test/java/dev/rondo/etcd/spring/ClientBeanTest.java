@@ -20,6 +20,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,21 @@ class ClientBeanTest {
           .isInstanceOfSatisfying(
               EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.RESPONSE_TOO_LARGE));
       assertCallsAs("shop/1", shop);
+    }
+  }
+
+  @Test
+  void emptyVariablesOfADeploymentAreNotSet() {
+    String[] empty =
+        Stream.of("username", "password", "token", "ssl.bundle", "http-proxy", "calls.batching")
+            .map(name -> "rondo.etcd." + name + "=${NOT_DEFINED:}")
+            .toArray(String[]::new);
+    store.put("shop/limits.max", 5);
+
+    try (Shop importing = Shop.start(store.shop(empty));
+        Shop plain = Shop.start(Shop.on(store.endpoints(), empty))) {
+      assertThat(importing.limits().max()).isEqualTo(5);
+      assertThat(plain.etcd().kv().get("config/shop/limits.max")).isPresent();
     }
   }
 

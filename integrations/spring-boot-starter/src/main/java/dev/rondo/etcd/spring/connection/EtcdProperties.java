@@ -12,6 +12,9 @@ import org.springframework.util.unit.DataSize;
 /**
  * The properties of the starter. Spring's processor copies these descriptions for IDEs.
  *
+ * <p>An empty value, as {@code ${USER:}} gives it, means "not set". The constructors see to that
+ * for text. Spring does it for other types, but not for primitives, so there are none.
+ *
  * @param endpoints URLs of the cluster's members.
  * @param dnsServers DNS servers, each as address or address:port. By default, those of the system.
  * @param httpProxy URL of an HTTP proxy for all endpoints.
@@ -37,7 +40,7 @@ public record EtcdProperties(
     @DefaultValue FollowMembers followMembers,
     @DefaultValue List<String> dnsServers,
     @Nullable String httpProxy,
-    boolean allowNewCluster,
+    @DefaultValue("false") Boolean allowNewCluster,
     @DefaultValue Ssl ssl,
     @Nullable String username,
     @Nullable String usernameFile,
@@ -57,6 +60,28 @@ public record EtcdProperties(
     @Nullable Integer maxConnectionsPerEndpoint) {
   public static final String PREFIX = "rondo.etcd";
 
+  public EtcdProperties {
+    endpoints = withoutEmpty(endpoints);
+    dnsServers = withoutEmpty(dnsServers);
+    httpProxy = unlessEmpty(httpProxy);
+    username = unlessEmpty(username);
+    usernameFile = unlessEmpty(usernameFile);
+    password = unlessEmpty(password);
+    passwordFile = unlessEmpty(passwordFile);
+    token = unlessEmpty(token);
+    tokenFile = unlessEmpty(tokenFile);
+    slotPrefix = unlessEmpty(slotPrefix);
+    userAgent = unlessEmpty(userAgent);
+  }
+
+  private static @Nullable String unlessEmpty(@Nullable String text) {
+    return text == null || text.isEmpty() ? null : text;
+  }
+
+  private static List<String> withoutEmpty(List<String> texts) {
+    return texts.stream().filter(text -> !text.isEmpty()).toList();
+  }
+
   /** Shows no value, because even a URL may contain a password. */
   @Override
   public String toString() {
@@ -75,7 +100,13 @@ public record EtcdProperties(
       @Nullable String domain,
       @Nullable String serviceName,
       @Nullable String recordName,
-      boolean plaintext) {
+      @DefaultValue("false") Boolean plaintext) {
+    public SrvRecords {
+      domain = unlessEmpty(domain);
+      serviceName = unlessEmpty(serviceName);
+      recordName = unlessEmpty(recordName);
+    }
+
     boolean isSet() {
       return domain != null || recordName != null;
     }
@@ -87,7 +118,8 @@ public record EtcdProperties(
    * @param enabled Whether to follow the cluster's member list.
    * @param interval Time between two reads of the member list.
    */
-  public record FollowMembers(boolean enabled, @DefaultValue("1m") Duration interval) {}
+  public record FollowMembers(
+      @DefaultValue("false") Boolean enabled, @DefaultValue("1m") Duration interval) {}
 
   /**
    * The TLS settings.
@@ -96,6 +128,11 @@ public record EtcdProperties(
    * @param serverName Name to expect in all servers' certificates, instead of their hosts.
    */
   public record Ssl(@Nullable String bundle, @Nullable String serverName) {
+    public Ssl {
+      bundle = unlessEmpty(bundle);
+      serverName = unlessEmpty(serverName);
+    }
+
     boolean isSet() {
       return bundle != null || serverName != null;
     }
@@ -112,10 +149,10 @@ public record EtcdProperties(
    */
   public record CallDefaults(
       @DefaultValue("10s") Duration timeout,
-      boolean idempotent,
-      boolean exactlyOnce,
-      boolean batching,
-      @DefaultValue("true") boolean waitForReady) {}
+      @DefaultValue("false") Boolean idempotent,
+      @DefaultValue("false") Boolean exactlyOnce,
+      @DefaultValue("false") Boolean batching,
+      @DefaultValue("true") Boolean waitForReady) {}
 
   /**
    * Finds endpoints that do not respond.

@@ -24,6 +24,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
@@ -136,6 +138,8 @@ class EtcdPropertiesTest {
     "username=a password=secret token=secret, username contradicts rondo.etcd.token",
     "username=a password=secret password-file=b, password contradicts rondo.etcd.password-file",
     "username=a, username needs rondo.etcd.password or",
+    "username=a password=, username needs rondo.etcd.password or",
+    "username= password=secret, password needs rondo.etcd.username",
     "password=secret, password needs rondo.etcd.username",
     "username-file=missing password-file=missing, username-file or password-file:",
     "token=secreté, token:",
@@ -162,6 +166,18 @@ class EtcdPropertiesTest {
         .hasNoCause();
   }
 
+  @ParameterizedTest
+  @MethodSource("namesOfTheConnection")
+  void anEmptyPropertyIsNotSet(String name) {
+    assertThat(bind(name + "=")).usingRecursiveComparison().isEqualTo(bind(""));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"endpoints=,", "endpoints[0]=", "dns-servers=,", "dns-servers[0]="})
+  void anEmptyElementOfAListIsNotSet(String given) {
+    assertThat(bind(given)).usingRecursiveComparison().isEqualTo(bind(""));
+  }
+
   @Test
   void thereIsNoDefaultEndpoint() {
     assertThatThrownBy(() -> open(bind("")))
@@ -175,7 +191,7 @@ class EtcdPropertiesTest {
 
   private static EtcdProperties bind(String assignments) {
     var source = new MapConfigurationPropertySource();
-    Pattern.compile("(\\S+)=(\\S+)")
+    Pattern.compile("(\\S+)=(\\S*)")
         .matcher(assignments)
         .results()
         .forEach(each -> source.put("rondo.etcd." + each.group(1), each.group(2)));
@@ -187,6 +203,10 @@ class EtcdPropertiesTest {
         .filter(method -> method.getReturnType() == builder)
         .map(Method::getName)
         .map(name -> prefix + DataObjectPropertyName.toDashedForm(name));
+  }
+
+  static Stream<String> namesOfTheConnection() throws IOException {
+    return names().stream().filter(name -> !name.matches("enabled|(config|locks|registry)\\..*"));
   }
 
   private static List<String> names() throws IOException {
