@@ -64,7 +64,12 @@ final class CompanionStarter implements ApplicationListener<SpringApplicationEve
     }
     sources.addFirst(
         new MapPropertySource(
-            SOURCE, Map.of("rondo.etcd.endpoints", String.join(",", cluster.endpoints()))));
+            SOURCE,
+            Map.of(
+                "rondo.etcd.enabled",
+                "true",
+                "rondo.etcd.endpoints",
+                String.join(",", cluster.endpoints()))));
     // No caller outlives this cluster, so there is nobody to wait for at the end.
     sources.addLast(
         new MapPropertySource(

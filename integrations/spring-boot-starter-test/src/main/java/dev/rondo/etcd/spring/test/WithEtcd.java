@@ -13,7 +13,8 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 
 /**
  * Starts a {@link CompanionCluster} for a {@code @SpringBootTest}, and sets {@code
- * rondo.etcd.endpoints} before {@code spring.config.import=etcd:} reads them. In a slice, such as
+ * rondo.etcd.endpoints} before {@code spring.config.import=etcd:} reads them. It turns the starter
+ * on, even if {@code rondo.etcd.enabled} is false for other tests. In a slice, such as
  * {@code @WebMvcTest}, it also adds the client and live records.
  *
  * <p>The cluster is a bean, so a test can inject it and cause faults. It lives as long as its

@@ -18,6 +18,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.test.context.ContextConfiguration;
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestContextManager;
+import org.springframework.test.context.TestPropertySource;
 
 @Slow
 @SpringBootTest(
@@ -71,6 +72,15 @@ class WithEtcdTest {
   }
 
   @Test
+  void turnsOnAStarterThatIsOffForOtherTests() {
+    TestContext on = new TestContextManager(OffByDefault.class).getTestContext();
+
+    assertThat(on.getApplicationContext().getBean(Etcd.class).kv().get("orders/17")).isPresent();
+
+    on.markApplicationContextDirty(null);
+  }
+
+  @Test
   void mistakesAreNamed() {
     assertThatThrownBy(() -> load(NoValue.class)).hasStackTraceContaining("must be like key=value");
     assertThatThrownBy(() -> load(NoSpringBoot.class))
@@ -91,6 +101,10 @@ class WithEtcdTest {
 
   @WithEtcd(keys = "config/application/formula=c")
   abstract static class OtherKeys extends WithEtcdTest {}
+
+  @WithEtcd(keys = "orders/17=paid")
+  @TestPropertySource(properties = "rondo.etcd.enabled=false")
+  abstract static class OffByDefault extends WithEtcdTest {}
 
   @WithEtcd(keys = "config/application/formula")
   abstract static class NoValue extends WithEtcdTest {}

@@ -7,6 +7,7 @@ import dev.rondo.etcd.spring.config.EtcdImport;
 import dev.rondo.etcd.spring.connection.BundleTls;
 import dev.rondo.etcd.spring.connection.EtcdFactory;
 import dev.rondo.etcd.spring.connection.EtcdProperties;
+import dev.rondo.etcd.spring.connection.WhenEnabled;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -15,10 +16,12 @@ import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Lazy;
 
 /** Declares the {@link Etcd} bean: the client of the import if there is one, or else a new one. */
 @AutoConfiguration
+@Conditional(WhenEnabled.class)
 @EnableConfigurationProperties(EtcdProperties.class)
 public final class EtcdAutoConfiguration {
   @Bean

@@ -2,6 +2,7 @@ package dev.rondo.etcd.spring.autoconfigure;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.spring.connection.EtcdProperties;
+import dev.rondo.etcd.spring.connection.WhenEnabled;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -10,9 +11,11 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 
 /** Adds {@code etcd} to the health of the application, but to neither of its probes. */
 @AutoConfiguration(after = EtcdAutoConfiguration.class)
+@Conditional(WhenEnabled.class)
 @ConditionalOnClass(HealthIndicator.class)
 @ConditionalOnSingleCandidate(Etcd.class)
 @ConditionalOnEnabledHealthIndicator("etcd")

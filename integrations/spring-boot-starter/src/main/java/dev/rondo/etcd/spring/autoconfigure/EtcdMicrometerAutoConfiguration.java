@@ -4,6 +4,7 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.micrometer.EtcdMetrics;
 import dev.rondo.etcd.micrometer.EtcdObservations;
+import dev.rondo.etcd.spring.connection.WhenEnabled;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.observation.ObservationRegistry;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -12,6 +13,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 
@@ -20,6 +22,7 @@ import org.springframework.context.annotation.Lazy;
     after = EtcdAutoConfiguration.class,
     afterName =
         "org.springframework.boot.micrometer.observation.autoconfigure.ObservationAutoConfiguration")
+@Conditional(WhenEnabled.class)
 @ConditionalOnClass(EtcdObservations.class)
 @ConditionalOnSingleCandidate(Etcd.class)
 public final class EtcdMicrometerAutoConfiguration {

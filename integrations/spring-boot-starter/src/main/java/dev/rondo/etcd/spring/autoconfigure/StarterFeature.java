@@ -1,0 +1,49 @@
+package dev.rondo.etcd.spring.autoconfigure;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.rondo.etcd.spring.connection.EtcdProperties;
+import java.util.List;
+import java.util.stream.Stream;
+import org.springframework.context.ApplicationContext;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
+
+/** What the starter builds on the one {@code Etcd} bean, if the application has its library. */
+record StarterFeature(String name, String libraryClass, List<String> switches) {
+  static final StarterFeature LOCKS =
+      new StarterFeature(
+          "locks",
+          "org.springframework.integration.support.locks.LockRegistry",
+          List.of(EtcdLockProperties.PREFIX + ".enabled"));
+  private static final StarterFeature HEALTH =
+      new StarterFeature(
+          "health",
+          "org.springframework.boot.health.contributor.HealthIndicator",
+          List.of("management.health.etcd.enabled"));
+  private static final StarterFeature METRICS =
+      new StarterFeature(
+          "metrics",
+          "io.micrometer.core.instrument.MeterRegistry",
+          List.of("management.metrics.enable.etcd"));
+  private static final StarterFeature REGISTRY =
+      new StarterFeature(
+          "registration and discovery",
+          "org.springframework.cloud.client.discovery.DiscoveryClient",
+          List.of("spring.cloud.discovery.enabled", EtcdProperties.PREFIX + ".registry.enabled"));
+
+  /** Returns the names of the features that the application expects; empty if there are none. */
+  static String expectedBy(ApplicationContext context) {
+    return Stream.of(HEALTH, METRICS, LOCKS, REGISTRY)
+        .filter(feature -> ClassUtils.isPresent(feature.libraryClass, context.getClassLoader()))
+        .filter(feature -> feature.isSwitchedOn(context.getEnvironment()))
+        .map(StarterFeature::name)
+        .collect(joining(", "));
+  }
+
+  boolean isSwitchedOn(Environment environment) {
+    return switches.stream()
+        .map(property -> environment.getProperty(property, ""))
+        .allMatch(value -> value.isEmpty() || value.equalsIgnoreCase("true"));
+  }
+}
