@@ -42,6 +42,7 @@
     <spring-boot.tcnative.version>2.0.85.Final</spring-boot.tcnative.version>
     <spring-cloud.version>5.0.5</spring-cloud.version>
     <spring-grpc.version>1.1.2</spring-grpc.version>
+    <jasypt-spring-boot.version>4.0.4</jasypt-spring-boot.version>
 
     <!-- Code generation: no younger than the oldest libraries that we support; see docs/decisions/library-range.md. -->
     <protoc.version>3.25.5</protoc.version>
@@ -251,6 +252,11 @@
         <groupId>org.springframework.cloud</groupId>
         <artifactId>spring-cloud-context</artifactId>
         <version>${spring-cloud.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.ulisesbocchio</groupId>
+        <artifactId>jasypt-spring-boot</artifactId>
+        <version>${jasypt-spring-boot.version}</version>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>

@@ -33,7 +33,15 @@ class BadRevisionTest {
         arguments("limits.min", Bytes.utf8("x" + SECRET), "is not a valid int"),
         arguments("limits.min", Bytes.utf8("-" + SECRET), "violates Min"),
         arguments("limits.hosts[1]", Bytes.utf8(SECRET), "gap in a list"),
-        arguments("no name", Bytes.utf8(SECRET), "is not a property name"),
+        arguments("text", Bytes.utf8("{cipher}" + SECRET), "cannot decrypt text"),
+        arguments(
+            "data",
+            Bytes.utf8("spring.profiles: " + SECRET),
+            "has replaced with spring.config.activate.on-profile"),
+        arguments(
+            "data",
+            Bytes.utf8("spring.config.activate.on-cloud-platform: x" + SECRET),
+            "cannot evaluate spring.config.activate.on-cloud-platform"),
         arguments("text", Bytes.utf8(SECRET).append(Bytes.of((byte) 0xe9)), "not text in UTF-8"),
         arguments("data", Bytes.utf8("a: b\nc: " + SECRET + ": d"), "not valid YAML in line 2"),
         arguments("loop", Bytes.utf8(SECRET + "${loop}"), "leads to itself"),

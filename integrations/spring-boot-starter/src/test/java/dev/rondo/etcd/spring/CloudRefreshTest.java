@@ -15,9 +15,11 @@ import java.util.function.IntSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -94,14 +96,116 @@ class CloudRefreshTest {
   }
 
   @Test
-  void aBeanThatCannotBeReboundIsReportedWithoutTheValue(CapturedOutput log) {
+  void aValueThatOnlyABeanCannotTakeIsRefusedWithoutBeingShown(CapturedOutput log) {
     try (Shop shop = Shop.start(store.shop().sources(Cloud.class))) {
       store.put("shop/limits.step", "secret");
-      shop.context().getBean(Cloud.class).awaitRefreshes(1);
+      await().untilAsserted(() -> assertThat(log).contains("last good", "config/shop/limits.step"));
+      assertThat(shop.property("limits.step")).isNull();
+
       store.put("shop/limits.step", 2);
 
       await().until(() -> shop.context().getBean(LimitsBean.class).getStep() == 2);
-      assertThat(log).contains("config/shop/limits.step").doesNotContain("secret");
+      assertThat(log).doesNotContain("secret");
+    }
+  }
+
+  @Test
+  void aBeanThatOnlyItsFactoryCanMakeIsReboundOrReportedWithoutTheValue(CapturedOutput log) {
+    store.put("shop/pool.step", 1); // or Spring Boot remembers that the bean has nothing to bind
+
+    try (Shop shop = Shop.start(store.shop().sources(Cloud.class, Others.class))) {
+      store.put("shop/pool.step", "secret");
+      shop.context().getBean(Cloud.class).awaitRefreshes(1);
+      store.put("shop/pool.step", 2);
+
+      await().until(() -> shop.context().getBean(Pool.class).getStep() == 2);
+      assertThat(log).contains("config/shop/pool.step").doesNotContain("secret");
+    }
+  }
+
+  @Test
+  void onlyTheBeansWhoseValuesChangeAreBoundAgain() {
+    try (Shop shop =
+        Shop.start(store.shop("pool.max=${size:3}").sources(Cloud.class, Others.class))) {
+      Cloud cloud = shop.context().getBean(Cloud.class);
+      Pool pool = shop.context().getBean(Pool.class);
+
+      store.put("shop/greeting", "hello");
+      cloud.awaitRefreshes(1);
+      assertThat(pool.starts).hasValue(1);
+      assertThat(shop.context().getBean(Sign.class).text).isEqualTo("hello");
+
+      store.put("shop/size", 4);
+      cloud.awaitRefreshes(2);
+      assertThat(pool.starts).hasValue(2);
+      assertThat(pool.getMax()).isEqualTo(4);
+    }
+  }
+
+  @Test
+  void aValueForThePrefixOfABeanIsIgnoredAsAtTheStart() {
+    try (Shop shop = Shop.start(store.shop().sources(Cloud.class, Others.class))) {
+      store.put("shop/sign", "text");
+
+      await().until(() -> "text".equals(shop.property("sign")));
+    }
+  }
+
+  @Test
+  void withoutWatchesOnlyARefreshReadsAgain() {
+    store.put("shop/limits.max", 5);
+
+    try (Shop shop = Shop.start(store.shop("rondo.etcd.config.watch=false").sources(Cloud.class))) {
+      store.put("shop/limits.max", 6);
+      assertThat(shop.etcd().kv().watches()).isEmpty();
+      assertThat(shop.limits().max()).isEqualTo(5);
+
+      assertThat(shop.context().getBean(ContextRefresher.class).refresh())
+          .containsExactly("limits.max");
+      assertThat(shop.limits().max()).isEqualTo(6);
+      assertThat(shop.context().getBean(LimitsBean.class).getMax()).isEqualTo(6);
+    }
+  }
+
+  @Test
+  void refreshesAtTheSameTimeBringNoOlderRevisionBack() {
+    try (Shop shop = Shop.start(store.shop().sources(Cloud.class))) {
+      ContextRefresher refresher = shop.context().getBean(ContextRefresher.class);
+      for (int max = 2; max < 30; max++) {
+        store.put("shop/limits.max", max);
+        refresher.refresh();
+
+        shop.awaitMax(max);
+        assertThat(shop.property("limits.max")).isEqualTo("" + max);
+      }
+    }
+  }
+
+  static class Pool extends LimitsBean implements InitializingBean {
+    private final AtomicInteger starts;
+
+    Pool(AtomicInteger starts) {
+      this.starts = starts;
+    }
+
+    @Override
+    public void afterPropertiesSet() {
+      starts.incrementAndGet();
+    }
+  }
+
+  @ConfigurationProperties("sign")
+  static class Sign {
+    @Value("${greeting:}")
+    volatile String text;
+  }
+
+  @EnableConfigurationProperties(Sign.class)
+  static class Others {
+    @Bean
+    @ConfigurationProperties("pool")
+    Pool pool() {
+      return new Pool(new AtomicInteger());
     }
   }
 

@@ -2,6 +2,7 @@ package dev.rondo.etcd.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
@@ -13,12 +14,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -68,6 +71,80 @@ class ImportLayoutTest {
 
     try (Shop shop = Shop.start(application.profiles("own-endpoints"))) {
       assertThat(shop.limits().max()).isEqualTo(5);
+    }
+  }
+
+  @Test
+  void readsSeveralSharedFoldersBelowItsOwn() {
+    store.kv().putAll(Map.of("config/application/a", "unread", "config/shop/d", "shop"));
+    List.of("b", "c", "d").forEach(name -> store.put("company/" + name, "company"));
+    List.of("c", "d").forEach(name -> store.put("teams/blue/" + name, "team"));
+
+    try (Shop shop =
+        Shop.start(store.shop("rondo.etcd.config.shared-folders=company, teams/blue"))) {
+      store.put("company,default/limits.max", 5);
+
+      shop.awaitMax(5);
+      assertThat(shop.context().getEnvironment().resolvePlaceholders("${a:-} ${b} ${c} ${d}"))
+          .isEqualTo("- company team shop");
+    }
+    assertThat(Shop.failureOf(store.shop("rondo.etcd.config.shared-folders=/config/company/")))
+        .contains("shared-folders takes names");
+  }
+
+  @Test
+  void emptySettingsOfTheImportAreNotSet() {
+    store.put("application/limits.max", 5);
+    String[] empty =
+        Stream.of("enabled", "watch", "shared-folders", "profiles-first", "max-size")
+            .map(name -> "rondo.etcd.config." + name + "=")
+            .toArray(String[]::new);
+
+    try (Shop shop = Shop.start(store.shop(empty))) {
+      assertThat(shop.limits().max()).isEqualTo(5);
+      store.put("application/limits.max", 6);
+      shop.awaitMax(6);
+    }
+  }
+
+  @Test
+  void aStrayKeyIsOneWarningAndStopsNothing(CapturedOutput log) {
+    store.kv().put("config/application/read me", Bytes.of((byte) 0xff));
+
+    try (Shop shop = Shop.start(store.shop())) {
+      store.put("application/spring.profiles.active", "prod");
+      store.put("shop/limits.max", 5);
+      shop.awaitMax(5);
+      store.put("shop/limits.max", 6);
+      shop.awaitMax(6);
+
+      assertThat(log.getAll())
+          .containsOnlyOnce("\"config/application/read me\"")
+          .containsOnlyOnce("\"config/application/spring.profiles.active\"");
+      assertThat(shop.property("spring.profiles.active")).isNull();
+    }
+  }
+
+  @Test
+  void settingsThatOnlyBeansReadMayStandInEtcd() {
+    store.put("shop/rondo.etcd.registry.metadata.zone", "eu-1");
+
+    try (Shop shop = Shop.start(store.shop())) {
+      assertThat(shop.property("rondo.etcd.registry.metadata.zone")).isEqualTo("eu-1");
+    }
+  }
+
+  @Test
+  void aDeletedLogLevelUncoversThatOfTheLoggingSystem() {
+    Logger logger = LoggerFactory.getLogger("org.springframework.context.annotation");
+
+    try (Shop shop = Shop.start(store.shop())) {
+      store.put("shop/logging.level." + logger.getName(), "debug");
+      await().until(logger::isDebugEnabled);
+      store.kv().delete("config/shop/logging.level." + logger.getName());
+
+      await().until(() -> !logger.isDebugEnabled());
+      assertThat(logger.isWarnEnabled()).as("logback-test.xml says error").isFalse();
     }
   }
 

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.spring.config.ConfigStatus;
+import dev.rondo.etcd.spring.config.EtcdImport;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -21,11 +23,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.boot.SpringApplicationAotProcessor;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.context.aot.AbstractAotProcessor;
 
 @Slow
 @ExtendWith(OutputCaptureExtension.class)
@@ -55,6 +56,14 @@ class ImportOutageTest {
   }
 
   @Test
+  void anOptionalImportDoesNotHideARequiredOne() {
+    proxy.refuse();
+
+    assertThat(Shop.failureOf(shop(IMPATIENT, "spring.config.import=etcd:,optional:etcd:")))
+        .contains("spring.config.import cannot read");
+  }
+
+  @Test
   void anImportThatIsTurnedOffDoesNotNeedEtcd() {
     proxy.refuse();
 
@@ -64,47 +73,26 @@ class ImportOutageTest {
     }
   }
 
-  @Test
-  void processingAheadOfTimeDoesNotConnectButPreparesToFollow(@TempDir Path folder) {
-    var settings =
-        AbstractAotProcessor.Settings.builder()
-            .sourceOutput(folder.resolve("sources"))
-            .resourceOutput(folder.resolve("resources"))
-            .classOutput(folder.resolve("classes"))
-            .groupId("example")
-            .artifactId("shop")
-            .build();
-
-    new SpringApplicationAotProcessor(BuiltShop.class, settings, new String[] {proxy.authority()})
-        .process();
-
-    assertThat(proxy.accepted()).isZero();
-    assertThat(
-            folder.resolve(
-                "sources/dev/rondo/etcd/spring/autoconfigure/EtcdLiveAutoConfiguration__BeanDefinitions.java"))
-        .content()
-        .contains("etcdConfigFollower");
-  }
-
-  public static final class BuiltShop {
-    private BuiltShop() {}
-
-    public static void main(String[] endpoints) {
-      Shop.importing(List.of(endpoints)).run();
-    }
-  }
-
-  @Test
-  void anOptionalImportCatchesUp(CapturedOutput log) {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anOptionalImportCatchesUp(boolean watch, CapturedOutput log) {
     store.put("shop/limits.max", 5);
     proxy.refuse();
-    try (Shop shop = Shop.start(shop(IMPATIENT, "spring.config.import=optional:etcd:"))) {
+    try (Shop shop =
+        Shop.start(
+            shop(
+                IMPATIENT,
+                "spring.config.import=optional:etcd:",
+                "rondo.etcd.config.watch=" + watch))) {
+      EtcdImport imported = EtcdImport.of(shop.context()).orElseThrow();
+      assertThat(imported.status().state()).isEqualTo(ConfigStatus.State.UNREADABLE);
       assertThat(shop.limits().max()).isEqualTo(10);
       assertThat(log).contains("starts without these keys");
 
       proxy.accept();
 
       shop.awaitMax(5);
+      await().until(() -> imported.status().state() == ConfigStatus.State.CURRENT);
     }
   }
 
@@ -112,7 +100,7 @@ class ImportOutageTest {
   void aFailedStartLeavesNoConnection() {
     Shop.failureOf(shop("limits.max=0")); // while beans are made
     Shop.failureOf(shop("spring.main.lazy-initialization=maybe")); // before there is a context
-    store.put("shop/no name", 1);
+    store.put("shop/data", "[");
     Shop.failureOf(shop()); // in the import
 
     assertThat(proxy.accepted()).isGreaterThanOrEqualTo(3);

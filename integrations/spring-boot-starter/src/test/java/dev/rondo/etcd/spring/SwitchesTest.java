@@ -18,7 +18,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
@@ -44,6 +47,23 @@ class SwitchesTest {
     withoutEndpoints
         .withPropertyValues("rondo.etcd.enabled=" + value, "rondo.etcd.max-txn-ops=many")
         .run(context -> assertThat(beansOfTheStarter(context)).isEmpty());
+  }
+
+  @Test
+  void aStarterThatIsOffImportsNothingButStillHasLiveRecords() {
+    var application =
+        new SpringApplicationBuilder(WithAllFeatures.class)
+            .properties(Shop.IMPORT, "rondo.etcd.enabled=false", "limits.max=5");
+
+    try (var context = application.run()) {
+      assertThat(context.getBeanNamesForType(Etcd.class)).isEmpty();
+      assertThat(context.getBean(WithAllFeatures.class).limits.get().max()).isEqualTo(5);
+    }
+  }
+
+  @EnableAutoConfiguration
+  static class WithAllFeatures {
+    @Autowired Live<ShopLimits> limits;
   }
 
   @Test

@@ -144,6 +144,21 @@ class WebApplicationTest {
   }
 
   @Test
+  void aRefusedRevisionShowsInHealthAndInAMeterUntilItIsCorrected() {
+    String meter = "/actuator/metrics/etcd.client.config.stale?tag=cause:refused";
+
+    shop.etcd().kv().put("config/shop/limits.min", "secret");
+    await().until(() -> get(meter).body().contains("\"value\":1.0"));
+    assertThat(get("/actuator/health/etcd").body())
+        .contains("\"UP\"", "REFUSED", "config/shop/limits.min")
+        .doesNotContain("secret");
+
+    shop.etcd().kv().delete("config/shop/limits.min");
+    await().until(() -> get(meter).body().contains("\"value\":0.0"));
+    assertThat(get("/actuator/health/etcd").body()).contains("CURRENT").doesNotContain("reason");
+  }
+
+  @Test
   void aRetriedPutIsOneSpanBelowThatOfItsRequest() {
     Web web = shop.context().getBean(Web.class);
     shop.etcd().kv().put("orders/17", "open"); // takes the slot, so that the next call is the put

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.spring.autoconfigure;
 
 import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.spring.config.EtcdImport;
 import dev.rondo.etcd.spring.connection.EtcdProperties;
 import dev.rondo.etcd.spring.connection.WhenEnabled;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -10,6 +11,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 
@@ -23,7 +25,9 @@ import org.springframework.context.annotation.Conditional;
 public final class EtcdHealthAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean(name = {"etcdHealthIndicator", "etcdHealthContributor"})
-  HealthIndicator etcdHealthIndicator(Etcd etcd, EtcdProperties properties) {
-    return new QuorumHealthIndicator(etcd, properties.health().timeout());
+  HealthIndicator etcdHealthIndicator(
+      Etcd etcd, EtcdProperties properties, ApplicationContext context) {
+    return new QuorumHealthIndicator(
+        etcd, properties.health().timeout(), EtcdImport.of(context).orElse(null));
   }
 }

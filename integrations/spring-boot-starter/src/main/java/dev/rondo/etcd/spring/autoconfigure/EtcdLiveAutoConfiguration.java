@@ -3,31 +3,32 @@ package dev.rondo.etcd.spring.autoconfigure;
 import dev.rondo.etcd.spring.Live;
 import dev.rondo.etcd.spring.config.BindingLock;
 import dev.rondo.etcd.spring.config.ConfigFollower;
-import dev.rondo.etcd.spring.config.EnvironmentUpdater;
+import dev.rondo.etcd.spring.config.ConfigStatus;
 import dev.rondo.etcd.spring.config.EtcdImport;
-import dev.rondo.etcd.spring.config.WhenImported;
 import dev.rondo.etcd.spring.live.LiveRecords;
-import java.util.Set;
-import java.util.function.Consumer;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.List;
+import java.util.Locale;
 import org.springframework.beans.factory.InjectionPoint;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
 import org.springframework.context.annotation.Scope;
+import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.core.ResolvableType;
-import org.springframework.util.ClassUtils;
 
 /** Lets beans inject {@link Live} records, and keeps the imported configuration up to date. */
 @AutoConfiguration
 public final class EtcdLiveAutoConfiguration {
-  private static final String CLOUD =
-      "org.springframework.cloud.context.scope.refresh.RefreshScope";
-
   /**
    * One for each environment: a child context that shares its parent's has no import of its own.
    */
@@ -54,25 +55,38 @@ public final class EtcdLiveAutoConfiguration {
 
   @Bean
   @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-  @Conditional(WhenImported.class)
   static BindingLock etcdBindingLock() {
     return new BindingLock();
   }
 
   @Bean
-  @Conditional(WhenImported.class)
-  ConfigFollower etcdConfigFollower(
-      ConfigurableApplicationContext context,
-      EtcdImport imported,
-      LiveRecords records,
-      BindingLock bindings) {
-    imported.refuseLateSettings(context); // also if the application has its own client
-    Consumer<Set<String>> refresh =
-        ClassUtils.isPresent(CLOUD, context.getClassLoader())
-            ? new CloudRefresh(context)
-            : changed -> {};
-    var updater =
-        new EnvironmentUpdater(context.getEnvironment(), imported, records, bindings, refresh);
-    return new ConfigFollower(context, imported, updater);
+  ApplicationListener<ApplicationContextEvent> etcdConfigFollower(
+      ConfigurableApplicationContext context, LiveRecords records, BindingLock bindings) {
+    return EtcdImport.of(context)
+        .<ApplicationListener<ApplicationContextEvent>>map(
+            imported -> new ConfigFollower(context, imported, records, bindings))
+        .orElse(event -> {});
+  }
+
+  /** A class of its own, which is loaded only if the application has micrometer-core. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(MeterBinder.class)
+  static final class StaleGaugeConfiguration {
+    @Bean
+    MeterBinder etcdConfigMetrics(ApplicationContext context) {
+      return registry -> EtcdImport.of(context).ifPresent(imported -> register(imported, registry));
+    }
+
+    private static void register(EtcdImport imported, MeterRegistry registry) {
+      for (var cause : List.of(ConfigStatus.State.REFUSED, ConfigStatus.State.UNREADABLE)) {
+        Gauge.builder(
+                "etcd.client.config.stale",
+                imported,
+                each -> each.status().state() == cause ? 1 : 0)
+            .description("1 while the application lacks the configuration that is in etcd")
+            .tag("cause", cause.name().toLowerCase(Locale.ROOT))
+            .register(registry);
+      }
+    }
   }
 }

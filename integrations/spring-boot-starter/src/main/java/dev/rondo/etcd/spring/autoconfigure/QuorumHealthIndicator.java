@@ -2,10 +2,13 @@ package dev.rondo.etcd.spring.autoconfigure;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.spring.config.ConfigStatus;
+import dev.rondo.etcd.spring.config.EtcdImport;
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
@@ -13,13 +16,15 @@ import org.springframework.boot.health.contributor.Health;
 final class QuorumHealthIndicator extends AbstractHealthIndicator {
   private final Etcd etcd;
   private final Duration timeout;
+  private final @Nullable EtcdImport imported;
 
-  QuorumHealthIndicator(Etcd etcd, Duration timeout) {
+  QuorumHealthIndicator(Etcd etcd, Duration timeout, @Nullable EtcdImport imported) {
     if (timeout.toMillis() < 1 || timeout.compareTo(Duration.ofHours(1)) > 0) {
       throw new EtcdConfigurationException("rondo.etcd.health.timeout must be from 1ms to 1h");
     }
     this.etcd = etcd;
     this.timeout = timeout;
+    this.imported = imported;
   }
 
   @Override
@@ -39,5 +44,19 @@ final class QuorumHealthIndicator extends AbstractHealthIndicator {
       endpoints.put(status.endpoint().toString(), status.state());
     }
     health.withDetail("endpoints", endpoints);
+    if (imported != null) {
+      health.withDetail("configuration", details(imported.status()));
+    }
+  }
+
+  /** A refused revision leaves the status up: a restart would fail on it. */
+  private static Map<String, Object> details(ConfigStatus status) {
+    Map<String, Object> details = new LinkedHashMap<>();
+    details.put("state", status.state());
+    details.put("revision", status.revision().value());
+    if (!status.reason().isEmpty()) {
+      details.put("reason", status.reason());
+    }
+    return details;
   }
 }

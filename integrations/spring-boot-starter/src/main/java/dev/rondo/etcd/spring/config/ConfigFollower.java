@@ -2,15 +2,20 @@ package dev.rondo.etcd.spring.config;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.spring.config.ConfigStatus.State;
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
+import dev.rondo.etcd.spring.live.BeanRefresh;
 import dev.rondo.etcd.spring.live.BindFailures;
+import dev.rondo.etcd.spring.live.LiveRecords;
+import dev.rondo.etcd.spring.source.ConfigFolder;
 import java.time.Duration;
-import java.util.Objects;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ApplicationContextEvent;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
@@ -19,24 +24,34 @@ import org.springframework.context.event.ContextRefreshedEvent;
  * Applies changes on a thread of its own, from the end of the start until the shutdown begins. So
  * the beans of the start all see one revision.
  */
-public final class ConfigFollower
-    implements ApplicationListener<ApplicationContextEvent>, AutoCloseable {
+public final class ConfigFollower implements ApplicationListener<ApplicationContextEvent> {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigFollower.class);
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
   private final ApplicationContext context;
+  private final EtcdImport imported;
   private final WatchedFolders folders;
+  private final BeanRefresh refresh;
   private final EnvironmentUpdater updater;
   private final Thread thread = new Thread(this::follow, "rondo-config");
   private volatile boolean isClosed; // a listener may swallow the interrupt
-  private @Nullable Code outage; // why the last read failed; confined to the thread
-  private @Nullable String refusal; // why the last read was refused; likewise
 
+  // Confined to the thread while it watches. Without watches, the refresh's lock guards them.
+  private List<ConfigFolder> lastTried = List.of();
+  private @Nullable Code outage; // why the last read failed
+
+  /** Creates a follower that begins with what the import has loaded. */
   public ConfigFollower(
-      ApplicationContext context, EtcdImport imported, EnvironmentUpdater updater) {
+      ConfigurableApplicationContext context,
+      EtcdImport imported,
+      LiveRecords records,
+      BindingLock bindings) {
+    imported.refuseLateSettings(context); // also if the application has its own client
     this.context = context;
+    this.imported = imported;
     this.folders = imported.folders();
-    this.updater = updater;
+    this.refresh = BeanRefresh.of(context);
+    this.updater = new EnvironmentUpdater(context, imported.sources(), records, bindings, refresh);
     thread.setDaemon(true);
   }
 
@@ -46,9 +61,12 @@ public final class ConfigFollower
       return;
     }
     if (event instanceof ContextRefreshedEvent && thread.getState() == Thread.State.NEW) {
+      if (!folders.isWatching()) {
+        imported.beforeCloudRefresh(this::applyNewest);
+      }
       thread.start();
     } else if (event instanceof ContextClosedEvent) {
-      close();
+      stop();
     }
   }
 
@@ -56,45 +74,62 @@ public final class ConfigFollower
     while (!isClosed) {
       try {
         folders.awaitChange();
-        applyNewest();
+        if (folders.isWatching()) {
+          applyNewest();
+        } else {
+          refresh.exclusively(this::applyNewest);
+        }
+        if (imported.status().state() == State.UNREADABLE) {
+          Thread.sleep(RETRY_PAUSE.toMillis());
+        }
       } catch (InterruptedException e) {
-        LOG.debug("Interrupted while waiting for etcd", e); // by close(), or by a listener
+        LOG.debug("Interrupted while waiting for etcd", e); // by stop(), or by a listener
       }
     }
   }
 
-  private void applyNewest() throws InterruptedException {
+  private void applyNewest() {
+    List<ConfigFolder> tried = lastTried;
+    lastTried = List.of(); // a read that fails replaces their outcome in the status
     try {
       ConfigSnapshot snapshot = folders.read();
       if (outage != null) {
         LOG.info("The configuration in etcd can be read again");
         outage = null;
       }
-      updater.apply(snapshot);
-      refusal = null;
-    } catch (EtcdConfigurationException e) {
-      if (!Objects.equals(refusal, e.getMessage())) {
-        LOG.warn("Keeping the last good configuration: {}", e.getMessage());
+      lastTried = snapshot.folders();
+      if (!lastTried.equals(tried)) { // several watches may signal one transaction
+        refresh.exclusively(() -> updater.apply(snapshot));
+        imported.setStatus(ConfigStatus.current(snapshot.revision()));
       }
-      refusal = e.getMessage();
+    } catch (EtcdConfigurationException e) {
+      refuse(String.valueOf(e.getMessage()));
     } catch (EtcdException e) {
-      pauseAfter(e);
-    } catch (RuntimeException | Error e) { // of the application's converters or beans
-      LOG.warn("Cannot apply a change of the configuration: {}", BindFailures.describe(e));
+      reportOutage(e);
+    } catch (RuntimeException | Error e) { // of the application's converters
+      refuse(BindFailures.describe(e));
     }
   }
 
-  private void pauseAfter(EtcdException failure) throws InterruptedException {
+  private void refuse(String reason) {
+    ConfigStatus before = imported.status();
+    imported.setStatus(before.with(State.REFUSED, reason));
+    if (!before.reason().equals(reason) && !isClosed) {
+      LOG.warn("Keeping the last good configuration: {}", reason);
+    }
+  }
+
+  private void reportOutage(EtcdException failure) {
+    imported.setStatus(
+        imported.status().with(State.UNREADABLE, String.valueOf(failure.getMessage())));
     if (failure.code() != outage && !isClosed) {
       LOG.warn("Keeping the configuration until etcd can be read: {}", failure.getMessage());
     }
     outage = failure.code();
-    Thread.sleep(RETRY_PAUSE.toMillis());
   }
 
   /** Stops following, without waiting for etcd or for a listener. */
-  @Override
-  public void close() {
+  private void stop() {
     isClosed = true;
     if (!thread.equals(Thread.currentThread())) { // a listener may close the application
       thread.interrupt();

@@ -3,100 +3,93 @@ package dev.rondo.etcd.spring.config;
 import static java.util.stream.Collectors.joining;
 
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
+import dev.rondo.etcd.spring.live.BeanRefresh;
 import dev.rondo.etcd.spring.live.LiveRecords;
-import dev.rondo.etcd.spring.source.ConfigFolder;
-import dev.rondo.etcd.spring.source.EtcdPropertySource;
+import dev.rondo.etcd.spring.live.LogLevels;
+import dev.rondo.etcd.spring.live.PropertiesBeans;
 import java.util.List;
-import java.util.Set;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.core.env.AbstractEnvironment;
+import org.springframework.boot.origin.Origin;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.MutablePropertySources;
 
 /**
  * Tries a revision on a copy of the environment, and gives it to the application only if it is
  * good. One thread uses it at a time.
  */
-public final class EnvironmentUpdater {
+final class EnvironmentUpdater {
   private static final Logger LOG = LoggerFactory.getLogger(EnvironmentUpdater.class);
   private static final int MAX_NAMED_KEYS = 10;
 
-  private final ConfigurableEnvironment environment;
+  private final ConfigurableApplicationContext context;
+  private final ImportedSources sources;
   private final LiveRecords records;
   private final BindingLock bindings;
-  private final Consumer<Set<String>> refresh;
-  private EtcdPropertySource current;
-  private List<ConfigFolder> lastTried = List.of();
+  private final BeanRefresh refresh;
+  private final PropertiesBeans beans;
+  private final LogLevels logLevels;
 
-  /**
-   * Creates an updater that begins with what the import has loaded.
-   *
-   * @param refresh gets the names of the changed properties, once for each applied revision
-   */
-  public EnvironmentUpdater(
-      ConfigurableEnvironment environment,
-      EtcdImport imported,
+  EnvironmentUpdater(
+      ConfigurableApplicationContext context,
+      ImportedSources sources,
       LiveRecords records,
       BindingLock bindings,
-      Consumer<Set<String>> refresh) {
-    this.environment = environment;
+      BeanRefresh refresh) {
+    this.context = context;
+    this.sources = sources;
     this.records = records;
     this.bindings = bindings;
     this.refresh = refresh;
-    this.current = imported.firstSource();
+    this.beans = new PropertiesBeans(context);
+    this.logLevels = new LogLevels(context);
   }
 
+  /**
+   * Applies a revision.
+   *
+   * @throws EtcdConfigurationException if it is not good; nothing has changed then
+   */
   void apply(ConfigSnapshot snapshot) {
-    if (snapshot.folders().equals(lastTried)) {
-      return; // several watches have signalled the same transaction
-    }
-    lastTried = snapshot.folders();
-    var next = EtcdPropertySource.of(snapshot.folders(), environment);
-    Set<String> changed = next.changesSince(current);
-    ConfigurableEnvironment trial = copyWith(next);
-    next.checkPlaceholders(trial);
+    Trial trial = sources.prepare(snapshot.folders(), context);
+    ConfigurableEnvironment next = trial.environment();
+    List<String> affected = beans.affectedBy(trial.changed(), next);
     try {
-      records.update(trial, () -> bindings.betweenBindings(() -> install(next)));
+      Runnable setLevels = logLevels.prepare(next);
+      records.update(
+          next,
+          () -> {
+            beans.check(affected, next);
+            bindings.betweenBindings(() -> sources.install(trial));
+            setLevels.run();
+          });
     } catch (EtcdConfigurationException e) {
       throw new EtcdConfigurationException(
           "%s. Revision %s differs in %s"
-              .formatted(e.getMessage(), snapshot.revision().value(), keysOf(changed, next)));
+              .formatted(e.getMessage(), snapshot.revision().value(), changedKeys(trial)));
     }
     LOG.info(
         "Applied revision {} of etcd; changed properties: {}",
         snapshot.revision().value(),
-        changed.size());
-    if (!changed.isEmpty()) {
-      refresh.accept(changed);
+        trial.changed().size());
+    sources.newWarnings().forEach(LOG::warn);
+    if (!trial.changed().isEmpty()) {
+      refresh.refresh(trial.changed(), affected);
     }
   }
 
-  private ConfigurableEnvironment copyWith(EtcdPropertySource next) {
-    var sources = new MutablePropertySources(environment.getPropertySources());
-    sources.replace(EtcdPropertySource.NAME, next);
-    var copy = new AbstractEnvironment(sources) {};
-    ConfigurationPropertySources.attach(copy);
-    return copy;
-  }
-
-  private void install(EtcdPropertySource next) {
-    environment.getPropertySources().replace(EtcdPropertySource.NAME, next);
-    current = next;
-  }
-
   /** A constructor that throws, or a missing value, does not say which key is to blame. */
-  private String keysOf(Set<String> names, EtcdPropertySource next) {
-    return names.stream()
+  private String changedKeys(Trial trial) {
+    return trial.changed().stream()
         .map(
             name ->
-                next.containsProperty(name)
-                    ? String.valueOf(next.getOrigin(name))
-                    : name + ", which was in " + current.getOrigin(name))
+                trial.folders().originOf(name).map(Origin::toString).orElseGet(() -> deleted(name)))
         .distinct()
         .limit(MAX_NAMED_KEYS)
         .collect(joining("; "));
+  }
+
+  private String deleted(String name) {
+    return name + ", which was in " + sources.installed().originOf(name).orElseThrow();
   }
 }

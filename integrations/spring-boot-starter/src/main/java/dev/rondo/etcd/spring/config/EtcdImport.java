@@ -2,6 +2,7 @@ package dev.rondo.etcd.spring.config;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.spring.EtcdBuilderCustomizer;
 import dev.rondo.etcd.spring.EtcdConnectionDetails;
 import dev.rondo.etcd.spring.connection.BundleTls;
@@ -9,11 +10,15 @@ import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
 import dev.rondo.etcd.spring.connection.EtcdFactory;
 import dev.rondo.etcd.spring.connection.EtcdProperties;
 import dev.rondo.etcd.spring.source.ConfigFolder;
-import dev.rondo.etcd.spring.source.EtcdPropertySource;
+import dev.rondo.etcd.spring.source.FolderName;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
+import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.logging.DeferredLog;
 import org.springframework.context.ApplicationContext;
@@ -22,32 +27,47 @@ import org.springframework.core.env.Environment;
 
 /** The client and the watches that the import opens before any bean exists. */
 public final class EtcdImport {
+  static final String BEAN = "etcdImport";
+
   private final DeferredLog log = new DeferredLog();
-  private final ImportMarker marker;
   private final EtcdProperties properties;
   private final Map<String, String> written;
-  private final List<String> prefixes;
+  private final List<FolderName> names;
   private final Etcd etcd;
   private final WatchedFolders folders;
-  private final EtcdPropertySource firstSource;
+  private final ImportedSources sources;
+  private volatile ConfigStatus status = ConfigStatus.current(Revision.NONE);
+  private volatile Runnable beforeCloudRefresh = () -> {};
 
   /** Connects, reads the folders, and adds them to {@code environment} at the marker. */
   EtcdImport(ImportMarker marker, ConfigurableEnvironment environment, ClassLoader loader) {
     Binder binder = Binder.get(environment);
-    this.marker = marker;
     this.properties = bind(binder);
     this.written = asWritten(environment);
-    this.prefixes = marker.location().folders(environment);
+    this.names = marker.location().folders(environment, properties.config());
+    this.sources = new ImportedSources(environment, loader, marker, properties.config());
     this.etcd =
         EtcdFactory.open(
             properties, BundleTls.beforeBeans(properties.ssl(), binder), null, List.of(), loader);
-    this.folders = new WatchedFolders(etcd.kv(), prefixes, properties.config());
+    this.folders = new WatchedFolders(etcd.kv(), names, properties.config());
     try {
-      this.firstSource = load(environment);
+      List<ConfigFolder> first = read(ImportMarker.isRequiredIn(environment));
+      sources.install(sources.prepare(first, new StaticListableBeanFactory()));
+      sources.newWarnings().forEach(log::warn);
     } catch (RuntimeException e) {
       etcd.close();
       throw e;
     }
+  }
+
+  /**
+   * Returns the import of this context, not that of a parent. No condition on a bean can tell that:
+   * a build may evaluate conditions ahead of time, and only the deployment may name the import.
+   */
+  public static Optional<EtcdImport> of(ApplicationContext context) {
+    return context.containsLocalBean(BEAN)
+        ? Optional.of(context.getBean(BEAN, EtcdImport.class))
+        : Optional.empty();
   }
 
   private static EtcdProperties bind(Binder binder) {
@@ -61,29 +81,24 @@ public final class EtcdImport {
         .orElseGet(Map::of);
   }
 
-  private EtcdPropertySource load(ConfigurableEnvironment environment) {
-    var source = EtcdPropertySource.of(read(), environment);
-    environment.getPropertySources().addBefore(marker.getName(), source);
-    source.checkPlaceholders(environment);
-    return source;
-  }
-
-  private List<ConfigFolder> read() {
+  private List<ConfigFolder> read(boolean isRequired) {
     try {
       ConfigSnapshot snapshot = folders.read();
       if (snapshot.isEmpty()) {
-        log.warn("etcd has no configuration yet in " + prefixes);
+        log.warn("etcd has no configuration yet in " + names);
       } else {
-        log.info("Imported revision " + snapshot.revision().value() + " of " + prefixes);
+        log.info("Imported revision " + snapshot.revision().value() + " of " + names);
       }
+      status = ConfigStatus.current(snapshot.revision());
       return snapshot.folders();
     } catch (EtcdException e) {
-      String problem = "spring.config.import cannot read " + prefixes + ": " + e.getMessage();
-      if (marker.location().isRequired()) {
+      String problem = "spring.config.import cannot read " + names + ": " + e.getMessage();
+      if (isRequired) {
         throw new EtcdConfigurationException(problem);
       }
       log.warn(problem + ". The application starts without these keys.");
-      return List.of();
+      status = status.with(ConfigStatus.State.UNREADABLE, String.valueOf(e.getMessage()));
+      return names.stream().map(name -> new ConfigFolder(name, List.of())).toList();
     }
   }
 
@@ -122,8 +137,10 @@ public final class EtcdImport {
     asWritten(context.getEnvironment())
         .forEach(
             (name, value) -> {
-              if (!value.equals(written.get(name))) {
-                throw tooLate(EtcdProperties.PREFIX + "." + name, advice);
+              String whole = EtcdProperties.PREFIX + "." + name;
+              if (!value.equals(written.get(name))
+                  && EtcdProperties.isNeededToImport(ConfigurationPropertyName.adapt(whole, '.'))) {
+                throw tooLate(whole, advice);
               }
             });
     if (!bind(Binder.get(context.getEnvironment())).endpoints().equals(properties.endpoints())) {
@@ -136,8 +153,27 @@ public final class EtcdImport {
         what + " comes too late: spring.config.import has already connected to etcd. " + advice);
   }
 
-  EtcdPropertySource firstSource() {
-    return firstSource;
+  public ConfigStatus status() {
+    return status;
+  }
+
+  void setStatus(ConfigStatus next) {
+    status = next;
+  }
+
+  /** Sets what runs when Spring Cloud's refresh loads this import again. */
+  void beforeCloudRefresh(Runnable action) {
+    beforeCloudRefresh = action;
+  }
+
+  /** Returns the sources for Spring Cloud's refresh, which decrypts them along with the files. */
+  ConfigData reload(ImportMarker marker) {
+    beforeCloudRefresh.run();
+    return sources.at(marker);
+  }
+
+  ImportedSources sources() {
+    return sources;
   }
 
   WatchedFolders folders() {

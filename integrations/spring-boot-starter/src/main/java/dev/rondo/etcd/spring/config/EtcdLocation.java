@@ -1,10 +1,12 @@
 package dev.rondo.etcd.spring.config;
 
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
+import dev.rondo.etcd.spring.connection.EtcdProperties;
+import dev.rondo.etcd.spring.source.FolderName;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataResource;
@@ -36,16 +38,24 @@ final class EtcdLocation extends ConfigDataResource {
     return isRequired;
   }
 
-  /** Returns the prefixes that the application reads. Later ones override earlier ones. */
-  List<String> folders(Environment environment) {
+  /** Returns the folders that the application reads. Later ones override earlier ones. */
+  List<FolderName> folders(Environment environment, EtcdProperties.Config config) {
     String[] active = environment.getActiveProfiles();
     String[] profiles = active.length > 0 ? active : environment.getDefaultProfiles();
-    Set<String> folders = new LinkedHashSet<>();
-    for (String name :
-        List.of("application", environment.getProperty("spring.application.name", "application"))) {
-      folders.add(root + name + "/");
+    List<String> names = new ArrayList<>(config.sharedFolders());
+    if (names.isEmpty()) {
+      names.add("application");
+    }
+    String own = environment.getProperty("spring.application.name");
+    if (own != null) {
+      names.removeIf(own::equals);
+      names.add(own);
+    }
+    List<FolderName> folders = new ArrayList<>();
+    for (String name : new LinkedHashSet<>(names)) {
+      folders.add(new FolderName(root + name + "/", false));
       for (String profile : profiles) {
-        folders.add(root + name + "," + profile + "/");
+        folders.add(new FolderName(root + name + "," + profile + "/", true));
       }
     }
     return List.copyOf(folders);

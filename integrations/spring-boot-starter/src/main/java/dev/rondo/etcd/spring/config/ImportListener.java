@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.bootstrap.BootstrapRegistry.InstanceSupplier;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
 import org.springframework.boot.context.event.ApplicationFailedEvent;
@@ -12,6 +13,7 @@ import org.springframework.boot.context.event.SpringApplicationEvent;
 import org.springframework.boot.context.logging.LoggingApplicationListener;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
 
@@ -20,12 +22,13 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * fails. Spring makes one listener for each application.
  */
 final class ImportListener implements ApplicationListener<SpringApplicationEvent>, Ordered {
-  static final String BEAN = "etcdImport";
-
   private @Nullable SpringApplication application;
   private @Nullable EtcdImport opened;
 
-  /** After all files are read, and before logging is set up, so that etcd can set log levels. */
+  /**
+   * After all files are read and all post-processors have run, which may supply the endpoints or
+   * decrypt the password. Before logging is set up, so that etcd can set log levels.
+   */
   @Override
   public int getOrder() {
     return LoggingApplicationListener.DEFAULT_ORDER - 1;
@@ -35,7 +38,7 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
   public void onApplicationEvent(SpringApplicationEvent event) {
     if (event instanceof ApplicationEnvironmentPreparedEvent prepared) {
       application = event.getSpringApplication();
-      open(prepared.getEnvironment(), application.getClassLoader());
+      open(prepared);
     } else if (opened != null && event.getSpringApplication() == application) { // not of a child
       if (event instanceof ApplicationContextInitializedEvent initialized) {
         register(opened, initialized.getApplicationContext());
@@ -45,22 +48,29 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
     }
   }
 
-  private void open(ConfigurableEnvironment environment, ClassLoader loader) {
+  private void open(ApplicationEnvironmentPreparedEvent event) {
     opened = null; // that of an earlier run belongs to its context
-    if (WhenImported.isAheadOfTime()) {
-      return;
+    if (Boolean.getBoolean(AbstractAotProcessor.AOT_PROCESSING)) {
+      return; // a build must not need etcd
     }
+    ConfigurableEnvironment environment = event.getEnvironment();
     Optional<ImportMarker> marker = ImportMarker.in(environment);
     // A child application may share the environment of its parent.
-    if (marker.isPresent() && !environment.getPropertySources().contains(EtcdPropertySource.NAME)) {
-      opened = new EtcdImport(marker.get(), environment, loader);
+    if (marker.isPresent()
+        && environment.getPropertySources().stream().noneMatch(EtcdPropertySource::isFromEtcd)) {
+      opened =
+          new EtcdImport(marker.get(), environment, event.getSpringApplication().getClassLoader());
+      event
+          .getBootstrapContext()
+          .register(EtcdLoader.Contents.class, InstanceSupplier.of(opened::reload));
     }
   }
 
   private static void register(EtcdImport opened, ConfigurableApplicationContext context) {
     var beans = (DefaultSingletonBeanRegistry) context.getBeanFactory();
-    beans.registerSingleton(BEAN, opened);
-    beans.registerDisposableBean(BEAN, opened::close);
+    beans.registerSingleton(EtcdImport.BEAN, opened);
+    beans.registerDisposableBean(EtcdImport.BEAN, opened::close);
+    opened.sources().moveTo(context.getEnvironment());
     opened.replayLog();
   }
 }

@@ -2,54 +2,85 @@ package dev.rondo.etcd.spring.config;
 
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
 import dev.rondo.etcd.spring.connection.EtcdProperties;
+import dev.rondo.etcd.spring.connection.WhenEnabled;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.springframework.boot.context.config.ConfigData;
-import org.springframework.boot.context.config.ConfigDataLoader;
-import org.springframework.boot.context.config.ConfigDataLoaderContext;
+import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
 
 /**
- * An empty source at the place of the import. Its loader cannot read etcd yet: Spring calls it
- * before it has read the files of the profiles, which may have the endpoints.
+ * The two places of the import among the property sources, each marked by an empty source. Spring
+ * ranks one like an imported file, and the other like the file of a profile.
+ *
+ * <p>The sources are known by their names, because other libraries may wrap them.
  */
-final class ImportMarker extends MapPropertySource {
-  private final EtcdLocation location;
-
-  private ImportMarker(EtcdLocation location) {
-    super("import of " + location, Map.of());
-    this.location = location;
-  }
+record ImportMarker(EtcdLocation location) {
+  private static final String NAME_PREFIX = "import of ";
 
   /** Returns the marker with the highest precedence; empty if etcd is not imported. */
   static Optional<ImportMarker> in(ConfigurableEnvironment environment) {
-    if (!Binder.get(environment)
-        .bind(EtcdProperties.PREFIX + ".config.enabled", Boolean.class)
-        .orElseGet(() -> true)) {
+    Binder binder = Binder.get(environment);
+    if (!WhenEnabled.isEnabled(binder)
+        || !binder
+            .bind(EtcdProperties.PREFIX + ".config.enabled", Boolean.class)
+            .orElseGet(() -> true)) {
       return Optional.empty();
     }
-    List<ImportMarker> markers =
-        environment.getPropertySources().stream()
-            .filter(ImportMarker.class::isInstance)
-            .map(ImportMarker.class::cast)
-            .toList();
-    if (markers.stream().map(marker -> marker.location.root()).distinct().count() > 1) {
+    List<EtcdLocation> locations = locationsIn(environment);
+    if (locations.stream().map(EtcdLocation::root).distinct().count() > 1) {
       throw new EtcdConfigurationException("spring.config.import may name only one prefix in etcd");
     }
-    return markers.stream().findFirst();
+    return locations.stream().findFirst().map(ImportMarker::new);
   }
 
-  EtcdLocation location() {
-    return location;
+  /** Returns whether any of the imports of etcd lacks {@code optional:}. */
+  static boolean isRequiredIn(ConfigurableEnvironment environment) {
+    return locationsIn(environment).stream().anyMatch(EtcdLocation::isRequired);
   }
 
-  static final class Loader implements ConfigDataLoader<EtcdLocation> {
-    @Override
-    public ConfigData load(ConfigDataLoaderContext context, EtcdLocation location) {
-      return new ConfigData(List.of(new ImportMarker(location)));
-    }
+  private static List<EtcdLocation> locationsIn(ConfigurableEnvironment environment) {
+    return environment.getPropertySources().stream()
+        .map(PropertySource::getName)
+        .filter(name -> name.startsWith(NAME_PREFIX))
+        .map(name -> ConfigDataLocation.of(name.substring(NAME_PREFIX.length())))
+        .filter(location -> location.hasPrefix(EtcdLocation.SCHEME))
+        .map(EtcdLocation::new)
+        .toList();
+  }
+
+  String ordinaryPlace() {
+    return NAME_PREFIX + location;
+  }
+
+  String placeOfProfiles() {
+    return "profiles in the " + ordinaryPlace();
+  }
+
+  /** Returns the markers, each followed by the sources that belong at its place. */
+  ConfigData around(
+      List<? extends PropertySource<?>> ordinary, List<? extends PropertySource<?>> ofProfiles) {
+    List<PropertySource<?>> sources = new ArrayList<>();
+    sources.add(new MapPropertySource(placeOfProfiles(), Map.of()));
+    sources.addAll(ofProfiles);
+    Set<PropertySource<?>> ranksHigher = Set.copyOf(sources);
+    sources.add(new MapPropertySource(ordinaryPlace(), Map.of()));
+    sources.addAll(ordinary);
+    Collections.reverse(sources); // in ConfigData, later ones win
+    var options =
+        ConfigData.Options.of(ConfigData.Option.IGNORE_IMPORTS, ConfigData.Option.IGNORE_PROFILES);
+    return new ConfigData(
+        sources,
+        source ->
+            ranksHigher.contains(source)
+                ? options.with(ConfigData.Option.PROFILE_SPECIFIC)
+                : options);
   }
 }

@@ -14,6 +14,7 @@ import dev.rondo.etcd.kv.watch.WatchState;
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
 import dev.rondo.etcd.spring.connection.EtcdProperties;
 import dev.rondo.etcd.spring.source.ConfigFolder;
+import dev.rondo.etcd.spring.source.FolderName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,15 +35,19 @@ final class WatchedFolders {
   private static final int PAGE_SIZE = 16;
 
   private final KvClient kv;
-  private final List<String> prefixes;
+  private final List<FolderName> names;
   private final EtcdProperties.Config config;
   private final Map<String, Watch> watches = new HashMap<>(); // they end with the connection
   private final Semaphore changes = new Semaphore(0);
 
-  WatchedFolders(KvClient kv, List<String> prefixes, EtcdProperties.Config config) {
+  WatchedFolders(KvClient kv, List<FolderName> names, EtcdProperties.Config config) {
     this.kv = kv.with(call -> call.background(true));
-    this.prefixes = prefixes;
+    this.names = names;
     this.config = config;
+  }
+
+  boolean isWatching() {
+    return config.watch();
   }
 
   /**
@@ -67,7 +72,9 @@ final class WatchedFolders {
   ConfigSnapshot read() {
     changes.drainPermits();
     try {
-      prefixes.forEach(this::keepWatched); // first, so that no change falls between the two
+      if (config.watch()) { // first, so that no change falls between the two
+        names.forEach(name -> keepWatched(name.prefix()));
+      }
       return scanAll();
     } catch (EtcdException e) {
       changes.release();
@@ -86,8 +93,8 @@ final class WatchedFolders {
     List<ConfigFolder> folders = new ArrayList<>();
     Revision revision = Revision.NONE;
     long bytes = 0;
-    for (String prefix : prefixes) {
-      Scan scan = scan(prefix, revision);
+    for (FolderName name : names) {
+      Scan scan = scan(name.prefix(), revision);
       revision = scan.revision();
       List<KeyValue> keys = new ArrayList<>();
       for (KeyValue each : scan) {
@@ -95,13 +102,13 @@ final class WatchedFolders {
         if (bytes > config.maxSize().toBytes()) {
           throw new EtcdConfigurationException(
               "with the keys in "
-                  + prefix
+                  + name
                   + ", the import exceeds rondo.etcd.config.max-size of "
                   + config.maxSize());
         }
         keys.add(each);
       }
-      folders.add(new ConfigFolder(prefix, keys));
+      folders.add(new ConfigFolder(name, keys));
     }
     return new ConfigSnapshot(revision, folders);
   }

@@ -3,10 +3,12 @@ package dev.rondo.etcd.spring.connection;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.DeprecatedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -80,6 +82,13 @@ public record EtcdProperties(
 
   private static List<String> withoutEmpty(List<String> texts) {
     return texts.stream().filter(text -> !text.isEmpty()).toList();
+  }
+
+  /** Returns whether the import reads this property. The starter's others are read by beans. */
+  public static boolean isNeededToImport(ConfigurationPropertyName name) {
+    return ConfigurationPropertyName.of(PREFIX).isAncestorOf(name)
+        && !Set.of("registry", "locks", "health")
+            .contains(name.getElement(2, ConfigurationPropertyName.Form.UNIFORM));
   }
 
   /** Shows no value, because even a URL may contain a password. */
@@ -181,11 +190,22 @@ public record EtcdProperties(
    * @param maxSize Limit for all imported keys and values together.
    * @param pollInterval Time without a change after which the keys are read again. By default,
    *     never.
+   * @param watch Whether changes in etcd reach the running application by themselves.
+   * @param sharedFolders Folders that are read besides the application's own. Later ones win. By
+   *     default, "application".
+   * @param profilesFirst Whether the folders of profiles override all other folders and the files
+   *     of profiles. By default they do not, and a property that is hidden by that gets a warning.
    */
   public record Config(
-      @DefaultValue("true") boolean enabled,
+      @DefaultValue("true") Boolean enabled,
       @DefaultValue("2MB") DataSize maxSize,
-      @Nullable Duration pollInterval) {
+      @Nullable Duration pollInterval,
+      @DefaultValue("true") Boolean watch,
+      @DefaultValue List<String> sharedFolders,
+      @Nullable Boolean profilesFirst) {
+    public Config {
+      sharedFolders = withoutEmpty(sharedFolders);
+    }
 
     /** Returns the interval; null for no polls. */
     @Override

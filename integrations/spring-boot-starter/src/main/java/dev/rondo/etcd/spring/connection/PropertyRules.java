@@ -59,6 +59,11 @@ final class PropertyRules {
       throw new EtcdConfigurationException(
           "rondo.etcd.config.poll-interval must be at least 100ms");
     }
+    if (config.sharedFolders().stream().anyMatch(name -> !name.matches("[^/,]+(/[^/,]+)*"))) {
+      throw new EtcdConfigurationException(
+          "rondo.etcd.config.shared-folders takes names below the prefix of the import,"
+              + " such as application or teams/blue");
+    }
   }
 
   static void checkLogin(EtcdProperties properties) {

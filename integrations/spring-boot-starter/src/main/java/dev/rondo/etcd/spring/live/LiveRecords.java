@@ -11,12 +11,12 @@ import org.springframework.core.env.ConfigurableEnvironment;
 /** The live records of an application, one of each type. Safe for use by multiple threads. */
 public final class LiveRecords {
   private final ConfigurableEnvironment environment;
-  private final RecordBinder binder;
+  private final PropertiesBinder binder;
   private final Map<Class<?>, LiveRecord<?>> records = new LinkedHashMap<>(); // guarded by this
 
   public LiveRecords(ConfigurableApplicationContext context) {
     this.environment = context.getEnvironment();
-    this.binder = new RecordBinder(context);
+    this.binder = new PropertiesBinder(context);
   }
 
   /** Returns the handle for a type, which is bound when it is first asked for. */
@@ -31,7 +31,7 @@ public final class LiveRecords {
    * Binds all records from {@code next}. Only if all are valid, runs {@code commit}, replaces the
    * records and notifies their listeners.
    *
-   * @param commit makes the application's environment like {@code next}
+   * @param commit makes the application's environment like {@code next}, or throws
    * @throws EtcdConfigurationException if a record is not valid; nothing has changed then
    */
   public void update(ConfigurableEnvironment next, Runnable commit) {

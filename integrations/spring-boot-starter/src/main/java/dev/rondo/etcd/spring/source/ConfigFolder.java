@@ -5,35 +5,54 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.springframework.core.env.Environment;
+import java.util.function.Consumer;
 
 /**
- * The keys that begin with one prefix, such as {@code config/shop,prod/}.
+ * The keys of a folder.
  *
  * @param keys in key order
  */
-public record ConfigFolder(String prefix, List<KeyValue> keys) {
+public record ConfigFolder(FolderName name, List<KeyValue> keys) {
   public ConfigFolder {
     keys = List.copyOf(keys);
   }
 
-  /** Returns the properties of each document, and then those of all single keys. Later ones win. */
-  List<List<EtcdProperty>> layers(Environment environment) {
-    List<List<EtcdProperty>> layers = new ArrayList<>();
-    Map<String, EtcdProperty> singles = new LinkedHashMap<>();
-    for (KeyValue each : keys) {
-      var key = new ConfigKey(prefix, each);
-      if (Documents.isDocument(key)) {
-        layers.addAll(Documents.parse(key, environment));
-      } else if (!key.isFolderMarker()) {
-        EtcdProperty property = key.asProperty();
-        EtcdProperty other = singles.put(property.name(), property);
-        if (other != null) {
-          throw key.refused("names the same property as " + other.key());
-        }
+  /** Returns a source for each document, and then one for all single keys. Later ones win. */
+  List<EtcdPropertySource> sources(Consumer<String> warnings) {
+    List<ConfigKey> all = keys.stream().map(key -> new ConfigKey(name.prefix(), key)).toList();
+    List<EtcdPropertySource> sources = new ArrayList<>();
+    for (ConfigKey file : Documents.filesAmong(all)) {
+      List<List<EtcdProperty>> documents = Documents.parse(file);
+      for (int i = 0; i < documents.size(); i++) {
+        sources.add(EtcdPropertySource.ofDocument(name, file, i, documents.get(i)));
       }
     }
-    layers.add(List.copyOf(singles.values()));
-    return layers;
+    sources.add(EtcdPropertySource.ofSingleKeys(name, singleKeys(all, warnings)));
+    return sources;
+  }
+
+  private static List<EtcdProperty> singleKeys(List<ConfigKey> keys, Consumer<String> warnings) {
+    Map<String, EtcdProperty> properties = new LinkedHashMap<>();
+    for (ConfigKey key : keys) {
+      if (Documents.isFile(key) || key.isFolderMarker()) {
+        continue;
+      }
+      if (!key.isPropertyName()) {
+        warnings.accept(
+            key
+                + " is ignored: it is not a property name, such as shop.max-items or shop/hosts[0]");
+        continue;
+      }
+      if (Documents.looksLikeFile(key)) {
+        warnings.accept(
+            key + " is one property, not a file. Files are read from " + Documents.FILE_NAMES);
+      }
+      EtcdProperty property = key.asProperty();
+      EtcdProperty other = properties.put(property.name(), property);
+      if (other != null) {
+        throw key.refused("names the same property as " + other.key());
+      }
+    }
+    return List.copyOf(properties.values());
   }
 }

@@ -12,7 +12,9 @@ import org.springframework.util.StringUtils;
 /** A key in a folder. It is the origin that Spring shows for its properties. */
 record ConfigKey(String folder, KeyValue stored) implements Origin {
   private static final Pattern PROPERTY_NAME =
-      Pattern.compile("[\\w-]++(?:\\.[\\w$-]++|\\[[^\\[\\]\\p{C}\\uFFFD]++])*+");
+      Pattern.compile(
+          "[\\w-]++(?:\\.[\\w$-]++|\\[[^\\[\\]\\p{C}\\uFFFD]++])*+",
+          Pattern.UNICODE_CHARACTER_CLASS);
   private static final Pattern SLASH_OUTSIDE_BRACKETS = Pattern.compile("/(?![^\\[\\]]*+])");
   private static final Pattern LAST_LINE_END = Pattern.compile("\\r?\\n\\z");
   private static final String BYTE_ORDER_MARK = "\uFEFF";
@@ -32,15 +34,16 @@ record ConfigKey(String folder, KeyValue stored) implements Origin {
     return wholeKey().endsWith("/") && stored.value().isEmpty();
   }
 
+  boolean isPropertyName() {
+    return name().length() <= MAX_NAME_LENGTH && PROPERTY_NAME.matcher(propertyName()).matches();
+  }
+
+  private String propertyName() {
+    return SLASH_OUTSIDE_BRACKETS.matcher(name()).replaceAll(".");
+  }
+
   EtcdProperty asProperty() {
-    if (name().length() > MAX_NAME_LENGTH) {
-      throw refused("is too long for a property name");
-    }
-    String property = SLASH_OUTSIDE_BRACKETS.matcher(name()).replaceAll(".");
-    if (!PROPERTY_NAME.matcher(property).matches()) {
-      throw refused("is not a property name, such as shop.max-items or shop/hosts[0]");
-    }
-    return new EtcdProperty(property, LAST_LINE_END.matcher(text()).replaceFirst(""), this);
+    return new EtcdProperty(propertyName(), LAST_LINE_END.matcher(text()).replaceFirst(""), this);
   }
 
   /** Returns the value without a byte order mark. */

@@ -4,20 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.env.EnumerablePropertySource;
-import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
 import org.yaml.snakeyaml.error.Mark;
@@ -25,25 +20,48 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /** Parses the keys whose value is a YAML or properties file, with Spring Boot's own loaders. */
 final class Documents {
-  private static final Set<String> YAML = Set.of("data", "data.yaml", "data.yml");
-  private static final String PROPERTIES = "data.properties";
+  /** Later files win. Among Spring's own names, that is Spring's order. */
+  static final List<String> FILE_NAMES =
+      List.of(
+          "application.yaml",
+          "application.yml",
+          "application.properties",
+          "data",
+          "data.properties",
+          "data.yaml",
+          "data.yml");
+
+  private static final Pattern OTHER_FILE_NAME =
+      Pattern.compile(
+          ".*\\.ya?ml|(application|bootstrap|data)([-_][^.]*)?\\.(properties|json|xml)");
+  private static final Pattern DOCUMENT_AS_KEY = Pattern.compile("\\bdocument[\"']?\\s*:");
   private static final Pattern NOT_ASCII = Pattern.compile("\\P{ASCII}");
-  private static final ConfigurationPropertyName ON_PROFILE =
-      ConfigurationPropertyName.of("spring.config.activate.on-profile");
 
   private Documents() {}
 
-  static boolean isDocument(ConfigKey key) {
-    return YAML.contains(key.name()) || PROPERTIES.equals(key.name());
+  static boolean isFile(ConfigKey key) {
+    return FILE_NAMES.contains(key.name());
   }
 
-  /** Returns the properties of each part of the file that is for the active profiles. */
-  static List<List<EtcdProperty>> parse(ConfigKey key, Environment environment) {
-    List<PropertySource<?>> parts = YAML.contains(key.name()) ? loadYaml(key) : loadProperties(key);
-    return parts.stream()
-        .filter(part -> isActive(key, part, environment))
-        .map(part -> properties(key, (EnumerablePropertySource<?>) part))
+  /** Returns whether the user probably expects this single key to be parsed. */
+  static boolean looksLikeFile(ConfigKey key) {
+    return OTHER_FILE_NAME.matcher(key.name()).matches()
+        || (key.name().endsWith(".properties") && key.text().strip().contains("\n"));
+  }
+
+  /** Returns the keys that are files. Later ones win. */
+  static List<ConfigKey> filesAmong(List<ConfigKey> keys) {
+    return keys.stream()
+        .filter(Documents::isFile)
+        .sorted(Comparator.comparingInt(key -> FILE_NAMES.indexOf(key.name())))
         .toList();
+  }
+
+  /** Returns the properties of each document in the file. */
+  static List<List<EtcdProperty>> parse(ConfigKey key) {
+    List<PropertySource<?>> parts =
+        key.name().endsWith(".properties") ? loadProperties(key) : loadYaml(key);
+    return parts.stream().map(part -> properties(key, (EnumerablePropertySource<?>) part)).toList();
   }
 
   private static List<PropertySource<?>> loadYaml(ConfigKey key) {
@@ -59,8 +77,9 @@ final class Documents {
       // An anchor may contain itself.
       throw key.refused("is not valid YAML");
     }
-    if (parts.stream().anyMatch(Documents::isNoMapping)) {
-      throw key.refused("is not a YAML mapping; a properties file belongs in " + PROPERTIES);
+    if (parts.stream().anyMatch(Documents::isNoMapping)
+        && !DOCUMENT_AS_KEY.matcher(key.text()).find()) {
+      throw key.refused("is not a YAML mapping; a properties file belongs in data.properties");
     }
     return parts;
   }
@@ -88,27 +107,11 @@ final class Documents {
     return text.chars().mapToObj("\\u%04x"::formatted).collect(joining());
   }
 
-  private static boolean isActive(ConfigKey key, PropertySource<?> part, Environment environment) {
-    try {
-      var profiles =
-          new Binder(ConfigurationPropertySources.from(part))
-              .bind(ON_PROFILE, Bindable.of(String[].class));
-      return !profiles.isBound() || environment.matchesProfiles(profiles.get());
-    } catch (RuntimeException e) {
-      throw key.refused("has no valid profile expression in " + ON_PROFILE);
-    }
-  }
-
   private static List<EtcdProperty> properties(ConfigKey key, EnumerablePropertySource<?> part) {
     return Stream.of(part.getPropertyNames())
-        .filter(name -> !isCondition(EtcdProperty.relaxed(name)))
         .map(
             name ->
                 new EtcdProperty(name, Objects.requireNonNullElse(part.getProperty(name), ""), key))
         .toList();
-  }
-
-  private static boolean isCondition(ConfigurationPropertyName name) {
-    return ON_PROFILE.equals(name) || ON_PROFILE.isParentOf(name);
   }
 }

@@ -7,24 +7,38 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 
 /** A property, and the key that sets it. */
 record EtcdProperty(String name, Object value, ConfigKey key) {
-  /** These decide what is imported and from where, so the import comes too late to set them. */
-  private static final List<ConfigurationPropertyName> READ_EARLIER =
-      Stream.of(EtcdProperties.PREFIX, "spring.config", "spring.profiles")
-          .map(ConfigurationPropertyName::of)
-          .toList();
+  private static final List<ConfigurationPropertyName> CONDITIONS = names("spring.config.activate");
+  private static final List<ConfigurationPropertyName> SPRINGS_OWN =
+      names("spring.config", "spring.profiles");
 
-  EtcdProperty {
-    for (ConfigurationPropertyName prefix : READ_EARLIER) {
-      if (prefix.isAncestorOf(relaxed(name))) {
-        throw key.refused("sets " + prefix + ".*, which is read before the import");
-      }
-    }
+  private static List<ConfigurationPropertyName> names(String... prefixes) {
+    return Stream.of(prefixes).map(ConfigurationPropertyName::of).toList();
+  }
+
+  /** Returns whether this says when its document applies. */
+  boolean isCondition() {
+    return isBelow(CONDITIONS);
+  }
+
+  /** Returns whether Spring evaluates this while it imports files. */
+  boolean steersImports() {
+    return isBelow(SPRINGS_OWN);
+  }
+
+  /** Returns whether this decides what is imported and from where, so that etcd cannot set it. */
+  boolean isReadEarlier() {
+    return steersImports() || EtcdProperties.isNeededToImport(relaxed());
+  }
+
+  private boolean isBelow(List<ConfigurationPropertyName> prefixes) {
+    ConfigurationPropertyName own = relaxed();
+    return prefixes.stream().anyMatch(prefix -> prefix.equals(own) || prefix.isAncestorOf(own));
   }
 
   /**
    * Returns a name that is equal for all spellings, such as {@code maxItems} and {@code max-items}.
    */
-  static ConfigurationPropertyName relaxed(String name) {
+  private ConfigurationPropertyName relaxed() {
     return ConfigurationPropertyName.adapt(name, '.');
   }
 

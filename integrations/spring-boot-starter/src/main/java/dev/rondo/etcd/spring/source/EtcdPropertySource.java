@@ -1,75 +1,64 @@
 package dev.rondo.etcd.spring.source;
 
-import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.env.PropertySourceInfo;
 import org.springframework.boot.origin.Origin;
 import org.springframework.boot.origin.OriginLookup;
-import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
 
-/**
- * The properties of all folders at one revision. It is one immutable source, so that the
- * environment gets the next revision in one step.
- */
+/** One document of a file in etcd, or all single keys of a folder. Spring merges the sources. */
 public final class EtcdPropertySource extends MapPropertySource
     implements OriginLookup<String>, PropertySourceInfo {
-  public static final String NAME = "etcd";
+  private static final String NAME_PREFIX = "etcd [";
 
-  private final Map<String, EtcdProperty> properties;
+  private final FolderName folder;
+  private final Map<String, EtcdProperty> properties = new LinkedHashMap<>();
 
-  private EtcdPropertySource(Map<String, EtcdProperty> properties) {
-    super(NAME, values(properties));
-    this.properties = properties;
+  private EtcdPropertySource(String name, FolderName folder, List<EtcdProperty> properties) {
+    super(name, values(properties));
+    this.folder = folder;
+    properties.forEach(property -> this.properties.put(property.name(), property));
   }
 
-  /**
-   * Parses the keys.
-   *
-   * @param folders later ones override earlier ones
-   * @param environment says which profiles are active
-   * @throws EtcdConfigurationException if a key cannot be used
-   */
-  public static EtcdPropertySource of(List<ConfigFolder> folders, Environment environment) {
-    Map<String, EtcdProperty> merged = new LinkedHashMap<>();
-    for (ConfigFolder folder : folders) {
-      folder.layers(environment).forEach(layer -> Overrides.apply(layer, merged));
-    }
-    return new EtcdPropertySource(merged);
+  static EtcdPropertySource ofSingleKeys(FolderName folder, List<EtcdProperty> properties) {
+    return new EtcdPropertySource(NAME_PREFIX + folder + "]", folder, properties);
   }
 
-  private static Map<String, Object> values(Map<String, EtcdProperty> properties) {
+  static EtcdPropertySource ofDocument(
+      FolderName folder, ConfigKey file, int index, List<EtcdProperty> properties) {
+    String name = NAME_PREFIX + folder + file.name() + "] (document #" + index + ")";
+    return new EtcdPropertySource(name, folder, properties);
+  }
+
+  private static Map<String, Object> values(List<EtcdProperty> properties) {
     Map<String, Object> values = new LinkedHashMap<>();
-    properties.forEach((name, property) -> values.put(name, property.value()));
+    properties.forEach(property -> values.put(property.name(), property.value()));
     return Collections.unmodifiableMap(values);
   }
 
-  /** Refuses a value that can never be resolved in {@code environment}, which has this source. */
-  public void checkPlaceholders(Environment environment) {
-    for (EtcdProperty property : properties.values()) {
-      try {
-        environment.resolvePlaceholders(property.value().toString());
-      } catch (IllegalArgumentException | StackOverflowError e) {
-        throw property
-            .key()
-            .refused("gives " + property.name() + " a placeholder that leads to itself");
-      }
-    }
+  /** Returns whether {@code source} has keys of etcd. Other libraries may have wrapped it. */
+  public static boolean isFromEtcd(PropertySource<?> source) {
+    return source.getName().startsWith(NAME_PREFIX);
   }
 
-  /** Returns the names of the properties that were added, changed or removed. */
-  public Set<String> changesSince(EtcdPropertySource before) {
-    Set<String> names = new TreeSet<>(properties.keySet());
-    names.addAll(before.properties.keySet());
-    names.removeIf(name -> Objects.equals(getProperty(name), before.getProperty(name)));
-    return Collections.unmodifiableSet(names);
+  public FolderName folder() {
+    return folder;
+  }
+
+  Collection<EtcdProperty> properties() {
+    return properties.values();
+  }
+
+  EtcdPropertySource without(Predicate<EtcdProperty> unwanted) {
+    return new EtcdPropertySource(
+        getName(), folder, properties().stream().filter(unwanted.negate()).toList());
   }
 
   @Override
@@ -86,6 +75,6 @@ public final class EtcdPropertySource extends MapPropertySource
   /** The inherited method shows all values if debug logging is on. */
   @Override
   public String toString() {
-    return "EtcdPropertySource[" + properties.size() + " properties]";
+    return getName();
   }
 }

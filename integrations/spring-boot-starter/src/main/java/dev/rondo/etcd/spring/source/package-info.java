@@ -1,6 +1,6 @@
 /**
- * Turns the keys of one revision into a property source, without any call to etcd. Start with
- * {@code EtcdPropertySource}.
+ * Turns the keys of one revision into property sources, without any call to etcd. Start with {@code
+ * ParsedFolders}.
  */
 @NullMarked
 package dev.rondo.etcd.spring.source;

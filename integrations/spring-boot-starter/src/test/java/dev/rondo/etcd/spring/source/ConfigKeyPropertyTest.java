@@ -38,13 +38,10 @@ class ConfigKeyPropertyTest extends ParserContract {
   private static void checkAsName(Bytes name) {
     ConfigKey key = key(name, SECRET);
     assertThat(key.toString()).doesNotContainPattern("\\p{C}").hasSizeLessThan(300);
-    EtcdProperty property;
-    try {
-      property = key.asProperty();
-    } catch (EtcdConfigurationException e) {
-      assertThat(e).hasMessageStartingWith(key.toString());
+    if (!key.isPropertyName()) {
       return;
     }
+    EtcdProperty property = key.asProperty();
     assertThat(property.name().replace('/', '.')).isEqualTo(name.utf8().replace('/', '.'));
     assertThat(key(Bytes.utf8(property.name()), SECRET).asProperty().name())
         .isEqualTo(property.name());

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
 import org.springframework.boot.context.properties.bind.BindException;
@@ -13,6 +14,7 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.bind.handler.IgnoreErrorsBindHandler;
+import org.springframework.boot.context.properties.bind.handler.IgnoreTopLevelConverterNotFoundBindHandler;
 import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
 import org.springframework.boot.context.properties.bind.validation.ValidationBindHandler;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
@@ -34,15 +36,15 @@ import org.springframework.validation.annotation.Validated;
 import org.springframework.validation.beanvalidation.LocalValidatorFactoryBean;
 
 /**
- * Binds and validates a record. Spring Boot's own binder of beans is not public, and reads only the
- * application's current environment.
+ * Binds and validates a record or a bean. Spring Boot's own binder of beans is not public, and
+ * reads only the application's current environment.
  */
-final class RecordBinder {
+final class PropertiesBinder {
   private final ApplicationConversionService conversions = new ApplicationConversionService();
   private final ConfigurableApplicationContext context;
   private final Supplier<Validator> constraints;
 
-  RecordBinder(ConfigurableApplicationContext context) {
+  PropertiesBinder(ConfigurableApplicationContext context) {
     this.context = context;
     this.constraints = SingletonSupplier.of(() -> BeanValidation.validator(context));
     ApplicationConversionService.addBeans(
@@ -56,6 +58,25 @@ final class RecordBinder {
       throw new EtcdConfigurationException(
           "Live needs a record with @ConfigurationProperties, was given " + type.getName());
     }
+    T bound = bind(type, annotation, environment, BindHandler.DEFAULT);
+    if (bound == null) { // ignoreInvalidFields has swallowed the failure of the record itself
+      throw new EtcdConfigurationException(
+          annotation.prefix() + " is not a valid " + type.getSimpleName());
+    }
+    return bound;
+  }
+
+  /** Throws if a bean cannot be bound. Spring ignores a value for the prefix of a bean. */
+  void checkBean(
+      Class<?> type, ConfigurationProperties annotation, ConfigurableEnvironment environment) {
+    bind(type, annotation, environment, new IgnoreTopLevelConverterNotFoundBindHandler());
+  }
+
+  private <T> @Nullable T bind(
+      Class<T> type,
+      ConfigurationProperties annotation,
+      ConfigurableEnvironment environment,
+      BindHandler parent) {
     var prefix = ConfigurationPropertyName.of(annotation.prefix());
     List<ConfigurationPropertySource> sources = sources(environment, prefix);
     var binder =
@@ -65,11 +86,7 @@ final class RecordBinder {
             conversions,
             context.getBeanFactory()::copyRegisteredEditorsTo);
     try {
-      T bound = binder.bindOrCreate(prefix, Bindable.of(type), handler(type, annotation));
-      if (bound == null) { // ignoreInvalidFields has swallowed the failure of the record itself
-        throw new EtcdConfigurationException(prefix + " is not a valid " + type.getSimpleName());
-      }
-      return bound;
+      return binder.bindOrCreate(prefix, Bindable.of(type), handler(type, annotation, parent));
     } catch (BindException e) {
       throw new EtcdConfigurationException(
           "cannot bind "
@@ -108,8 +125,9 @@ final class RecordBinder {
     return sources;
   }
 
-  private BindHandler handler(Class<?> type, ConfigurationProperties annotation) {
-    BindHandler handler = BindHandler.DEFAULT;
+  private BindHandler handler(
+      Class<?> type, ConfigurationProperties annotation, BindHandler parent) {
+    BindHandler handler = parent;
     if (annotation.ignoreInvalidFields()) {
       handler = new IgnoreErrorsBindHandler(handler);
     }

@@ -1,0 +1,155 @@
+package dev.rondo.etcd.spring.config;
+
+import static java.util.stream.Collectors.toSet;
+
+import dev.rondo.etcd.spring.connection.EtcdProperties;
+import dev.rondo.etcd.spring.source.ConfigFolder;
+import dev.rondo.etcd.spring.source.EtcdPropertySource;
+import dev.rondo.etcd.spring.source.ParsedFolders;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.boot.context.config.ConfigData;
+import org.springframework.core.env.CompositePropertySource;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
+
+/**
+ * Keeps the sources of etcd in the application's environment. The start and each change take the
+ * same two steps: a revision is tried on a copy, and then installed. One thread uses it at a time.
+ */
+final class ImportedSources {
+  private static final String NEXT = "next of ";
+
+  private final ClassLoader loader;
+  private final ImportMarker marker;
+  private final @Nullable Boolean profilesFirst;
+  private final Set<String> earlySources;
+  private ConfigurableEnvironment environment;
+  private ParsedFolders installed = new ParsedFolders(List.of(), document -> true);
+  private List<String> warnings = List.of();
+
+  ImportedSources(
+      ConfigurableEnvironment environment,
+      ClassLoader loader,
+      ImportMarker marker,
+      EtcdProperties.Config config) {
+    this.environment = environment;
+    this.loader = loader;
+    this.marker = marker;
+    this.profilesFirst = config.profilesFirst();
+    this.earlySources =
+        environment.getPropertySources().stream().map(PropertySource::getName).collect(toSet());
+  }
+
+  /** Returns whether each revision brings a new version of {@code source}. */
+  static boolean isReplaceable(PropertySource<?> source) {
+    return EtcdPropertySource.isFromEtcd(source) || source.getName().equals(CipherValues.SOURCE);
+  }
+
+  /** Spring may copy the sources into an environment of another class before it makes a context. */
+  void moveTo(ConfigurableEnvironment ofContext) {
+    environment = ofContext;
+  }
+
+  ParsedFolders installed() {
+    return installed;
+  }
+
+  /**
+   * Parses and decrypts a revision.
+   *
+   * @param beans has none during the start
+   * @throws EtcdConfigurationException if a key cannot be used
+   */
+  Trial prepare(List<ConfigFolder> folders, BeanFactory beans) {
+    var parsed = new ParsedFolders(folders, new Activation(environment, loader));
+    ConfigurableEnvironment copy =
+        EnvironmentCopy.of(environment, source -> !EtcdPropertySource.isFromEtcd(source));
+    addAfter(marker.placeOfProfiles(), atPlaceOfProfiles(parsed, true), copy);
+    addAfter(marker.ordinaryPlace(), atPlaceOfProfiles(parsed, false), copy);
+    var trial = new Trial(parsed, copy, parsed.changesSince(installed));
+    if (CipherValues.isSupported(loader)) {
+      CipherValues.decrypt(
+          trial, each -> isReplaceable(each) || earlySources.contains(each.getName()), beans);
+    }
+    parsed.checkPlaceholders(copy);
+    if (JasyptValues.isSupported(loader)) {
+      JasyptValues.decrypt(trial, beans);
+    }
+    return trial;
+  }
+
+  private List<EtcdPropertySource> atPlaceOfProfiles(ParsedFolders parsed, boolean wanted) {
+    boolean isUsed = Boolean.TRUE.equals(profilesFirst);
+    return parsed.sources().stream()
+        .filter(source -> (isUsed && source.folder().isOfProfile()) == wanted)
+        .toList();
+  }
+
+  private static void addAfter(
+      String place, List<EtcdPropertySource> sources, ConfigurableEnvironment environment) {
+    String above = place;
+    for (EtcdPropertySource source : sources) {
+      environment.getPropertySources().addAfter(above, source);
+      above = source.getName();
+    }
+  }
+
+  /**
+   * Makes the application's environment like that of {@code trial}. Spring replaces only one source
+   * at a time. So the new ones are added above the old ones, from the top, and the old ones are
+   * removed from the bottom: meanwhile each property has its old or its new value, and no third.
+   */
+  void install(Trial trial) {
+    MutablePropertySources target = environment.getPropertySources();
+    List<PropertySource<?>> old = new ArrayList<>();
+    target.stream().filter(ImportedSources::isReplaceable).forEach(each -> old.add(0, each));
+    MutablePropertySources next = trial.environment().getPropertySources();
+    String above = null;
+    for (PropertySource<?> source : next) {
+      if (isReplaceable(source)) {
+        above = addUnderOtherName(source, above, target);
+      } else if (target.contains(source.getName())) {
+        above = source.getName();
+      }
+    }
+    old.forEach(source -> target.remove(source.getName()));
+    next.stream()
+        .filter(ImportedSources::isReplaceable)
+        .forEach(source -> target.replace(NEXT + source.getName(), source));
+    installed = trial.folders();
+  }
+
+  private static String addUnderOtherName(
+      PropertySource<?> source, @Nullable String above, MutablePropertySources target) {
+    var renamed = new CompositePropertySource(NEXT + source.getName());
+    renamed.addPropertySource(source);
+    if (above == null) {
+      target.addFirst(renamed);
+    } else {
+      target.addAfter(above, renamed);
+    }
+    return renamed.getName();
+  }
+
+  /** Returns the warnings about the installed revision that the last call has not had. */
+  List<String> newWarnings() {
+    Set<String> known = Set.copyOf(warnings);
+    warnings = new ArrayList<>(installed.warnings());
+    if (profilesFirst == null) {
+      warnings.addAll(HiddenProperties.warnings(installed, environment, marker));
+    }
+    return warnings.stream().filter(warning -> !known.contains(warning)).toList();
+  }
+
+  /** Returns the installed sources, for Spring Cloud's refresh, which loads all imports again. */
+  ConfigData at(ImportMarker place) {
+    return place.equals(marker)
+        ? place.around(atPlaceOfProfiles(installed, false), atPlaceOfProfiles(installed, true))
+        : EtcdLoader.NOTHING.at(place);
+  }
+}

@@ -1,0 +1,47 @@
+package dev.rondo.etcd.spring.config;
+
+import com.ulisesbocchio.jasyptspringboot.EncryptablePropertySourceConverter;
+import dev.rondo.etcd.spring.source.EtcdPropertySource;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Lets Jasypt decrypt {@code ENC(…)} in new sources. By itself it wraps only those that exist when
+ * the application starts.
+ */
+final class JasyptValues {
+  private JasyptValues() {}
+
+  static boolean isSupported(ClassLoader loader) {
+    return ClassUtils.isPresent(
+        "com.ulisesbocchio.jasyptspringboot.EncryptablePropertySourceConverter", loader);
+  }
+
+  /** Wraps the sources of {@code trial}, and refuses a changed value that cannot be decrypted. */
+  static void decrypt(Trial trial, BeanFactory beans) {
+    var converter =
+        beans.getBeanProvider(EncryptablePropertySourceConverter.class).getIfAvailable();
+    if (converter == null) {
+      return;
+    }
+    MutablePropertySources sources = trial.environment().getPropertySources();
+    for (PropertySource<?> source : sources) {
+      if (ImportedSources.isReplaceable(source)) {
+        sources.replace(source.getName(), converter.makeEncryptable(source));
+      }
+    }
+    for (String name : trial.changed()) {
+      try {
+        sources.stream()
+            .filter(
+                source -> EtcdPropertySource.isFromEtcd(source) && source.containsProperty(name))
+            .findFirst()
+            .ifPresent(source -> source.getProperty(name));
+      } catch (RuntimeException e) { // its message quotes the value
+        throw trial.undecryptable(name);
+      }
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package dev.rondo.etcd.spring.config;
+
+import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
+import dev.rondo.etcd.spring.source.ParsedFolders;
+import java.util.Set;
+import org.springframework.core.env.ConfigurableEnvironment;
+
+/**
+ * A revision that the application does not have yet.
+ *
+ * @param environment a copy of the application's, as it would be with this revision
+ * @param changed the names of the properties that differ from the installed revision
+ */
+record Trial(ParsedFolders folders, ConfigurableEnvironment environment, Set<String> changed) {
+  /** Returns the refusal for a property whose value cannot be decrypted. */
+  EtcdConfigurationException undecryptable(String name) {
+    String origin = folders.originOf(name).map(key -> " from " + key).orElse("");
+    return new EtcdConfigurationException("cannot decrypt " + name + origin);
+  }
+
+  /** The components would show their values. */
+  @Override
+  public String toString() {
+    return "Trial" + changed;
+  }
+}

@@ -1,0 +1,57 @@
+package dev.rondo.etcd.spring.live;
+
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
+import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.cloud.context.scope.refresh.RefreshScope;
+import org.springframework.context.ApplicationContext;
+
+/**
+ * Tells Spring Cloud what has changed. Its {@code ContextRefresher} would also load all other
+ * imports again, and bind all beans again, which resets those that code has set up, such as the
+ * properties of Gateway's discovery locator.
+ */
+final class CloudRefresh implements BeanRefresh {
+  private static final Logger LOG = LoggerFactory.getLogger(CloudRefresh.class);
+
+  private final ApplicationContext context;
+
+  CloudRefresh(ApplicationContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public void refresh(Set<String> properties, List<String> beans) {
+    RefreshScope scope = context.getBeanProvider(RefreshScope.class).getIfAvailable();
+    if (scope == null) {
+      return; // spring.cloud.refresh.enabled=false
+    }
+    context
+        .getBeanProvider(ConfigurationPropertiesRebinder.class)
+        .ifUnique(rebinder -> beans.forEach(bean -> survive(() -> rebinder.rebind(bean))));
+    // With the context as its source, the event would make the rebinder bind all beans.
+    survive(() -> context.publishEvent(new EnvironmentChangeEvent(this, properties)));
+    survive(scope::refreshAll);
+  }
+
+  private static void survive(Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException | Error e) {
+      LOG.warn("Spring Cloud could not refresh all beans: {}", BindFailures.describe(e));
+    }
+  }
+
+  /** The refresher's methods are synchronized. It would write an older revision back. */
+  @Override
+  public void exclusively(Runnable change) {
+    Object refresher = context.getBeanProvider(ContextRefresher.class).getIfUnique();
+    synchronized (refresher == null ? this : refresher) {
+      change.run();
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package dev.rondo.etcd.spring.live;
+
+import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Constructor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Finds and checks the {@code @ConfigurationProperties} beans that a change concerns. */
+public final class PropertiesBeans {
+  private final ConfigurableApplicationContext context;
+  private final ConfigurableListableBeanFactory factory;
+  private final PropertiesBinder binder;
+
+  public PropertiesBeans(ConfigurableApplicationContext context) {
+    this.context = context;
+    this.factory = context.getBeanFactory();
+    this.binder = new PropertiesBinder(context);
+  }
+
+  /**
+   * Returns the names of the beans whose values may differ in {@code next}.
+   *
+   * @param changed the properties that differ in their sources
+   */
+  public List<String> affectedBy(Set<String> changed, ConfigurableEnvironment next) {
+    List<ConfigurationPropertyName> names = withOtherPlaceholderValue(next);
+    changed.forEach(name -> names.add(ConfigurationPropertyName.adapt(name, '.')));
+    return Stream.of(factory.getBeanDefinitionNames())
+        .filter(bean -> annotationOf(bean).filter(each -> concerns(names, bean, each)).isPresent())
+        .toList();
+  }
+
+  private boolean concerns(
+      List<ConfigurationPropertyName> names, String bean, ConfigurationProperties annotation) {
+    var prefix = ConfigurationPropertyName.adapt(annotation.prefix(), '.');
+    return names.stream().anyMatch(name -> prefix.equals(name) || prefix.isAncestorOf(name))
+        || injectsValues(typeOf(bean));
+  }
+
+  /** A {@code @Value} may read any property. */
+  private static boolean injectsValues(Class<?> type) {
+    List<AnnotatedElement> members = new ArrayList<>();
+    ReflectionUtils.doWithFields(type, members::add);
+    ReflectionUtils.doWithMethods(type, members::add);
+    return members.stream().anyMatch(member -> member.isAnnotationPresent(Value.class));
+  }
+
+  private List<ConfigurationPropertyName> withOtherPlaceholderValue(ConfigurableEnvironment next) {
+    List<ConfigurationPropertyName> names = new ArrayList<>();
+    for (ConfigurationPropertySource source : ConfigurationPropertySources.get(next)) {
+      if (source instanceof IterableConfigurationPropertySource iterable) {
+        iterable.stream().filter(name -> resolvesOtherwise(source, name, next)).forEach(names::add);
+      }
+    }
+    return names;
+  }
+
+  private boolean resolvesOtherwise(
+      ConfigurationPropertySource source, ConfigurationPropertyName name, Environment next) {
+    try {
+      ConfigurationProperty property = source.getConfigurationProperty(name);
+      return property != null
+          && property.getValue() instanceof CharSequence value
+          && value.toString().contains("${")
+          && !next.resolvePlaceholders(value.toString())
+              .equals(context.getEnvironment().resolvePlaceholders(value.toString()));
+    } catch (RuntimeException e) {
+      return true; // it matters only if a bean reads it, and check() reports that
+    }
+  }
+
+  /**
+   * Binds a new instance of each bean from {@code next}, as the next start would.
+   *
+   * @throws EtcdConfigurationException if that fails, although it works with the current values
+   */
+  public void check(List<String> beans, ConfigurableEnvironment next) {
+    for (String bean : beans) {
+      if (canBeMadeAnew(bean)) {
+        Optional<EtcdConfigurationException> failure = tryToBind(bean, next);
+        // A bean may be valid only with what its factory method sets.
+        if (failure.isPresent() && tryToBind(bean, context.getEnvironment()).isEmpty()) {
+          throw failure.get();
+        }
+      }
+    }
+  }
+
+  private Optional<EtcdConfigurationException> tryToBind(
+      String bean, ConfigurableEnvironment environment) {
+    try {
+      binder.checkBean(typeOf(bean), annotationOf(bean).orElseThrow(), environment);
+      return Optional.empty();
+    } catch (EtcdConfigurationException e) {
+      return Optional.of(e);
+    }
+  }
+
+  /** Other constructors need other beans, and may do anything with them. */
+  private boolean canBeMadeAnew(String bean) {
+    Constructor<?>[] constructors = typeOf(bean).getDeclaredConstructors();
+    return (constructors.length == 1 && constructors[0].getParameterCount() == 0)
+        || factory.getBeanDefinition(bean).getAttribute(BindMethod.class.getName())
+            == BindMethod.VALUE_OBJECT;
+  }
+
+  private Class<?> typeOf(String bean) {
+    return ClassUtils.getUserClass(
+        Objects.requireNonNullElse(factory.getType(bean, false), Object.class));
+  }
+
+  /** That of the factory method comes last, and overrides that of the class. */
+  private Optional<ConfigurationProperties> annotationOf(String bean) {
+    if (factory.getBeanDefinition(bean).isAbstract()) {
+      return Optional.empty();
+    }
+    return factory.findAllAnnotationsOnBean(bean, ConfigurationProperties.class, false).stream()
+        .reduce((first, last) -> last);
+  }
+}

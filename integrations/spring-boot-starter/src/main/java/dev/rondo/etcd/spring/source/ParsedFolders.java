@@ -1,0 +1,129 @@
+package dev.rondo.etcd.spring.source;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.springframework.boot.context.config.InvalidConfigDataPropertyException;
+import org.springframework.boot.origin.Origin;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.PropertySource;
+
+/** The property sources that the folders of one revision give to an application. Immutable. */
+public final class ParsedFolders {
+  private final List<EtcdPropertySource> sources = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
+
+  /** The same value in another source may rank differently, and belongs to another list. */
+  private record Placed(String source, Object value) {}
+
+  /**
+   * Parses the keys.
+   *
+   * @param folders later ones override earlier ones
+   * @param isActive says whether a document with conditions applies
+   * @throws EtcdConfigurationException if a key cannot be used
+   */
+  public ParsedFolders(List<ConfigFolder> folders, Predicate<PropertySource<?>> isActive) {
+    for (ConfigFolder folder : folders) {
+      for (EtcdPropertySource source : folder.sources(warnings::add)) {
+        if (applies(source, isActive)) {
+          sources.add(0, withoutWhatIsReadEarlier(source));
+        }
+      }
+    }
+  }
+
+  private static boolean applies(EtcdPropertySource source, Predicate<PropertySource<?>> isActive) {
+    List<EtcdProperty> steering =
+        source.properties().stream().filter(EtcdProperty::steersImports).toList();
+    try {
+      return steering.isEmpty() || isActive.test(source);
+    } catch (InvalidConfigDataPropertyException e) {
+      throw new EtcdConfigurationException(
+          "%s has %s, which Spring Boot has replaced with %s"
+              .formatted(
+                  e.getProperty().getOrigin(), e.getProperty().getName(), e.getReplacement()));
+    } catch (RuntimeException e) { // its message quotes the value
+      throw new EtcdConfigurationException(
+          "Spring Boot cannot evaluate "
+              + steering.stream().map(EtcdProperty::toString).collect(joining(" or ")));
+    }
+  }
+
+  private EtcdPropertySource withoutWhatIsReadEarlier(EtcdPropertySource source) {
+    for (EtcdProperty property : source.properties()) {
+      if (property.isReadEarlier() && !property.isCondition()) {
+        warnings.add(property + " is ignored: this property is read before the import");
+      }
+    }
+    return source.without(EtcdProperty::isReadEarlier);
+  }
+
+  /** Returns the sources. Earlier ones win, as in an environment. */
+  public List<EtcdPropertySource> sources() {
+    return List.copyOf(sources);
+  }
+
+  /** Returns a sentence for each key or property that does not do what its writer expects. */
+  public List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  /** Returns the key whose value {@code name} has in etcd; empty if there is none. */
+  public Optional<Origin> originOf(String name) {
+    return sources.stream()
+        .flatMap(source -> Stream.ofNullable(source.getOrigin(name)))
+        .findFirst();
+  }
+
+  /** Returns the names of the properties that were added, changed, moved or removed. */
+  public Set<String> changesSince(ParsedFolders before) {
+    Map<String, Placed> now = winners();
+    Map<String, Placed> then = before.winners();
+    Set<String> names = new TreeSet<>(now.keySet());
+    names.addAll(then.keySet());
+    names.removeIf(name -> Objects.equals(now.get(name), then.get(name)));
+    return Collections.unmodifiableSet(names);
+  }
+
+  /** Refuses a value that can never be resolved in {@code environment}, which has these sources. */
+  public void checkPlaceholders(Environment environment) {
+    winners()
+        .forEach(
+            (name, placed) -> {
+              try {
+                environment.resolvePlaceholders(placed.value().toString());
+              } catch (IllegalArgumentException | StackOverflowError e) {
+                throw new EtcdConfigurationException(
+                    "%s gives %s a placeholder that leads to itself"
+                        .formatted(originOf(name).orElseThrow(), name));
+              }
+            });
+  }
+
+  private Map<String, Placed> winners() {
+    Map<String, Placed> winners = new LinkedHashMap<>();
+    for (EtcdPropertySource source : sources) {
+      for (EtcdProperty property : source.properties()) {
+        winners.putIfAbsent(property.name(), new Placed(source.getName(), property.value()));
+      }
+    }
+    return winners;
+  }
+
+  @Override
+  public String toString() {
+    return sources.toString();
+  }
+}
