@@ -48,7 +48,7 @@ class SpringBoot3Test {
 
       assertThat(result.output())
           .doesNotContain(PASSWORD, HexFormat.of().formatHex(PASSWORD.getBytes(UTF_8)))
-          .doesNotContain("DEBUG", "INFO", "NoClassDefFoundError")
+          .doesNotContain("DEBUG", "INFO", "NoClassDefFoundError", "\tat ")
           .containsOnlyOnce(
               "rondo-spring-boot-starter needs Spring Boot 4 or later, but this application has "
                   + BOOT);

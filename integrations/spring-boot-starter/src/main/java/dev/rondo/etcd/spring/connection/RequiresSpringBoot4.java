@@ -1,20 +1,24 @@
 package dev.rondo.etcd.spring.connection;
 
 import org.springframework.boot.SpringBootVersion;
-import org.springframework.context.ApplicationContextInitializer;
-import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.context.ApplicationListener;
+import org.springframework.core.Ordered;
 
 /**
  * Refuses an older Spring Boot, on which the starter would half work, and log passwords because
- * {@link GrpcLogLevel} is not loaded.
- *
- * <p>The check is in the constructor: every version of Spring Boot creates the initializers of
- * {@code spring.factories} before it loads any other class of ours. This class must use nothing
- * that only Spring Boot 4 has.
+ * {@link GrpcLogLevel} is not loaded. This class must use nothing that only Spring Boot 4 has.
  */
 final class RequiresSpringBoot4
-    implements ApplicationContextInitializer<ConfigurableApplicationContext> {
-  RequiresSpringBoot4() {
+    implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
+  /** Before any file is read. Spring Boot reports the failure of an earlier event less clearly. */
+  @Override
+  public int getOrder() {
+    return HIGHEST_PRECEDENCE;
+  }
+
+  @Override
+  public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
     String version = SpringBootVersion.getVersion();
     if (version.startsWith("2.") || version.startsWith("3.")) {
       throw new EtcdConfigurationException(
@@ -22,7 +26,4 @@ final class RequiresSpringBoot4
               + version);
     }
   }
-
-  @Override
-  public void initialize(ConfigurableApplicationContext context) {}
 }
