@@ -103,8 +103,7 @@ final class ServiceResolver extends NameResolver {
             .toList();
     if (!servers.isEmpty()) {
       hasServers = true;
-      listener.onResult(
-          result(servers).setServiceConfig(isRoundRobin ? configOf("round_robin") : null).build());
+      listener.onResult(result(servers).build());
     } else if (instances.isEmpty()) {
       failCalls(listener, unavailable("has no instances"));
     } else if (!hosts.isWaiting()) {
@@ -113,24 +112,27 @@ final class ServiceResolver extends NameResolver {
   }
 
   /**
-   * A balancer ignores errors and empty lists while it has connections, so another policy has to
-   * replace it. A call that falls between the steps gets gRPC's own error, which quotes the
-   * attributes.
+   * Of gRPC's policies, only {@code pick_first} drops its connections on an empty list or an error.
+   * So it replaces the channel's policy for a moment. A resolver can name a policy only in a whole
+   * service config, so the next result gives the channel its own back. A call that falls between
+   * the steps gets gRPC's own error, which quotes the attributes.
    */
   private void failCalls(Listener2 listener, Status failure) {
     if (hasServers) {
       hasServers = false;
       var empty =
           result(List.of()).setAttributes(Attributes.newBuilder().set(REASON, failure).build());
-      for (String policy : List.of("round_robin", "pick_first")) { // at least one is another
-        listener.onResult(empty.setServiceConfig(configOf(policy)).build());
-      }
+      ResolutionResult usual = empty.build();
+      listener.onResult(empty.setServiceConfig(configOf("pick_first")).build());
+      listener.onResult(usual);
     }
     listener.onError(failure);
   }
 
-  private static ResolutionResult.Builder result(List<EquivalentAddressGroup> servers) {
-    return ResolutionResult.newBuilder().setAddressesOrError(StatusOr.fromValue(servers));
+  private ResolutionResult.Builder result(List<EquivalentAddressGroup> servers) {
+    return ResolutionResult.newBuilder()
+        .setAddressesOrError(StatusOr.fromValue(servers))
+        .setServiceConfig(isRoundRobin ? configOf("round_robin") : null);
   }
 
   private ConfigOrError configOf(String policy) {
