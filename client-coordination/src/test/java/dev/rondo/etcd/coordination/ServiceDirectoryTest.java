@@ -96,6 +96,25 @@ class ServiceDirectoryTest extends TwoProcesses {
   }
 
   @Test
+  void aListenerOfTheNamesHearsOnlyOfFirstAndLastInstances() {
+    List<List<String>> names = new ArrayList<>();
+    Subscription subscription = directory.onServicesChange(names::add);
+    cluster.advance(ofSeconds(1));
+
+    var orders = register("orders", "a");
+    register("billing", "b");
+    register("billing", "c").get(0).update("busy");
+    orders.get(0).close();
+    cluster.advance(ofMinutes(1));
+    subscription.close();
+    register("stock", "d");
+
+    assertThat(names)
+        .containsExactly(
+            List.of(), List.of("orders"), List.of("billing", "orders"), List.of("billing"));
+  }
+
+  @Test
   void instancesThatLeaveAreGoneAMomentLaterAndGetNoGrace() {
     var instances = register("orders", "a", "b");
     var lists = recordLists("orders");

@@ -39,6 +39,14 @@ public interface ServiceDirectory<T> extends AutoCloseable {
    */
   Subscription onChange(String service, Consumer<Map<String, T>> listener);
 
+  /**
+   * Calls {@code listener} with the names of the {@link #services} as soon as the directory is
+   * loaded, and again after a service has got its first instance or lost its last.
+   */
+  default Subscription onServicesChange(Consumer<List<String>> listener) {
+    throw new UnsupportedOperationException("onServicesChange");
+  }
+
   /** Returns where the directory stands. */
   DirectoryStatus status();
 

@@ -164,6 +164,11 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
   }
 
   @Override
+  public Subscription onServicesChange(Consumer<List<String>> listener) {
+    return end.get() != null ? () -> {} : lists.subscribeToNames(listener, context.kv().executor());
+  }
+
+  @Override
   public void awaitLoaded(Duration timeout) {
     Objects.requireNonNull(timeout, "timeout");
     if (!lists.isLoaded()

@@ -21,6 +21,9 @@ final class ServiceLists<T> {
   private final Map<String, Map<String, T>> lists = new ConcurrentHashMap<>(); // none is empty
   private final Map<String, Set<LatestValue<Map<String, T>>>> listeners =
       new HashMap<>(); // used by tasks only
+  private final LatestValue<List<String>> names = new LatestValue<>();
+  private boolean areNamesScheduled; // used by tasks only
+  private boolean isClosed; // used by tasks only
   private volatile boolean isLoaded;
 
   ServiceLists(TaskLoop tasks) {
@@ -40,25 +43,50 @@ final class ServiceLists<T> {
   }
 
   void set(String service, Map<String, T> instances) {
+    boolean wasListed = lists.containsKey(service);
     lists.compute(service, (name, before) -> instances.isEmpty() ? null : instances);
     notifyListeners(service);
+    if (wasListed != lists.containsKey(service)) {
+      scheduleNames();
+    }
   }
 
   /** All services were set. From now on, one without a list has no instances. */
   void loaded() {
     isLoaded = true;
     listeners.keySet().forEach(this::notifyListeners);
+    scheduleNames();
+  }
+
+  /** Sorts the names once for all services of a batch. */
+  private void scheduleNames() {
+    if (isLoaded && !areNamesScheduled) {
+      areNamesScheduled = true;
+      tasks.execute(this::publishNames);
+    }
+  }
+
+  private void publishNames() {
+    areNamesScheduled = false;
+    if (!isClosed) {
+      names.set(services());
+    }
   }
 
   /** Keeps the end of a grace from reaching the listeners of a directory that has ended. */
   void close() {
     listeners.clear();
+    isClosed = true;
   }
 
   private void notifyListeners(String service) {
     if (isLoaded) {
       listeners.getOrDefault(service, Set.of()).forEach(latest -> latest.set(instances(service)));
     }
+  }
+
+  Subscription subscribeToNames(Consumer<List<String>> listener, Executor executor) {
+    return names.subscribe(listener, executor);
   }
 
   Subscription subscribe(String service, Consumer<Map<String, T>> listener, Executor executor) {
