@@ -2,17 +2,22 @@ package dev.rondo.etcd.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.companion.CompanionMember;
 import dev.rondo.etcd.kv.cache.CacheState;
 import dev.rondo.etcd.naming.ServiceAddress;
 import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.TcpProxy;
 import java.net.URI;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -22,9 +27,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cache.Cache;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerClient;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.cloud.loadbalancer.core.CachingServiceInstanceListSupplier;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationListener;
 
 /** Tests what Spring Cloud's discovery client and load balancer find. */
 @Slow
@@ -100,6 +108,51 @@ class LoadBalancerTest {
       assertThat(cache.get("orders")).isNull();
       assertThat(cache.get("legacy")).isNotNull();
     }
+  }
+
+  @Test
+  void anInterruptEndsTheWaitForTheFirstList() {
+    try (TcpProxy proxy = store.newProxy()) {
+      proxy.blackhole();
+      var application = Shop.on(List.of(proxy.authority()), "rondo.etcd.calls.timeout=20s");
+      try (Shop shop = Shop.start(application.sources(Calling.class))) {
+        DiscoveryClient discovery = shop.context().getBean(DiscoveryClient.class);
+
+        Thread.currentThread().interrupt();
+        Throwable thrown = catchThrowable(() -> discovery.getInstances("orders"));
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(thrown)
+            .isInstanceOfSatisfying(
+                EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.CANCELLED));
+      }
+    }
+  }
+
+  @Test
+  void aHeartbeatFollowsEachChangeOfTheServicesAndNoOtherChange() {
+    put("orders/a", "a.test", Map.of());
+    List<Object> heartbeats = new CopyOnWriteArrayList<>();
+    ApplicationListener<ApplicationEvent> listener =
+        event -> {
+          if (event instanceof HeartbeatEvent heartbeat) {
+            heartbeats.add(heartbeat.getValue());
+          }
+        };
+    var application = Shop.on(store.endpoints()).sources(Calling.class).listeners(listener);
+    try (Shop shop = Shop.start(application.lazyInitialization(true))) {
+      await().until(() -> heartbeats.size() == 1);
+
+      put("orders/b", "b.test", Map.of());
+      await().until(() -> chosen(shop, "orders").size() == 2);
+      put("billing/c", "c.test", Map.of());
+      await().until(() -> heartbeats.size() >= 2);
+      store.kv().delete("services/billing/c");
+      await().until(() -> heartbeats.size() >= 3);
+    }
+
+    assertThat(heartbeats)
+        .containsExactly(List.of("orders"), List.of("billing", "orders"), List.of("orders"));
   }
 
   @Test

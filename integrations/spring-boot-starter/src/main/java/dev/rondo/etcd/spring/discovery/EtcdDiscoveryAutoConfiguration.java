@@ -57,6 +57,11 @@ public final class EtcdDiscoveryAutoConfiguration {
   }
 
   @Bean
+  HeartbeatPublisher etcdHeartbeatPublisher(SharedDirectory directory, ApplicationContext context) {
+    return new HeartbeatPublisher(directory, context);
+  }
+
+  @Bean
   OwnAddress etcdOwnAddress(RegistryProperties properties, ApplicationContext context) {
     return new OwnAddress(properties, context);
   }

@@ -1,8 +1,6 @@
 package dev.rondo.etcd.spring.discovery;
 
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
@@ -24,20 +22,12 @@ final class EtcdDiscoveryClient implements DiscoveryClient {
 
   @Override
   public List<ServiceInstance> getInstances(String serviceId) {
-    return join(directory.instances(serviceId));
+    return directory.await(directory.instances(serviceId));
   }
 
   @Override
   public List<String> getServices() {
-    return join(directory.services());
-  }
-
-  private static <T> T join(CompletableFuture<T> result) {
-    try {
-      return result.join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof RuntimeException cause ? cause : e;
-    }
+    return directory.await(directory.services());
   }
 
   @Override

@@ -1,13 +1,19 @@
 package dev.rondo.etcd.spring.discovery;
 
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.coordination.ServiceRegistry;
 import dev.rondo.etcd.coordination.registry.DirectoryStatus;
 import dev.rondo.etcd.coordination.registry.ServiceDirectory;
 import dev.rondo.etcd.naming.ServiceAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.springframework.cloud.client.ServiceInstance;
 
@@ -47,6 +53,32 @@ final class SharedDirectory implements AutoCloseable {
   private <T> CompletableFuture<T> read(Function<ServiceDirectory<ServiceAddress>, T> reader) {
     open();
     return tried.thenApply(reader);
+  }
+
+  /** Adds a listener of the services' names. That does not open the directory. */
+  Subscription onServicesChange(Consumer<List<String>> listener) {
+    var subscribed = opened.thenApply(directory -> directory.onServicesChange(listener));
+    return () -> {
+      subscribed.cancel(false); // if the directory is not open yet
+      var unused = subscribed.thenAccept(Subscription::close);
+    };
+  }
+
+  /**
+   * Waits for the result of a read.
+   *
+   * @throws EtcdException with code {@code CANCELLED} if the thread is interrupted
+   */
+  <T> T await(CompletableFuture<T> read) {
+    try {
+      return read.get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      opened.join().awaitLoaded(Duration.ZERO); // throws, unless it was loaded just now
+      return read.join();
+    }
   }
 
   CompletableFuture<List<String>> services() {
