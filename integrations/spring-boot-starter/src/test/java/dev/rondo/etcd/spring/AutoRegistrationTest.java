@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.naming.EtcdNaming;
@@ -25,6 +26,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -32,10 +34,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationEventPublisher;
@@ -242,6 +246,41 @@ class AutoRegistrationTest {
     Shop.start(shop(HOST, PORT, property)).close();
 
     assertThat(output).doesNotContain("the registration of", "serving for another");
+  }
+
+  @Test
+  void theSwitchForAllOfEtcdTurnsItOffAlsoWithAClientOfTheApplication() {
+    new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(EtcdDiscoveryAutoConfiguration.class))
+        .withBean(Etcd.class, () -> Etcd.builder().endpoints(store.endpoints()).build())
+        .run(context -> assertThat(context).hasSingleBean(EtcdNaming.class))
+        .withPropertyValues("rondo.etcd.enabled=false")
+        .run(context -> assertThat(context).doesNotHaveBean(EtcdNaming.class));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "enabled",
+        "service instance-id host",
+        "port ttl grace grpc-scheme grpc-round-robin",
+        "metadata.zone"
+      })
+  void anEmptySettingIsNotSet(String names) {
+    var application = shop("local.server.port=8080", "server.address=127.0.0.2");
+    Stream.of(names.split(" "))
+        .forEach(name -> application.properties("rondo.etcd.registry." + name + "="));
+
+    Shop shop = Shop.start(application);
+    try (shop) {
+      KeyValue entry = awaitEntry();
+
+      assertThat(entry.key().utf8()).isEqualTo("services/shop/127.0.0.2:8080");
+      assertThat(entry.value(ServiceAddress.codec()))
+          .isEqualTo(new ServiceAddress("127.0.0.2", 8080));
+      assertThat(NameResolverRegistry.getDefaultRegistry().getProviderForScheme("etcd"))
+          .isNotNull();
+    }
   }
 
   @ParameterizedTest

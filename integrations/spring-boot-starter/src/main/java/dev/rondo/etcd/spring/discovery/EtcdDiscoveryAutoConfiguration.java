@@ -8,6 +8,7 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -26,9 +27,9 @@ import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
 @AutoConfiguration(after = EtcdAutoConfiguration.class)
 @ConditionalOnClass(DiscoveryClient.class)
 @ConditionalOnSingleCandidate(Etcd.class)
-@ConditionalOnBooleanProperty(
-    name = {"spring.cloud.discovery.enabled", RegistryProperties.PREFIX + ".enabled"},
-    matchIfMissing = true)
+@ConditionalOnBooleanProperty(name = "rondo.etcd.enabled", matchIfMissing = true)
+@ConditionalOnBooleanProperty(name = "spring.cloud.discovery.enabled", matchIfMissing = true)
+@ConditionalOnExpression("'${rondo.etcd.registry.enabled:}' matches '(?i)(true)?'") // or empty
 @EnableConfigurationProperties(RegistryProperties.class)
 public final class EtcdDiscoveryAutoConfiguration {
   @Bean

@@ -7,6 +7,7 @@ import dev.rondo.etcd.naming.ServiceAddress;
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
 import dev.rondo.etcd.spring.connection.EtcdProperties;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,11 +45,26 @@ record RegistryProperties(
     @DefaultValue("10s") Duration ttl,
     @DefaultValue("6s") Duration drainTime,
     @DefaultValue("5s") Duration grace,
-    @DefaultValue("etcd") String grpcScheme,
+    @DefaultValue(RegistryProperties.GRPC_SCHEME) String grpcScheme,
     @Nullable Boolean grpcRoundRobin) {
   static final String PREFIX = EtcdProperties.PREFIX + ".registry";
+  static final String GRPC_SCHEME = "etcd";
   private static final String BOOT_GRPC_CLIENT =
       "org.springframework.boot.grpc.client.autoconfigure.GrpcClientAutoConfiguration";
+
+  /** An empty value, as from {@code ${ZONE:}}, is not set. Spring does that for other types. */
+  RegistryProperties {
+    service = nullIfEmpty(service);
+    instanceId = nullIfEmpty(instanceId);
+    host = nullIfEmpty(host);
+    grpcScheme = grpcScheme.isEmpty() ? GRPC_SCHEME : grpcScheme;
+    metadata = new HashMap<>(metadata);
+    metadata.values().removeIf(String::isEmpty);
+  }
+
+  private static @Nullable String nullIfEmpty(@Nullable String value) {
+    return value == null || value.isEmpty() ? null : value;
+  }
 
   ServiceRegistry<ServiceAddress> registryOn(Etcd etcd) {
     if (root.isEmpty()) {
