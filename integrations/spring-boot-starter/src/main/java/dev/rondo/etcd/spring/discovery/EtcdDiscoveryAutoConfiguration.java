@@ -5,7 +5,10 @@ import dev.rondo.etcd.naming.EtcdNaming;
 import dev.rondo.etcd.spring.autoconfigure.EtcdAutoConfiguration;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
@@ -15,16 +18,23 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.cloud.client.ConditionalOnReactiveDiscoveryEnabled;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
+import org.springframework.cloud.client.serviceregistry.endpoint.ServiceRegistryEndpoint;
 import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
 import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
 
 /** Registers the application and finds other services, if Spring Cloud is on the class path. */
 @AutoConfiguration(after = EtcdAutoConfiguration.class)
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE) // to see the registries of other starters
 @ConditionalOnClass(DiscoveryClient.class)
 @ConditionalOnSingleCandidate(Etcd.class)
 @ConditionalOnBooleanProperty(name = "rondo.etcd.enabled", matchIfMissing = true)
@@ -32,6 +42,9 @@ import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
 @ConditionalOnExpression("'${rondo.etcd.registry.enabled:}' matches '(?i)(true)?'") // or empty
 @EnableConfigurationProperties(RegistryProperties.class)
 public final class EtcdDiscoveryAutoConfiguration {
+  private static final String AUTO_REGISTRATION =
+      "spring.cloud.service-registry.auto-registration.enabled";
+
   @Bean
   @ConditionalOnMissingBean
   EtcdNaming etcdNaming(Etcd etcd, RegistryProperties properties) {
@@ -68,12 +81,48 @@ public final class EtcdDiscoveryAutoConfiguration {
   }
 
   @Bean
-  @ConditionalOnBooleanProperty(
-      name = "spring.cloud.service-registry.auto-registration.enabled",
-      matchIfMissing = true)
+  @ConditionalOnBooleanProperty(name = AUTO_REGISTRATION, matchIfMissing = true)
   ReadyRegistration etcdRegistration(
       Etcd etcd, RegistryProperties properties, OwnAddress address, ApplicationContext context) {
     return new ReadyRegistration(properties.registryOn(etcd), properties, address, context);
+  }
+
+  /** Spring Cloud and applications expect at most one bean of each of these types. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnMissingBean({ServiceRegistry.class, Registration.class})
+  static final class WithoutAnotherRegistry {
+    @Bean
+    EtcdServiceRegistry etcdCloudServiceRegistry(
+        Etcd etcd, RegistryProperties properties, ObjectProvider<ReadyRegistration> application) {
+      return new EtcdServiceRegistry(properties.registryOn(etcd), application.getIfAvailable());
+    }
+
+    @Bean
+    @Fallback // it is also a ServiceInstance, of which the application may have a bean
+    @ConditionalOnBooleanProperty(name = AUTO_REGISTRATION, matchIfMissing = true)
+    OwnRegistration etcdCloudRegistration(ReadyRegistration application) {
+      return application.own();
+    }
+
+    @Bean
+    static HealthByProbe etcdDiscoveryHealthByProbe(Environment environment) {
+      return new HealthByProbe(environment);
+    }
+
+    /** Spring Cloud declares its endpoint only for a registry that was declared before it. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass({ConditionalOnAvailableEndpoint.class, Endpoint.class})
+    static final class WithActuator {
+      @Bean
+      @ConditionalOnMissingBean
+      @ConditionalOnAvailableEndpoint
+      ServiceRegistryEndpoint etcdServiceRegistryEndpoint(
+          EtcdServiceRegistry registry, ObjectProvider<OwnRegistration> registration) {
+        var endpoint = new ServiceRegistryEndpoint(registry);
+        registration.ifAvailable(endpoint::setRegistration);
+        return endpoint;
+      }
+    }
   }
 
   @Configuration(proxyBeanMethods = false)

@@ -30,6 +30,14 @@ final class EtcdDiscoveryClient implements DiscoveryClient {
     return directory.await(directory.services());
   }
 
+  /** Reads nothing for an application that does not use discovery. */
+  @Override
+  public void probe() {
+    if (directory.isOpen()) {
+      getServices();
+    }
+  }
+
   @Override
   public String description() {
     return DESCRIPTION;

@@ -11,20 +11,31 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cloud.commons.util.InetUtils;
 import org.springframework.context.ApplicationContext;
 
 /** Finds out where callers reach this application, once its servers have started. */
-final class OwnAddress {
+final class OwnAddress implements SmartInitializingSingleton {
+  /** The entry of the metadata that Spring Boot Admin reads, and that Eureka's starter writes. */
+  private static final String MANAGEMENT_PORT = "management.port";
+
   private final RegistryProperties properties;
   private final ApplicationContext context;
   private final List<Server> grpcServers = new CopyOnWriteArrayList<>(); // that are not beans
+  private volatile boolean areBeansCreated;
 
   OwnAddress(RegistryProperties properties, ApplicationContext context) {
     this.properties = properties;
     this.context = context;
+  }
+
+  /** Until now, asking for a server's bean could have made a cycle with the bean that asks. */
+  @Override
+  public void afterSingletonsInstantiated() {
+    areBeansCreated = true;
   }
 
   void grpcServerStarted(Server server) {
@@ -40,18 +51,34 @@ final class OwnAddress {
     if (web.isPresent() && hasTls(binder)) {
       metadata.putIfAbsent(EtcdServiceInstance.SECURE, "true");
     }
+    managementPort().ifPresent(port -> metadata.putIfAbsent(MANAGEMENT_PORT, port.toString()));
     return Optional.ofNullable(properties.port())
         .or(() -> socket.map(InetSocketAddress::getPort))
         .map(port -> new ServiceAddress(host(socket), port, metadata));
   }
 
+  /** Returns the host as far as it is known before a server has started. */
+  String expectedHost() {
+    return host(Optional.of(webSocketAt(0, Binder.get(context.getEnvironment()))));
+  }
+
   private Optional<InetSocketAddress> webSocket(Binder binder) {
-    int port = context.getEnvironment().getProperty("local.server.port", Integer.class, 0);
-    return port > 0
-        ? Optional.of(
-            new InetSocketAddress(
-                binder.bind("server.address", InetAddress.class).orElse(null), port))
-        : Optional.empty();
+    int port = localPort("server");
+    return port > 0 ? Optional.of(webSocketAt(port, binder)) : Optional.empty();
+  }
+
+  private static InetSocketAddress webSocketAt(int port, Binder binder) {
+    return new InetSocketAddress(
+        binder.bind("server.address", InetAddress.class).orElse(null), port);
+  }
+
+  private Optional<Integer> managementPort() {
+    int port = localPort("management");
+    return port > 0 && port != localPort("server") ? Optional.of(port) : Optional.empty();
+  }
+
+  private int localPort(String server) {
+    return context.getEnvironment().getProperty("local." + server + ".port", Integer.class, 0);
   }
 
   /** As in Spring Boot, any property of {@code server.ssl} turns it on. */
@@ -61,8 +88,9 @@ final class OwnAddress {
   }
 
   private Optional<InetSocketAddress> grpcSocket() {
-    return Stream.concat(
-            grpcServers.stream(), context.getBeanProvider(Server.class).orderedStream())
+    Stream<Server> beans =
+        areBeansCreated ? context.getBeanProvider(Server.class).orderedStream() : Stream.empty();
+    return Stream.concat(grpcServers.stream(), beans)
         .flatMap(server -> socketsOf(server).stream())
         .filter(InetSocketAddress.class::isInstance)
         .map(InetSocketAddress.class::cast)

@@ -4,13 +4,15 @@ import dev.rondo.etcd.coordination.ServiceRegistry;
 import dev.rondo.etcd.coordination.registry.RegistrationStatus;
 import dev.rondo.etcd.coordination.registry.ServiceRegistration;
 import dev.rondo.etcd.naming.ServiceAddress;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
+import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.SmartLifecycle;
@@ -20,20 +22,24 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
 /**
- * Keeps the application registered while it is running and ready. Before its servers stop, it
- * leaves and waits for the drain time.
+ * Keeps the application registered while it is running, ready and in service. Before its servers
+ * stop, it leaves and waits for the drain time.
  */
 final class ReadyRegistration implements SmartLifecycle {
   private static final Logger log = LoggerFactory.getLogger(ReadyRegistration.class);
+  private static final String RESTARTER = "org.springframework.boot.devtools.restart.Restarter";
 
   private final ServiceRegistry<ServiceAddress> registry;
   private final RegistryProperties properties;
-  private final OwnAddress ownAddress;
+  private final OwnRegistration own;
   private final ApplicationContext context;
+  private final AtomicBoolean isAnnounced = new AtomicBoolean();
 
   // Guarded by this.
   private boolean isRunning;
   private boolean isReady;
+  private boolean isInService = true;
+  private boolean isWanted; // all three
   private @Nullable ServiceRegistration<ServiceAddress>
       registration; // the last one, which may have left
 
@@ -44,28 +50,44 @@ final class ReadyRegistration implements SmartLifecycle {
       ApplicationContext context) {
     this.registry = registry;
     this.properties = properties;
-    this.ownAddress = ownAddress;
+    this.own = new OwnRegistration(properties, ownAddress, context.getEnvironment());
     this.context = context;
+  }
+
+  OwnRegistration own() {
+    return own;
   }
 
   @Override
   public synchronized void start() {
-    if (!isRunning && isReady) {
-      register();
-    }
     isRunning = true;
+    follow();
   }
 
   @EventListener
   synchronized void onReadiness(AvailabilityChangeEvent<ReadinessState> event) {
-    boolean isAccepting = event.getState() == ReadinessState.ACCEPTING_TRAFFIC;
-    if (isAccepting == isReady || isOfAChild(event)) {
-      return;
+    if (!isOfAChild(event)) {
+      isReady = event.getState() == ReadinessState.ACCEPTING_TRAFFIC;
+      follow();
     }
-    isReady = isAccepting;
-    if (isReady && isRunning) {
+  }
+
+  /** An operator's choice, which no change of readiness overrides. */
+  synchronized void setInService(boolean isInService) {
+    this.isInService = isInService;
+    follow();
+  }
+
+  synchronized Optional<ServiceRegistration<ServiceAddress>> current() {
+    return Optional.ofNullable(registration);
+  }
+
+  private void follow() {
+    boolean wasWanted = isWanted;
+    isWanted = isRunning && isReady && isInService;
+    if (isWanted && !wasWanted) {
       register();
-    } else if (registration != null) {
+    } else if (!isWanted && registration != null) {
       registration.leave();
     }
   }
@@ -76,30 +98,39 @@ final class ReadyRegistration implements SmartLifecycle {
   }
 
   private void register() {
-    String service =
-        properties.service() != null
-            ? properties.service()
-            : context.getEnvironment().getProperty("spring.application.name");
-    if (service == null) {
+    if (own.service().isEmpty()) {
       log.warn("not registering in etcd, because spring.application.name is not set");
       return;
     }
-    ServiceAddress address = RegistryProperties.checked(ownAddress::find).orElse(null);
-    if (address == null) {
+    EtcdServiceInstance instance = own.resolve().orElse(null);
+    if (instance == null) {
       log.info(
           "not registering in etcd, because there is no server, and {}.port is not set",
           RegistryProperties.PREFIX);
       return;
     }
-    String id = Objects.requireNonNullElse(properties.instanceId(), address.hostAndPort());
-    registration = RegistryProperties.checked(() -> registry.register(service, id, address));
+    registration =
+        RegistryProperties.checked(
+            () -> registry.register(instance.service(), instance.id(), instance.address()));
     AtomicReference<RegistrationStatus.State> logged = new AtomicReference<>();
     registration.onStatusChange(
         status -> {
           if (logged.getAndSet(status.state()) != status.state()) {
-            log.info("the registration of {} in etcd is {}", address, status.state());
+            log.info("the registration of {} in etcd is {}", instance.address(), status.state());
+          }
+          if (status.state() == RegistrationStatus.State.REGISTERED) {
+            announce();
           }
         });
+  }
+
+  /** Where another starter has the {@code Registration} bean, the event is that starter's too. */
+  private void announce() {
+    if (isRunning() && isAnnounced.compareAndSet(false, true)) {
+      context
+          .getBeanProvider(OwnRegistration.class)
+          .ifAvailable(bean -> context.publishEvent(new InstanceRegisteredEvent<>(this, bean)));
+    }
   }
 
   /**
@@ -119,6 +150,7 @@ final class ReadyRegistration implements SmartLifecycle {
     ServiceRegistration<ServiceAddress> last;
     synchronized (this) {
       isRunning = false;
+      follow();
       last = registration;
       registration = null;
     }
@@ -129,6 +161,9 @@ final class ReadyRegistration implements SmartLifecycle {
 
   private void leaveAndDrain(ServiceRegistration<ServiceAddress> last) {
     last.close();
+    if (isRestartByDevtools()) {
+      return;
+    }
     log.info(
         "serving for another {} ms, until all callers have moved on",
         properties.drainTime().toMillis());
@@ -137,6 +172,14 @@ final class ReadyRegistration implements SmartLifecycle {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /**
+   * Devtools closes the context like anyone else, so only the caller shows that it is a restart.
+   */
+  private static boolean isRestartByDevtools() {
+    return StackWalker.getInstance()
+        .walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(RESTARTER)));
   }
 
   @Override

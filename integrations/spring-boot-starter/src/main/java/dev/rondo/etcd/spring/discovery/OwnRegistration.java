@@ -1,0 +1,99 @@
+package dev.rondo.etcd.spring.discovery;
+
+import dev.rondo.etcd.naming.ServiceAddress;
+import java.net.URI;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.core.env.Environment;
+
+/**
+ * This application as its callers see it. Beans get it before the server has a port, and until then
+ * it answers with what is known.
+ */
+final class OwnRegistration implements Registration {
+  private final RegistryProperties properties;
+  private final OwnAddress address;
+  private final Environment environment;
+  private volatile @Nullable EtcdServiceInstance last; // as it was registered
+
+  OwnRegistration(RegistryProperties properties, OwnAddress address, Environment environment) {
+    this.properties = properties;
+    this.address = address;
+    this.environment = environment;
+  }
+
+  Optional<String> service() {
+    return Optional.ofNullable(properties.service())
+        .or(() -> Optional.ofNullable(environment.getProperty("spring.application.name")));
+  }
+
+  /** Finds the address anew and keeps it; empty if the application has no port. */
+  Optional<EtcdServiceInstance> resolve() {
+    Optional<EtcdServiceInstance> found = find();
+    last = found.orElse(null);
+    return found;
+  }
+
+  private Optional<EtcdServiceInstance> find() {
+    return RegistryProperties.checked(address::find).map(this::instanceAt);
+  }
+
+  private EtcdServiceInstance instanceAt(ServiceAddress found) {
+    String id = Objects.requireNonNullElse(properties.instanceId(), found.hostAndPort());
+    return new EtcdServiceInstance(getServiceId(), id, found);
+  }
+
+  private Optional<EtcdServiceInstance> instance() {
+    return Optional.ofNullable(last).or(this::find);
+  }
+
+  /** An application without a name is not registered, and has Spring Cloud's default here. */
+  @Override
+  public String getServiceId() {
+    return service().orElse("application");
+  }
+
+  @Override
+  public @Nullable String getInstanceId() {
+    return instance().map(EtcdServiceInstance::id).orElse(properties.instanceId());
+  }
+
+  @Override
+  public String getHost() {
+    return instance()
+        .map(EtcdServiceInstance::getHost)
+        .orElseGet(() -> RegistryProperties.checked(address::expectedHost));
+  }
+
+  @Override
+  public int getPort() {
+    return instance().map(EtcdServiceInstance::getPort).orElse(0);
+  }
+
+  @Override
+  public boolean isSecure() {
+    return Boolean.parseBoolean(getMetadata().get(EtcdServiceInstance.SECURE));
+  }
+
+  @Override
+  public URI getUri() {
+    return instance()
+        .orElseThrow(() -> new IllegalStateException("the application has no port yet"))
+        .getUri();
+  }
+
+  @Override
+  public Map<String, String> getMetadata() {
+    return instance()
+        .map(EtcdServiceInstance::getMetadata)
+        .orElseGet(() -> Map.copyOf(properties.metadata()));
+  }
+
+  @Override
+  public String toString() {
+    return "OwnRegistration[" + getServiceId() + "]";
+  }
+}
