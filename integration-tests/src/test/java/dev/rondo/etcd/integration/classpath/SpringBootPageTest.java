@@ -35,6 +35,8 @@ class SpringBootPageTest {
       <!-- As for a database: it must not need rondo-testcontainers. -->
       <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-testcontainers</artifactId></dependency>
       """;
+  private static final String DEVTOOLS =
+      "<dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-devtools</artifactId></dependency>";
 
   @TempDir private Path folder;
   private final HttpClient http = HttpClient.newHttpClient();
@@ -42,19 +44,15 @@ class SpringBootPageTest {
   @ParameterizedTest
   @ValueSource(strings = {OLDEST, NEWEST})
   void theApplicationPutsAKeyAndFollowsIt(String boot) throws Exception {
-    Path output = folder.resolve("output");
     try (CompanionCluster cluster = CompanionCluster.builder().start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
-      String classPath = build(PAGE, boot, "", cluster.endpoints().get(0), "Shop");
-      assertThat(classPath)
+      SpringBootProject project = build(PAGE, boot, "", cluster.endpoints().get(0), "Shop");
+      Path output = project.output();
+      assertThat(project.classPath())
           .doesNotContain(
               "actuator", "micrometer-core", "validation", "spring-cloud", "testcontainers");
 
-      Process shop =
-          JavaProgram.prepare(List.of("-cp", classPath, "shop.Shop"))
-              .redirectErrorStream(true)
-              .redirectOutput(output.toFile())
-              .start();
+      Process shop = project.start("shop.Shop");
       try {
         JavaProgram.awaitStart()
             .untilAsserted(
@@ -71,7 +69,7 @@ class SpringBootPageTest {
   @ParameterizedTest
   @ValueSource(strings = {OLDEST, NEWEST})
   void itsTestPasses(String boot) throws Exception {
-    String classPath =
+    SpringBootProject project =
         build(
             PAGE,
             boot,
@@ -84,7 +82,7 @@ class SpringBootPageTest {
         JavaProgram.run(
             List.of(
                 "-cp",
-                classPath,
+                project.classPath(),
                 "org.junit.platform.console.ConsoleLauncher",
                 "execute",
                 "--select-class=shop.ShopTest"));
@@ -102,7 +100,7 @@ class SpringBootPageTest {
     try (CompanionCluster cluster = CompanionCluster.builder().start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build();
         Group orders = etcd.coordination().group("services/orders")) {
-      String classPath =
+      SpringBootProject project =
           build(
               page,
               NEWEST,
@@ -110,24 +108,16 @@ class SpringBootPageTest {
               cluster.endpoints().get(0),
               "Orders");
       Process shop =
-          JavaProgram.prepare(
-                  List.of(
-                      "-cp",
-                      classPath,
-                      "shop.Orders",
-                      "--server.address=127.0.0.1",
-                      "--server.port=0",
-                      "--rondo.etcd.registry.drain-time=1m"))
-              .redirectErrorStream(true)
-              .redirectOutput(folder.resolve("output").toFile())
-              .start();
+          project.start(
+              "shop.Orders",
+              "--server.address=127.0.0.1",
+              "--server.port=0",
+              "--rondo.etcd.registry.drain-time=1m");
       try {
         JavaProgram.awaitStart()
             .untilAsserted(
                 () ->
-                    assertThat(orders.members())
-                        .as(Files.readString(folder.resolve("output")))
-                        .hasSize(1));
+                    assertThat(orders.members()).as(Files.readString(project.output())).hasSize(1));
         URI base = URI.create("http://" + orders.members().keySet().iterator().next());
         await().until(() -> get(base.resolve("/relay")).equals("open"));
 
@@ -139,6 +129,43 @@ class SpringBootPageTest {
         shop.destroyForcibly().waitFor();
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {OLDEST, NEWEST})
+  void aRestartByDevtoolsDoesNotDrainButTheEndDoes(String boot) throws Exception {
+    var page = new ManualPage(PAGE.file().resolveSibling("spring-cloud.md"));
+    String dependencies =
+        SpringBootProject.withCloudOf(boot, page.block("xml", "loadbalancer")) + DEVTOOLS;
+    try (CompanionCluster cluster = CompanionCluster.builder().start()) {
+      String endpoint = cluster.endpoints().get(0);
+      SpringBootProject project = build(page, boot, dependencies, endpoint, "Orders");
+      Process shop =
+          project.start(
+              "shop.Orders",
+              "--server.address=127.0.0.1",
+              "--server.port=0",
+              "--spring.devtools.livereload.enabled=false",
+              "--rondo.etcd.registry.drain-time=1h");
+      try {
+        awaitOutput(project, "is REGISTERED");
+
+        project.configure(page.block("properties", "localhost:2379") + "changed=yes", endpoint);
+
+        awaitOutput(
+            project, "is REGISTERED", "Restarting due to", "Started Orders", "is REGISTERED");
+        assertThat(project.output()).content().doesNotContain("serving for another");
+        shop.destroy();
+        awaitOutput(project, "serving for another");
+      } finally {
+        shop.destroyForcibly().waitFor();
+      }
+    }
+  }
+
+  private static void awaitOutput(SpringBootProject project, String... parts) {
+    JavaProgram.awaitStart()
+        .untilAsserted(() -> assertThat(project.output()).content().containsSubsequence(parts));
   }
 
   private String get(URI uri) throws IOException, InterruptedException {
@@ -157,13 +184,11 @@ class SpringBootPageTest {
     assertThat(source).containsIgnoringWhitespaces(page.blocks("java").toArray(String[]::new));
   }
 
-  /** Compiles classes of the page, and returns the class path to run them. */
-  private String build(
+  private SpringBootProject build(
       ManualPage page, String boot, String dependencies, String endpoint, String... names)
       throws Exception {
     return new SpringBootProject(folder, boot, dependencies)
         .configure(page.block("properties", "localhost:2379"), endpoint)
-        .compile(page, names)
-        .classPath();
+        .compile(page, names);
   }
 }

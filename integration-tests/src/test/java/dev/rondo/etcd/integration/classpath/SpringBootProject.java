@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.testing.ManualPage;
+import dev.rondo.etcd.testing.program.JavaProgram;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,6 +48,11 @@ final class SpringBootProject {
     }
   }
 
+  /** Gives a page's dependencies the version of Spring Cloud that goes with Spring Boot's. */
+  static String withCloudOf(String boot, String dependencies) {
+    return boot.equals(OLDEST) ? dependencies.replace("5.1.0", "5.0.5") : dependencies;
+  }
+
   /** Saves a page's properties, with {@code endpoint} in place of {@code localhost:2379}. */
   SpringBootProject configure(String properties, String endpoint) throws IOException {
     Files.writeString(
@@ -54,23 +60,39 @@ final class SpringBootProject {
     return this;
   }
 
-  /** Compiles the classes of a page that have these names. */
+  /** Compiles the classes of a page that have these names, in this order. */
   SpringBootProject compile(ManualPage page, String... names) throws IOException {
-    List<String> arguments =
-        new ArrayList<>(
-            List.of("-parameters", "-proc:none", "-cp", classPath, "-d", classes.toString()));
     for (String name : names) {
-      String source = page.block("java", "class " + name + " ");
-      arguments.add(Files.writeString(folder.resolve(name + ".java"), source).toString());
+      compile(name, page.block("java", "class " + name + " "));
     }
-    assertThat(
-            ToolProvider.getSystemJavaCompiler()
-                .run(null, null, null, arguments.toArray(String[]::new)))
-        .isZero();
+    return this;
+  }
+
+  SpringBootProject compile(String name, String source) throws IOException {
+    Path file = Files.writeString(folder.resolve(name + ".java"), source);
+    String[] arguments = {
+      "-parameters", "-proc:none", "-cp", classPath, "-d", classes.toString(), file.toString()
+    };
+    assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();
     return this;
   }
 
   String classPath() {
     return classPath;
+  }
+
+  /** Starts a main class with its arguments. The caller ends the process. */
+  Process start(String... mainAndArguments) throws IOException {
+    List<String> arguments = new ArrayList<>(List.of("-cp", classPath));
+    arguments.addAll(List.of(mainAndArguments));
+    return JavaProgram.prepare(arguments)
+        .redirectErrorStream(true)
+        .redirectOutput(output().toFile())
+        .start();
+  }
+
+  /** Returns the file with all that the process has printed. */
+  Path output() {
+    return folder.resolve("output");
   }
 }
