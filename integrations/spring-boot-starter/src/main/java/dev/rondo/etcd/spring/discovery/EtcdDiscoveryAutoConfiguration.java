@@ -33,7 +33,9 @@ import org.springframework.core.env.Environment;
 import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
 
 /** Registers the application and finds other services, if Spring Cloud is on the class path. */
-@AutoConfiguration(after = EtcdAutoConfiguration.class)
+@AutoConfiguration(
+    after = EtcdAutoConfiguration.class,
+    afterName = "org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration")
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE) // to see the registries of other starters
 @ConditionalOnClass(DiscoveryClient.class)
 @ConditionalOnSingleCandidate(Etcd.class)

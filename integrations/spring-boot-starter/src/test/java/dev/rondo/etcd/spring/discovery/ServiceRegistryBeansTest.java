@@ -69,7 +69,12 @@ class ServiceRegistryBeansTest {
   private final HttpClient http = HttpClient.newHttpClient();
   private final List<Object> announced = new CopyOnWriteArrayList<>();
 
+  /** It must not move ours ahead of Spring Cloud's, which would declare a second endpoint. */
+  @AutoConfiguration(after = EtcdDiscoveryAutoConfiguration.class)
+  static class BuiltOnOurs {}
+
   @EnableAutoConfiguration
+  @ImportAutoConfiguration(BuiltOnOurs.class)
   static class Web {
     /** What a bean sees before the server has started. */
     @Bean
