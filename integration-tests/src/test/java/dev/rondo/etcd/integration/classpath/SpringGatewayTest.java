@@ -46,9 +46,19 @@ class SpringGatewayTest {
 
       import org.springframework.boot.SpringApplication;
       import org.springframework.boot.autoconfigure.SpringBootApplication;
+      import org.springframework.core.env.Environment;
+      import org.springframework.web.bind.annotation.GetMapping;
+      import org.springframework.web.bind.annotation.RestController;
 
       @SpringBootApplication
+      @RestController
       public class Edge {
+        private final Environment environment;
+
+        Edge(Environment environment) { this.environment = environment; }
+
+        @GetMapping("/sign") String sign() { return environment.getProperty("sign.text", "none"); }
+
         public static void main(String[] args) { SpringApplication.run(Edge.class, args); }
       }
       """;
@@ -82,6 +92,26 @@ class SpringGatewayTest {
     stock.close();
     await().until(() -> get(gateway, "/stock/x"), "404"::equals);
 
+    assertRoutesAreRight(gateway);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {OLDEST, NEWEST})
+  void routesStayRightWhenAnUnrelatedKeyChanges(String boot) throws Exception {
+    startService("orders");
+    startService("billing");
+    URI gateway = startGateway(boot);
+    assertRoutesAreRight(gateway);
+
+    // Changes are applied in turn, so when the second one shows, the first has reached all beans.
+    for (String text : List.of("open", "closed")) {
+      etcd.kv().put("config/application/sign.text", text);
+      await().until(() -> get(gateway, "/sign"), text::equals);
+    }
+
+    assertRoutesAreRight(gateway);
+    startService("stock"); // the locator builds all its routes anew
+    await().until(() -> get(gateway, "/stock/x"), "stock got /x"::equals);
     assertRoutesAreRight(gateway);
   }
 
