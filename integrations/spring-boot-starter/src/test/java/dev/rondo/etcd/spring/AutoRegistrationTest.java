@@ -262,7 +262,7 @@ class AutoRegistrationTest {
   @ValueSource(
       strings = {
         "enabled",
-        "service instance-id host",
+        "root service instance-id host",
         "port ttl grace grpc-scheme grpc-round-robin",
         "metadata.zone"
       })
@@ -285,7 +285,6 @@ class AutoRegistrationTest {
 
   @ParameterizedTest
   @CsvSource({
-    "root=, root must not be empty",
     "ttl=10, ttl must be between",
     "drain-time=-1s, must not be negative",
     "instance-id=a/b, without slashes",

@@ -3,6 +3,7 @@ package dev.rondo.etcd.spring.autoconfigure;
 import static java.util.stream.Collectors.joining;
 
 import dev.rondo.etcd.spring.connection.EtcdProperties;
+import dev.rondo.etcd.spring.connection.WhenEnabled;
 import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.context.ApplicationContext;
@@ -42,8 +43,6 @@ record StarterFeature(String name, String libraryClass, List<String> switches) {
   }
 
   boolean isSwitchedOn(Environment environment) {
-    return switches.stream()
-        .map(property -> environment.getProperty(property, ""))
-        .allMatch(value -> value.isEmpty() || value.equalsIgnoreCase("true"));
+    return switches.stream().allMatch(property -> WhenEnabled.isOn(environment, property));
   }
 }

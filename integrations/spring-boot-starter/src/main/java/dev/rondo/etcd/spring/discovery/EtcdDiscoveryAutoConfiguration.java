@@ -3,6 +3,7 @@ package dev.rondo.etcd.spring.discovery;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.naming.EtcdNaming;
 import dev.rondo.etcd.spring.autoconfigure.EtcdAutoConfiguration;
+import dev.rondo.etcd.spring.connection.WhenEnabled;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
@@ -11,7 +12,6 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -26,10 +26,14 @@ import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Fallback;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
 
 /** Registers the application and finds other services, if Spring Cloud is on the class path. */
@@ -39,9 +43,8 @@ import org.springframework.grpc.server.lifecycle.GrpcServerStartedEvent;
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE) // to see the registries of other starters
 @ConditionalOnClass(DiscoveryClient.class)
 @ConditionalOnSingleCandidate(Etcd.class)
-@ConditionalOnBooleanProperty(name = "rondo.etcd.enabled", matchIfMissing = true)
+@Conditional({WhenEnabled.class, EtcdDiscoveryAutoConfiguration.WhenRegistryIsOn.class})
 @ConditionalOnBooleanProperty(name = "spring.cloud.discovery.enabled", matchIfMissing = true)
-@ConditionalOnExpression("'${rondo.etcd.registry.enabled:}' matches '(?i)(true)?'") // or empty
 @EnableConfigurationProperties(RegistryProperties.class)
 public final class EtcdDiscoveryAutoConfiguration {
   private static final String AUTO_REGISTRATION =
@@ -87,6 +90,13 @@ public final class EtcdDiscoveryAutoConfiguration {
   ReadyRegistration etcdRegistration(
       Etcd etcd, RegistryProperties properties, OwnAddress address, ApplicationContext context) {
     return new ReadyRegistration(properties.registryOn(etcd), properties, address, context);
+  }
+
+  static final class WhenRegistryIsOn implements Condition {
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+      return WhenEnabled.isOn(context.getEnvironment(), RegistryProperties.PREFIX + ".enabled");
+    }
   }
 
   /** Spring Cloud and applications expect at most one bean of each of these types. */

@@ -30,13 +30,9 @@ final class EtcdDiscoveryClient implements DiscoveryClient {
     return directory.await(directory.services());
   }
 
-  /** Reads nothing for an application that does not use discovery. */
+  /** Reads nothing: a role that may not read other instances must not make its application down. */
   @Override
-  public void probe() {
-    if (directory.isOpen()) {
-      getServices();
-    }
-  }
+  public void probe() {}
 
   @Override
   public String description() {

@@ -27,6 +27,11 @@ final class EtcdReactiveDiscoveryClient implements ReactiveDiscoveryClient {
   }
 
   @Override
+  public Mono<Void> reactiveProbe() {
+    return Mono.empty();
+  }
+
+  @Override
   public String description() {
     return EtcdDiscoveryClient.DESCRIPTION;
   }

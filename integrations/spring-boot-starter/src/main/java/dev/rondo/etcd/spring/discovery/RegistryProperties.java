@@ -36,7 +36,7 @@ import org.springframework.util.ClassUtils;
  */
 @ConfigurationProperties(RegistryProperties.PREFIX)
 record RegistryProperties(
-    @DefaultValue("services/") String root,
+    @DefaultValue(RegistryProperties.ROOT) String root,
     @Nullable String service,
     @Nullable String instanceId,
     @Nullable String host,
@@ -48,12 +48,14 @@ record RegistryProperties(
     @DefaultValue(RegistryProperties.GRPC_SCHEME) String grpcScheme,
     @Nullable Boolean grpcRoundRobin) {
   static final String PREFIX = EtcdProperties.PREFIX + ".registry";
+  static final String ROOT = "services/";
   static final String GRPC_SCHEME = "etcd";
   private static final String BOOT_GRPC_CLIENT =
       "org.springframework.boot.grpc.client.autoconfigure.GrpcClientAutoConfiguration";
 
   /** An empty value, as from {@code ${ZONE:}}, is not set. Spring does that for other types. */
   RegistryProperties {
+    root = root.isEmpty() ? ROOT : root;
     service = nullIfEmpty(service);
     instanceId = nullIfEmpty(instanceId);
     host = nullIfEmpty(host);
@@ -67,10 +69,6 @@ record RegistryProperties(
   }
 
   ServiceRegistry<ServiceAddress> registryOn(Etcd etcd) {
-    if (root.isEmpty()) {
-      throw new EtcdConfigurationException(
-          PREFIX + ".root must not be empty, because all keys below it are cached");
-    }
     return checked(
         () ->
             etcd.coordination()

@@ -46,10 +46,6 @@ final class SharedDirectory implements AutoCloseable {
     }
   }
 
-  boolean isOpen() {
-    return isStarted.get();
-  }
-
   /**
    * Callers wait for the first attempt to load the directory. If that fails, they fail at once
    * until a later one succeeds.

@@ -37,6 +37,8 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
@@ -130,6 +132,18 @@ class ServiceRegistryBeansTest {
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofString("{\"status\":\"" + status + "\"}"));
     return http.send(request.build(), HttpResponse.BodyHandlers.discarding()).statusCode();
+  }
+
+  @Test
+  void neitherHealthProbeReadsOtherInstances() {
+    try (var shop = shop(Web.class).run(WEB)) {
+      shop.getBean("etcdDiscoveryClient", DiscoveryClient.class).probe();
+      shop.getBean("etcdReactiveDiscoveryClient", ReactiveDiscoveryClient.class)
+          .reactiveProbe()
+          .block();
+
+      assertThat(shop.getBean(Etcd.class).kv().caches()).isEmpty();
+    }
   }
 
   @Test
