@@ -3,7 +3,7 @@ package dev.rondo.etcd.spring;
 import com.ulisesbocchio.jasyptspringboot.annotation.EnableEncryptableProperties;
 import java.util.regex.Pattern;
 import org.jasypt.encryption.pbe.StandardPBEStringEncryptor;
-import org.springframework.security.crypto.encrypt.Encryptors;
+import org.springframework.cloud.context.encrypt.EncryptorFactory;
 
 /** Encrypts values as Spring Cloud and Jasypt expect them. */
 final class Secrets {
@@ -24,7 +24,7 @@ final class Secrets {
   }
 
   static String cipher(String clear) {
-    return "{cipher}" + Encryptors.text(KEY, "deadbeef").encrypt(clear);
+    return "{cipher}" + new EncryptorFactory().create(KEY).encrypt(clear);
   }
 
   static String jasypt(String clear) {
