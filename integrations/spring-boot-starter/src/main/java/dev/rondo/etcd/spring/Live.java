@@ -15,7 +15,8 @@ import java.util.function.Consumer;
  *
  * <p>The record is bound from the whole environment, with the keys of one revision, and replaced as
  * a whole. If it cannot be bound or is not valid, the revision is refused and the last good record
- * stays. Without {@code spring.config.import=etcd:} it never changes.
+ * stays. It also follows a refresh by Spring Cloud. Without {@code spring.config.import=etcd:} it
+ * never changes.
  *
  * @param <T> a record with {@code @ConfigurationProperties}, which need not be a bean
  */

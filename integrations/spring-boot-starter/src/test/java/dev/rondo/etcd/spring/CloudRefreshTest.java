@@ -3,10 +3,15 @@ package dev.rondo.etcd.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.etcd.spring.config.ConfigStatus;
+import dev.rondo.etcd.spring.config.EtcdImport;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -15,6 +20,7 @@ import java.util.function.IntSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
@@ -164,6 +170,29 @@ class CloudRefreshTest {
           .containsExactly("limits.max");
       assertThat(shop.limits().max()).isEqualTo(6);
       assertThat(shop.context().getBean(LimitsBean.class).getMax()).isEqualTo(6);
+    }
+  }
+
+  @Test
+  void aRefreshOfAFileReachesRecordsAndEndsTheRefusalThatItCaused(@TempDir Path folder)
+      throws IOException {
+    Path file = Files.writeString(folder.resolve("shop.properties"), "limits.min=2");
+    var application = store.shop("spring.config.additional-location=" + file.toUri());
+
+    try (Shop shop = Shop.start(application.sources(Cloud.class))) {
+      ContextRefresher refresher = shop.context().getBean(ContextRefresher.class);
+      EtcdImport imported = EtcdImport.of(shop.context()).orElseThrow();
+      Files.writeString(file, "limits.min=8");
+      refresher.refresh();
+      assertThat(shop.limits().min()).isEqualTo(8);
+
+      store.put("shop/limits.max", 5);
+      await().until(() -> imported.status().state() == ConfigStatus.State.REFUSED);
+      Files.writeString(file, "limits.min=3");
+      refresher.refresh();
+
+      shop.awaitMax(5);
+      await().until(() -> imported.status().state() == ConfigStatus.State.CURRENT);
     }
   }
 

@@ -9,8 +9,6 @@ import dev.rondo.etcd.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,7 +21,6 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.context.refresh.ContextRefresher;
-import org.springframework.core.env.Environment;
 
 @Slow
 @ExtendWith(OutputCaptureExtension.class)
@@ -93,18 +90,14 @@ class EncryptedValuesTest {
   }
 
   @Test
-  void aChangeIsDecryptedWithTheLegacyBootstrapToo() throws IOException {
-    store.put("shop/password", Secrets.cipher("first"));
-    List<String> arguments = new ArrayList<>(List.of("--spring.cloud.bootstrap.enabled=true"));
-    arguments.add("--" + Secrets.properties()[0]);
+  void aRefreshKeepsTheFilesValuesOfJasyptClearInALiveRecord() throws IOException {
+    var application = packaging("limits.labels.password=<jasypt:clear>");
 
-    try (var context = packaging("own=<cipher:own>").run(arguments.toArray(String[]::new))) {
-      Environment environment = context.getEnvironment();
-      assertThat(environment.getProperty("password")).isEqualTo("first");
-      store.put("shop/password", Secrets.cipher("second"));
+    try (Shop shop =
+        Shop.start(application.sources(Secrets.Jasypt.class, CloudRefreshTest.Cloud.class))) {
+      shop.context().getBean(ContextRefresher.class).refresh();
 
-      await()
-          .until(() -> environment.resolvePlaceholders("${password} ${own}"), "second own"::equals);
+      assertThat(shop.limits().labels()).containsEntry("password", "clear");
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.spring.config;
 
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -75,11 +76,21 @@ final class CipherValues {
       }
     }
 
-    private static void run(
+    private void run(
         EnvironmentDecryptApplicationInitializer initializer, ConfigurableEnvironment environment) {
       var context = new GenericApplicationContext();
       context.setEnvironment(environment);
-      initializer.initialize(context);
+      try {
+        initializer.initialize(context);
+      } catch (IllegalStateException e) { // only its message says which one it is
+        throw trial.undecryptable(
+            trial.changed().stream().filter(name -> isCipher(name, environment)).toList());
+      }
+    }
+
+    private static boolean isCipher(String name, ConfigurableEnvironment environment) {
+      return environment.getPropertySources().stream()
+          .anyMatch(each -> ("" + each.getProperty(name)).startsWith(ENCRYPTED_PROPERTY_PREFIX));
     }
 
     @Override
@@ -87,7 +98,7 @@ final class CipherValues {
       try {
         return super.decrypt(encryptor, name, cipher);
       } catch (IllegalStateException e) { // its cause may quote the value
-        throw trial.undecryptable(name);
+        throw trial.undecryptable(List.of(name));
       }
     }
   }

@@ -36,9 +36,11 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
   private final Thread thread = new Thread(this::follow, "rondo-config");
   private volatile boolean isClosed; // a listener may swallow the interrupt
 
-  // Confined to the thread while it watches. Without watches, the refresh's lock guards them.
-  private List<ConfigFolder> lastTried = List.of();
-  private @Nullable Code outage; // why the last read failed
+  private volatile @Nullable Code outage; // why the last read failed
+
+  // Guarded by the lock of the refresh.
+  private ConfigSnapshot installed;
+  private List<ConfigFolder> lastTried = List.of(); // the status tells what became of them
 
   /** Creates a follower that begins with what the import has loaded. */
   public ConfigFollower(
@@ -52,6 +54,7 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
     this.folders = imported.folders();
     this.refresh = BeanRefresh.of(context);
     this.updater = new EnvironmentUpdater(context, imported.sources(), records, bindings, refresh);
+    this.installed = imported.first();
     thread.setDaemon(true);
   }
 
@@ -64,6 +67,7 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
       if (!folders.isWatching()) {
         imported.beforeCloudRefresh(this::applyNewest);
       }
+      refresh.afterOtherChanges(this::applyAgain);
       thread.start();
     } else if (event instanceof ContextClosedEvent) {
       stop();
@@ -76,7 +80,7 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
         folders.awaitChange();
         if (folders.isWatching()) {
           applyNewest();
-        } else {
+        } else { // a refresh may read too
           refresh.exclusively(this::applyNewest);
         }
         if (imported.status().state() == State.UNREADABLE) {
@@ -84,31 +88,71 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
         }
       } catch (InterruptedException e) {
         LOG.debug("Interrupted while waiting for etcd", e); // by stop(), or by a listener
+      } catch (RuntimeException e) { // such as of a context that is closing
+        refuse(BindFailures.describe(e));
       }
     }
   }
 
   private void applyNewest() {
-    List<ConfigFolder> tried = lastTried;
-    lastTried = List.of(); // a read that fails replaces their outcome in the status
     try {
       ConfigSnapshot snapshot = folders.read();
       if (outage != null) {
         LOG.info("The configuration in etcd can be read again");
         outage = null;
       }
-      lastTried = snapshot.folders();
-      if (!lastTried.equals(tried)) { // several watches may signal one transaction
-        refresh.exclusively(() -> updater.apply(snapshot));
-        imported.setStatus(ConfigStatus.current(snapshot.revision()));
-      }
+      refresh.exclusively(() -> applyIfNew(snapshot));
     } catch (EtcdConfigurationException e) {
+      refresh.exclusively(this::forgetLastTry);
       refuse(String.valueOf(e.getMessage()));
     } catch (EtcdException e) {
+      refresh.exclusively(this::forgetLastTry);
       reportOutage(e);
+    }
+  }
+
+  private void forgetLastTry() {
+    lastTried = List.of();
+  }
+
+  private void applyIfNew(ConfigSnapshot snapshot) {
+    if (!snapshot.folders().equals(lastTried)) { // several watches may signal one transaction
+      lastTried = snapshot.folders();
+      if (apply(snapshot)) {
+        imported.setStatus(ConfigStatus.current(snapshot.revision()));
+      }
+    }
+  }
+
+  /**
+   * Follows a change of other sources: records may read them, Spring Cloud may have decrypted
+   * without etcd, and a revision that was refused may be good now.
+   */
+  private void applyAgain() {
+    refresh.exclusively(
+        () -> {
+          apply(installed);
+          if (imported.status().state() == State.REFUSED || !folders.isWatching()) {
+            forgetLastTry();
+            folders.requestRead();
+          }
+        });
+  }
+
+  /** Returns whether the revision was good. */
+  private boolean apply(ConfigSnapshot snapshot) {
+    ConfigSnapshot before = installed;
+    installed = snapshot; // first, because a listener of the change may refresh
+    try {
+      updater.apply(snapshot);
+      return true;
+    } catch (EtcdConfigurationException e) {
+      refuse(String.valueOf(e.getMessage()));
     } catch (RuntimeException | Error e) { // of the application's converters
       refuse(BindFailures.describe(e));
     }
+    installed = before;
+    return false;
   }
 
   private void refuse(String reason) {

@@ -64,6 +64,9 @@ final class EnvironmentUpdater {
             setLevels.run();
           });
     } catch (EtcdConfigurationException e) {
+      if (trial.changed().isEmpty()) {
+        throw e;
+      }
       throw new EtcdConfigurationException(
           "%s. Revision %s differs in %s"
               .formatted(e.getMessage(), snapshot.revision().value(), changedKeys(trial)));

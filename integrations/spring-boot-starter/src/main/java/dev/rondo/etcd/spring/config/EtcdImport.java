@@ -14,6 +14,7 @@ import dev.rondo.etcd.spring.source.FolderName;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -22,12 +23,13 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.logging.DeferredLog;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
 /** The client and the watches that the import opens before any bean exists. */
 public final class EtcdImport {
-  static final String BEAN = "etcdImport";
+  private static final String BEAN = "etcdImport";
 
   private final DeferredLog log = new DeferredLog();
   private final EtcdProperties properties;
@@ -36,6 +38,7 @@ public final class EtcdImport {
   private final Etcd etcd;
   private final WatchedFolders folders;
   private final ImportedSources sources;
+  private final ConfigSnapshot first;
   private volatile ConfigStatus status = ConfigStatus.current(Revision.NONE);
   private volatile Runnable beforeCloudRefresh = () -> {};
 
@@ -51,8 +54,8 @@ public final class EtcdImport {
             properties, BundleTls.beforeBeans(properties.ssl(), binder), null, List.of(), loader);
     this.folders = new WatchedFolders(etcd.kv(), names, properties.config());
     try {
-      List<ConfigFolder> first = read(ImportMarker.isRequiredIn(environment));
-      sources.install(sources.prepare(first, new StaticListableBeanFactory()));
+      this.first = read(ImportMarker.isRequiredIn(environment));
+      sources.install(sources.prepare(first.folders(), new StaticListableBeanFactory()));
       sources.newWarnings().forEach(log::warn);
     } catch (RuntimeException e) {
       etcd.close();
@@ -70,6 +73,12 @@ public final class EtcdImport {
         : Optional.empty();
   }
 
+  /** Returns whether {@code environment} says where etcd is. */
+  static boolean hasEndpoints(Environment environment) {
+    EtcdProperties properties = bind(Binder.get(environment));
+    return !properties.endpoints().isEmpty() || properties.discovery().isSet();
+  }
+
   private static EtcdProperties bind(Binder binder) {
     return binder.bindOrCreate(EtcdProperties.PREFIX, EtcdProperties.class);
   }
@@ -81,7 +90,7 @@ public final class EtcdImport {
         .orElseGet(Map::of);
   }
 
-  private List<ConfigFolder> read(boolean isRequired) {
+  private ConfigSnapshot read(boolean isRequired) {
     try {
       ConfigSnapshot snapshot = folders.read();
       if (snapshot.isEmpty()) {
@@ -90,7 +99,7 @@ public final class EtcdImport {
         log.info("Imported revision " + snapshot.revision().value() + " of " + names);
       }
       status = ConfigStatus.current(snapshot.revision());
-      return snapshot.folders();
+      return snapshot;
     } catch (EtcdException e) {
       String problem = "spring.config.import cannot read " + names + ": " + e.getMessage();
       if (isRequired) {
@@ -98,12 +107,17 @@ public final class EtcdImport {
       }
       log.warn(problem + ". The application starts without these keys.");
       status = status.with(ConfigStatus.State.UNREADABLE, String.valueOf(e.getMessage()));
-      return names.stream().map(name -> new ConfigFolder(name, List.of())).toList();
+      return new ConfigSnapshot(
+          Revision.NONE, names.stream().map(name -> new ConfigFolder(name, List.of())).toList());
     }
   }
 
-  /** Logs what happened before logging was set up. */
-  void replayLog() {
+  /** Becomes a bean of the new context, and logs what happened before logging was set up. */
+  void registerIn(ConfigurableApplicationContext context) {
+    var beans = (DefaultSingletonBeanRegistry) context.getBeanFactory();
+    beans.registerSingleton(BEAN, this);
+    beans.registerDisposableBean(BEAN, this::close);
+    sources.moveTo(context, first.folders());
     log.replayTo(EtcdImport.class);
   }
 
@@ -170,6 +184,10 @@ public final class EtcdImport {
   ConfigData reload(ImportMarker marker) {
     beforeCloudRefresh.run();
     return sources.at(marker);
+  }
+
+  ConfigSnapshot first() {
+    return first;
   }
 
   ImportedSources sources() {

@@ -3,7 +3,6 @@ package dev.rondo.etcd.spring.config;
 import dev.rondo.etcd.spring.source.EtcdPropertySource;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.bootstrap.BootstrapRegistry.InstanceSupplier;
 import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
@@ -12,10 +11,10 @@ import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.event.SpringApplicationEvent;
 import org.springframework.boot.context.logging.LoggingApplicationListener;
 import org.springframework.context.ApplicationListener;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.aot.AbstractAotProcessor;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MutablePropertySources;
 
 /**
  * Opens the import when the environment is ready, and closes it with the context or when the start
@@ -41,7 +40,7 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
       open(prepared);
     } else if (opened != null && event.getSpringApplication() == application) { // not of a child
       if (event instanceof ApplicationContextInitializedEvent initialized) {
-        register(opened, initialized.getApplicationContext());
+        opened.registerIn(initialized.getApplicationContext());
       } else if (event instanceof ApplicationFailedEvent) {
         opened.close();
       }
@@ -55,9 +54,7 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
     }
     ConfigurableEnvironment environment = event.getEnvironment();
     Optional<ImportMarker> marker = ImportMarker.in(environment);
-    // A child application may share the environment of its parent.
-    if (marker.isPresent()
-        && environment.getPropertySources().stream().noneMatch(EtcdPropertySource::isFromEtcd)) {
+    if (marker.isPresent() && !isLeftToAnotherApplication(environment)) {
       opened =
           new EtcdImport(marker.get(), environment, event.getSpringApplication().getClassLoader());
       event
@@ -66,11 +63,13 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
     }
   }
 
-  private static void register(EtcdImport opened, ConfigurableApplicationContext context) {
-    var beans = (DefaultSingletonBeanRegistry) context.getBeanFactory();
-    beans.registerSingleton(EtcdImport.BEAN, opened);
-    beans.registerDisposableBean(EtcdImport.BEAN, opened::close);
-    opened.sources().moveTo(context.getEnvironment());
-    opened.replayLog();
+  /**
+   * A child application may share the environment of its parent. Spring Cloud's bootstrap
+   * application sees an import in the arguments, but not the endpoints in the application's files.
+   */
+  private static boolean isLeftToAnotherApplication(ConfigurableEnvironment environment) {
+    MutablePropertySources sources = environment.getPropertySources();
+    return sources.stream().anyMatch(EtcdPropertySource::isFromEtcd)
+        || (sources.contains("bootstrap") && !EtcdImport.hasEndpoints(environment));
   }
 }

@@ -12,6 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.context.config.ConfigData;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.CompositePropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MutablePropertySources;
@@ -50,9 +51,15 @@ final class ImportedSources {
     return EtcdPropertySource.isFromEtcd(source) || source.getName().equals(CipherValues.SOURCE);
   }
 
-  /** Spring may copy the sources into an environment of another class before it makes a context. */
-  void moveTo(ConfigurableEnvironment ofContext) {
-    environment = ofContext;
+  /**
+   * Goes on with the environment of the new context. Spring may have copied the sources into one of
+   * another class, and has added those of a parent that imports other folders.
+   */
+  void moveTo(ConfigurableApplicationContext context, List<ConfigFolder> folders) {
+    environment = context.getEnvironment();
+    if (context.getParent() != null) {
+      install(prepare(folders, context.getParent()));
+    }
   }
 
   ParsedFolders installed() {

@@ -2,9 +2,9 @@ package dev.rondo.etcd.spring.config;
 
 import com.ulisesbocchio.jasyptspringboot.EncryptablePropertySourceConverter;
 import dev.rondo.etcd.spring.source.EtcdPropertySource;
+import java.util.List;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.env.MutablePropertySources;
-import org.springframework.core.env.PropertySource;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -27,11 +27,7 @@ final class JasyptValues {
       return;
     }
     MutablePropertySources sources = trial.environment().getPropertySources();
-    for (PropertySource<?> source : sources) {
-      if (ImportedSources.isReplaceable(source)) {
-        sources.replace(source.getName(), converter.makeEncryptable(source));
-      }
-    }
+    converter.convertPropertySources(sources);
     for (String name : trial.changed()) {
       try {
         sources.stream()
@@ -40,7 +36,7 @@ final class JasyptValues {
             .findFirst()
             .ifPresent(source -> source.getProperty(name));
       } catch (RuntimeException e) { // its message quotes the value
-        throw trial.undecryptable(name);
+        throw trial.undecryptable(List.of(name));
       }
     }
   }

@@ -1,7 +1,10 @@
 package dev.rondo.etcd.spring.config;
 
+import static java.util.stream.Collectors.joining;
+
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
 import dev.rondo.etcd.spring.source.ParsedFolders;
+import java.util.List;
 import java.util.Set;
 import org.springframework.core.env.ConfigurableEnvironment;
 
@@ -12,10 +15,12 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * @param changed the names of the properties that differ from the installed revision
  */
 record Trial(ParsedFolders folders, ConfigurableEnvironment environment, Set<String> changed) {
-  /** Returns the refusal for a property whose value cannot be decrypted. */
-  EtcdConfigurationException undecryptable(String name) {
-    String origin = folders.originOf(name).map(key -> " from " + key).orElse("");
-    return new EtcdConfigurationException("cannot decrypt " + name + origin);
+  /** Returns the refusal for a value that cannot be decrypted, which one of the properties has. */
+  EtcdConfigurationException undecryptable(List<String> names) {
+    return new EtcdConfigurationException(
+        names.stream()
+            .map(name -> name + folders.originOf(name).map(key -> " from " + key).orElse(""))
+            .collect(joining(" or ", "cannot decrypt ", "")));
   }
 
   /** The components would show their values. */

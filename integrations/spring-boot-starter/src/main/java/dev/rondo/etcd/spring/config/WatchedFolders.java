@@ -46,6 +46,11 @@ final class WatchedFolders {
     this.config = config;
   }
 
+  /** Ends the wait for a change. Any thread may call it. */
+  void requestRead() {
+    changes.release();
+  }
+
   boolean isWatching() {
     return config.watch();
   }

@@ -116,7 +116,7 @@ public record EtcdProperties(
       recordName = unlessEmpty(recordName);
     }
 
-    boolean isSet() {
+    public boolean isSet() {
       return domain != null || recordName != null;
     }
   }

@@ -9,6 +9,9 @@ import org.springframework.cloud.context.properties.ConfigurationPropertiesRebin
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.Ordered;
 
 /**
  * Tells Spring Cloud what has changed. Its {@code ContextRefresher} would also load all other
@@ -18,9 +21,9 @@ import org.springframework.context.ApplicationContext;
 final class CloudRefresh implements BeanRefresh {
   private static final Logger LOG = LoggerFactory.getLogger(CloudRefresh.class);
 
-  private final ApplicationContext context;
+  private final ConfigurableApplicationContext context;
 
-  CloudRefresh(ApplicationContext context) {
+  CloudRefresh(ConfigurableApplicationContext context) {
     this.context = context;
   }
 
@@ -43,6 +46,27 @@ final class CloudRefresh implements BeanRefresh {
       step.run();
     } catch (RuntimeException | Error e) {
       LOG.warn("Spring Cloud could not refresh all beans: {}", BindFailures.describe(e));
+    }
+  }
+
+  @Override
+  public void afterOtherChanges(Runnable action) {
+    context.addApplicationListener(new OtherChanges(context, action));
+  }
+
+  private record OtherChanges(ApplicationContext context, Runnable action)
+      implements ApplicationListener<EnvironmentChangeEvent>, Ordered {
+    /** The events to which the rebinder responds. */
+    @Override
+    public void onApplicationEvent(EnvironmentChangeEvent event) {
+      if (context.equals(event.getSource()) || event.getKeys().equals(event.getSource())) {
+        action.run();
+      }
+    }
+
+    @Override
+    public int getOrder() {
+      return HIGHEST_PRECEDENCE;
     }
   }
 
