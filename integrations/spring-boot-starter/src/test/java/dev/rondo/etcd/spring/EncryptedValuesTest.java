@@ -43,7 +43,7 @@ class EncryptedValuesTest {
   void aLiveRecordStaysClearWithJasyptWhenAnotherKeyChanges() throws IOException {
     store.put("shop/limits.labels.password", Secrets.jasypt("clear"));
 
-    try (Shop shop = Shop.start(packaging().sources(Secrets.Jasypt.class))) {
+    try (Shop shop = Shop.start(packaging().sources(Secrets.withJasypt()))) {
       store.put("shop/limits.max", 5);
       shop.awaitMax(5);
 
@@ -54,7 +54,7 @@ class EncryptedValuesTest {
 
   @Test
   void aValueThatJasyptCannotDecryptIsNamedButNotShown(CapturedOutput log) throws IOException {
-    try (Shop shop = Shop.start(packaging().sources(Secrets.Jasypt.class))) {
+    try (Shop shop = Shop.start(packaging().sources(Secrets.withJasypt()))) {
       store.put("shop/password", "ENC(c2VjcmV0)");
 
       await()
@@ -94,7 +94,7 @@ class EncryptedValuesTest {
     var application = packaging("limits.labels.password=<jasypt:clear>");
 
     try (Shop shop =
-        Shop.start(application.sources(Secrets.Jasypt.class, CloudRefreshTest.Cloud.class))) {
+        Shop.start(application.sources(Secrets.withJasypt(), CloudRefreshTest.Cloud.class))) {
       shop.context().getBean(ContextRefresher.class).refresh();
 
       assertThat(shop.limits().labels()).containsEntry("password", "clear");

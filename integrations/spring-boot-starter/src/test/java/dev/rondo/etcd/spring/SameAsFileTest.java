@@ -91,6 +91,8 @@ class SameAsFileTest {
 
   @TempDir private Path folder;
 
+  private final List<Class<?>> sources = new ArrayList<>(List.of(Application.class));
+
   @BeforeAll
   static void startEtcd() {
     cluster = EtcdBackend.any().cluster().members(1).start();
@@ -110,16 +112,19 @@ class SameAsFileTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("cases")
   void etcdGivesWhatFilesGive(FileCase given) throws IOException {
+    if (given.needsJasypt()) {
+      sources.add(Secrets.withJasypt());
+    }
     Files.writeString(folder.resolve("application.yml"), PACKAGED);
     Files.writeString(folder.resolve("application-dev.yml"), "x.region: jar-dev");
-    String fromFiles = afterStart(given, given.asFiles(folder.resolve("imported")));
+    String fromFiles = afterStart(given.asFiles(folder.resolve("imported")));
     assertThat(fromFiles).contains(given.expected());
 
     store(given);
-    assertThat(afterStart(given, "etcd:")).as("at the start").isEqualTo(fromFiles);
+    assertThat(afterStart("etcd:")).as("at the start").isEqualTo(fromFiles);
 
     store(OTHER);
-    try (var running = start(given, "etcd:")) {
+    try (var running = start("etcd:")) {
       String before = valuesOf(running);
       assertThat(before).contains(OTHER.expected());
       assertThat(afterChange(running, given)).as("after a change").isEqualTo(fromFiles);
@@ -130,10 +135,10 @@ class SameAsFileTest {
     }
   }
 
-  private String afterStart(FileCase given, String imports) {
+  private String afterStart(String imports) {
     ConfigurableApplicationContext context;
     try {
-      context = start(given, imports);
+      context = start(imports);
     } catch (RuntimeException e) {
       return REFUSED;
     }
@@ -142,9 +147,8 @@ class SameAsFileTest {
     }
   }
 
-  private ConfigurableApplicationContext start(FileCase given, String imports) {
-    return new SpringApplicationBuilder(Application.class)
-        .sources(given.needsJasypt() ? Secrets.Jasypt.class : Application.class)
+  private ConfigurableApplicationContext start(String imports) {
+    return new SpringApplicationBuilder(sources.toArray(Class<?>[]::new))
         .registerShutdownHook(false)
         .profiles("dev", "eu")
         .properties(Secrets.properties())

@@ -1,9 +1,12 @@
 package dev.rondo.etcd.spring;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import com.ulisesbocchio.jasyptspringboot.annotation.EnableEncryptableProperties;
 import java.util.regex.Pattern;
 import org.jasypt.encryption.pbe.StandardPBEStringEncryptor;
 import org.springframework.cloud.context.encrypt.EncryptorFactory;
+import org.springframework.util.ClassUtils;
 
 /** Encrypts values as Spring Cloud and Jasypt expect them. */
 final class Secrets {
@@ -41,6 +44,14 @@ final class Secrets {
         .replaceAll(
             found ->
                 found.group(1).equals("cipher") ? cipher(found.group(2)) : jasypt(found.group(2)));
+  }
+
+  /** Returns the configuration that turns Jasypt on. It uses a type that Spring Boot 4.2 lacks. */
+  static Class<?> withJasypt() {
+    assumeTrue(
+        ClassUtils.isPresent("org.springframework.boot.env.EnvironmentPostProcessor", null),
+        "needs newer libraries");
+    return Jasypt.class;
   }
 
   @EnableEncryptableProperties
