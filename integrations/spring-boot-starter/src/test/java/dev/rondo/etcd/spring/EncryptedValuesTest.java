@@ -9,6 +9,7 @@ import dev.rondo.etcd.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,6 +22,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.core.env.MapPropertySource;
 
 @Slow
 @ExtendWith(OutputCaptureExtension.class)
@@ -76,6 +78,45 @@ class EncryptedValuesTest {
 
       assertThat(shop.context().getEnvironment().resolvePlaceholders("${password} ${token} ${own}"))
           .isEqualTo("rotated plain own");
+    }
+  }
+
+  @Test
+  void theValuesOfAFileThatARefreshHasFoundStayClear() throws IOException {
+    var application = packaging("own=<cipher:own>").sources(CloudRefreshTest.Cloud.class);
+
+    try (Shop shop = Shop.start(application)) {
+      packaging("own=<cipher:own>", "#---", "added=<cipher:added>");
+      shop.context().getBean(ContextRefresher.class).refresh();
+      store.put("shop/limits.max", 5);
+      shop.awaitMax(5);
+
+      assertThat(shop.property("added")).isEqualTo("added");
+    }
+  }
+
+  @Test
+  void aBrokenCipherThatSpringNeverDecryptedStopsNoChange() throws IOException {
+    try (Shop shop = Shop.start(packaging("own=<cipher:own>"))) {
+      var late = new MapPropertySource("late", Map.of("late", "{cipher}broken"));
+      shop.context().getEnvironment().getPropertySources().addLast(late);
+
+      store.put("shop/limits.max", 5);
+
+      shop.awaitMax(5);
+      assertThat(shop.property("late")).isEqualTo("{cipher}broken");
+    }
+  }
+
+  @Test
+  void aChangeThatTakesTheKeyOfOtherValuesAwayIsRefused(CapturedOutput log) throws IOException {
+    store.put("shop/password", Secrets.cipher("clear"));
+
+    try (Shop shop = Shop.start(packaging())) {
+      store.put("shop/encrypt.key", "");
+
+      await().untilAsserted(() -> assertThat(log).contains("cannot decrypt password"));
+      assertThat(shop.property("password")).isEqualTo("clear");
     }
   }
 

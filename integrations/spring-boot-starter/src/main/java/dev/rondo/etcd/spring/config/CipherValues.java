@@ -2,7 +2,6 @@ package dev.rondo.etcd.spring.config;
 
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.cloud.bootstrap.encrypt.DecryptEnvironmentPostProcessor;
@@ -31,13 +30,21 @@ final class CipherValues {
         .allMatch(name -> ClassUtils.isPresent(name, loader));
   }
 
-  /**
-   * Replaces the source of clear values in the environment of {@code trial}.
-   *
-   * @param isEarly says whether a source was there when the post-processors ran
-   */
-  static void decrypt(Trial trial, Predicate<PropertySource<?>> isEarly, BeanFactory beans) {
-    new Decryptor(trial).replaceClearValues(isEarly, beans);
+  /** Replaces the source of clear values in the environment of {@code trial}. */
+  static void decrypt(Trial trial, BeanFactory beans) {
+    ConfigurableEnvironment environment = trial.environment();
+    if (environment.getPropertySources().contains(SOURCE)
+        || trial.changed().stream().anyMatch(name -> isCipher(name, environment))) {
+      new Decryptor(trial).replaceClearValues(beans);
+    }
+  }
+
+  private static boolean isCipher(String name, ConfigurableEnvironment environment) {
+    return environment.getPropertySources().stream()
+        .flatMap(source -> Stream.ofNullable(source.getProperty(name)))
+        .findFirst()
+        .filter(value -> value.toString().startsWith("{cipher}"))
+        .isPresent();
   }
 
   /** A class of its own, which is loaded only if the application has Spring Cloud. */
@@ -48,22 +55,20 @@ final class CipherValues {
       this.trial = trial;
     }
 
-    void replaceClearValues(Predicate<PropertySource<?>> isEarly, BeanFactory beans) {
+    void replaceClearValues(BeanFactory beans) {
       if (TextEncryptorUtils.isLegacyBootstrap(trial.environment())) {
         // At the start there is no such bean yet, and Spring Cloud runs it after the import.
         beans
             .getBeanProvider(EnvironmentDecryptApplicationInitializer.class)
-            .ifAvailable(initializer -> replace(source -> true, copy -> run(initializer, copy)));
+            .ifAvailable(initializer -> replace(copy -> run(initializer, copy)));
       } else if (isEnabled(trial.environment())) {
-        replace(isEarly, copy -> postProcessEnvironment(copy, null));
+        replace(copy -> postProcessEnvironment(copy, null));
       }
     }
 
-    private void replace(
-        Predicate<PropertySource<?>> wanted, Consumer<ConfigurableEnvironment> decryption) {
+    private void replace(Consumer<ConfigurableEnvironment> decryption) {
       ConfigurableEnvironment copy =
-          EnvironmentCopy.of(
-              trial.environment(), wanted.and(each -> !each.getName().equals(SOURCE)));
+          EnvironmentCopy.of(trial.environment(), source -> !source.getName().equals(SOURCE));
       decryption.accept(copy);
       PropertySource<?> clear = copy.getPropertySources().get(SOURCE);
       MutablePropertySources sources = trial.environment().getPropertySources();
@@ -88,17 +93,16 @@ final class CipherValues {
       }
     }
 
-    private static boolean isCipher(String name, ConfigurableEnvironment environment) {
-      return environment.getPropertySources().stream()
-          .anyMatch(each -> ("" + each.getProperty(name)).startsWith(ENCRYPTED_PROPERTY_PREFIX));
-    }
-
     @Override
     protected String decrypt(TextEncryptor encryptor, String name, String cipher) {
       try {
         return super.decrypt(encryptor, name, cipher);
       } catch (IllegalStateException e) { // its cause may quote the value
-        throw trial.undecryptable(List.of(name));
+        PropertySource<?> clear = trial.environment().getPropertySources().get(SOURCE);
+        if (trial.changed().contains(name) || (clear != null && clear.containsProperty(name))) {
+          throw trial.undecryptable(List.of(name));
+        }
+        return cipher; // of a source that came after the post-processors, and was never decrypted
       }
     }
   }

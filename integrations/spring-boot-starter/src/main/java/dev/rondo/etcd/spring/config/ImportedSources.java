@@ -1,7 +1,5 @@
 package dev.rondo.etcd.spring.config;
 
-import static java.util.stream.Collectors.toSet;
-
 import dev.rondo.etcd.spring.connection.EtcdProperties;
 import dev.rondo.etcd.spring.source.ConfigFolder;
 import dev.rondo.etcd.spring.source.EtcdPropertySource;
@@ -28,7 +26,6 @@ final class ImportedSources {
   private final ClassLoader loader;
   private final ImportMarker marker;
   private final @Nullable Boolean profilesFirst;
-  private final Set<String> earlySources;
   private ConfigurableEnvironment environment;
   private ParsedFolders installed = new ParsedFolders(List.of(), document -> true);
   private List<String> warnings = List.of();
@@ -42,8 +39,6 @@ final class ImportedSources {
     this.loader = loader;
     this.marker = marker;
     this.profilesFirst = config.profilesFirst();
-    this.earlySources =
-        environment.getPropertySources().stream().map(PropertySource::getName).collect(toSet());
   }
 
   /** Returns whether each revision brings a new version of {@code source}. */
@@ -80,8 +75,7 @@ final class ImportedSources {
     addAfter(marker.ordinaryPlace(), atPlaceOfProfiles(parsed, false), copy);
     var trial = new Trial(parsed, copy, parsed.changesSince(installed));
     if (CipherValues.isSupported(loader)) {
-      CipherValues.decrypt(
-          trial, each -> isReplaceable(each) || earlySources.contains(each.getName()), beans);
+      CipherValues.decrypt(trial, beans);
     }
     parsed.checkPlaceholders(copy);
     if (JasyptValues.isSupported(loader)) {
