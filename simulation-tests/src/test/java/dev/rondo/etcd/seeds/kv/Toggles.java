@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -22,6 +23,12 @@ public final class Toggles implements SeededWorkload {
   private static final String KEYS = DATA + "toggle/";
   private static final String RECEIPT = "receipt";
 
+  /**
+   * Code that blocks runs the event loop, so runs that overlap share one stack. In a long outage
+   * each call that times out would add another, without end.
+   */
+  private static final int MAX_NESTED_RUNS = 12;
+
   /** One run of the code of a call, with the mod revisions that it has read. */
   private record CodeRun(String call, Map<String, Revision> reads) {}
 
@@ -29,6 +36,7 @@ public final class Toggles implements SeededWorkload {
   private final WriteLedger ledger;
   private final List<CodeRun> runs = new ArrayList<>();
   private final List<String> keys;
+  private int nestedRuns;
 
   public Toggles(RunContext run) {
     this.run = run;
@@ -67,6 +75,10 @@ public final class Toggles implements SeededWorkload {
   }
 
   private void transact(Application application, Runnable next) {
+    if (nestedRuns >= MAX_NESTED_RUNS) {
+      next.run();
+      return;
+    }
     Duration timeout = application.drawTimeout();
     String call = "t" + ledger.nextNumber();
     WriteLedger.Write write = ledger.begin(call);
@@ -79,7 +91,7 @@ public final class Toggles implements SeededWorkload {
                 .kv()
                 .async()
                 .with(settings -> settings.timeout(timeout))
-                .transactWithRevision(tx -> toggle(application, call, tx)),
+                .transactWithRevision(tx -> counted(() -> toggle(application, call, tx))),
         ending -> {
           if (write.hasResult(ending)) {
             String receipt = ending.value().value();
@@ -96,6 +108,15 @@ public final class Toggles implements SeededWorkload {
           }
           next.run();
         });
+  }
+
+  private String counted(Supplier<String> code) {
+    nestedRuns++;
+    try {
+      return code.get();
+    } finally {
+      nestedRuns--;
+    }
   }
 
   private String toggle(Application application, String call, Transaction tx) {
