@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,8 +86,8 @@ class SameAsFileTest {
           bean.size=9
           """);
 
-  private static EtcdCluster cluster;
-  private static Etcd operator;
+  @AutoClose private static EtcdCluster cluster;
+  @AutoClose private static Etcd operator;
 
   @TempDir private Path folder;
 
@@ -97,12 +97,6 @@ class SameAsFileTest {
   static void startEtcd() {
     cluster = EtcdBackend.any().cluster().members(1).start();
     operator = Etcd.builder().endpoints(cluster.endpoints()).build();
-  }
-
-  @AfterAll
-  static void stopEtcd() {
-    operator.close();
-    cluster.close();
   }
 
   static List<FileCase> cases() throws IOException {
