@@ -27,7 +27,7 @@ public final class Toggles implements SeededWorkload {
    * Code that blocks runs the event loop, so runs that overlap share one stack. In a long outage
    * each call that times out would add another, without end.
    */
-  private static final int MAX_NESTED_RUNS = 12;
+  private static final int MAX_NESTED_RUNS = 64;
 
   /** One run of the code of a call, with the mod revisions that it has read. */
   private record CodeRun(String call, Map<String, Revision> reads) {}
