@@ -118,16 +118,22 @@ class BrokenEventLoopTest {
       silent.on(MaintenanceGrpc.getStatusMethod(), (request, call) -> {});
       try (Connection late = connect(silent)) {
         silent.awaitReceived(MaintenanceGrpc.getStatusMethod(), 1);
+        // On a busy machine an attempt may end before it probes. The next has twice the time.
+        String earlier = lastReason(late);
+        int seconds = earlier.isEmpty() ? 3 : 6;
         loops(Which.BOTH).forEach(loop -> loop.execute(this::block));
         await().until(silent.calls(MaintenanceGrpc.getStatusMethod()).get(0)::isCancelled);
         end.countDown(); // the probe has missed its deadline, while the attempt has time left
 
-        await().until(() -> late.endpoints().get(0).lastFailure().isPresent());
-        assertThat(late.endpoints().get(0).lastFailure().orElseThrow().reason())
-            .isEqualTo("no response from the server within 3 s");
+        assertThat(await().until(() -> lastReason(late), now -> !now.equals(earlier)))
+            .isEqualTo("no response from the server within " + seconds + " s");
         assertThat(ConnectionTest.connected(late)).isZero();
       }
     }
+  }
+
+  private static String lastReason(Connection connection) {
+    return connection.endpoints().get(0).lastFailure().map(failure -> failure.reason()).orElse("");
   }
 
   private Connection connect(ScriptedServer to) {
