@@ -1,7 +1,6 @@
 package dev.rondo.etcd.spring.config;
 
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
-import dev.rondo.etcd.spring.connection.EtcdProperties;
 import dev.rondo.etcd.spring.connection.WhenEnabled;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigDataLocation;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
@@ -27,11 +25,7 @@ record ImportMarker(EtcdLocation location) {
 
   /** Returns the marker with the highest precedence; empty if etcd is not imported. */
   static Optional<ImportMarker> in(ConfigurableEnvironment environment) {
-    Binder binder = Binder.get(environment);
-    if (!WhenEnabled.isEnabled(binder)
-        || !binder
-            .bind(EtcdProperties.PREFIX + ".config.enabled", Boolean.class)
-            .orElseGet(() -> true)) {
+    if (!WhenEnabled.isImportEnabled(environment)) {
       return Optional.empty();
     }
     List<EtcdLocation> locations = locationsIn(environment);

@@ -76,7 +76,8 @@ public record EtcdProperties(
     userAgent = unlessEmpty(userAgent);
   }
 
-  private static @Nullable String unlessEmpty(@Nullable String text) {
+  /** Returns null for an empty value, which counts as not set. */
+  public static @Nullable String unlessEmpty(@Nullable String text) {
     return text == null || text.isEmpty() ? null : text;
   }
 

@@ -11,9 +11,14 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
  * empty value or a typo for false.
  */
 public final class WhenEnabled implements Condition {
-  /** Returns whether the starter is on. */
-  public static boolean isEnabled(Binder binder) {
-    return binder.bind(EtcdProperties.PREFIX + ".enabled", Boolean.class).orElseGet(() -> true);
+  /** Returns whether both the starter and its import are on. */
+  public static boolean isImportEnabled(Environment environment) {
+    return isEnabled(environment, EtcdProperties.PREFIX)
+        && isEnabled(environment, EtcdProperties.PREFIX + ".config");
+  }
+
+  private static boolean isEnabled(Environment environment, String prefix) {
+    return Binder.get(environment).bind(prefix + ".enabled", Boolean.class).orElseGet(() -> true);
   }
 
   /** Returns whether the switch of a feature is true, empty or not set. */
@@ -24,6 +29,6 @@ public final class WhenEnabled implements Condition {
 
   @Override
   public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-    return isEnabled(Binder.get(context.getEnvironment()));
+    return isEnabled(context.getEnvironment(), EtcdProperties.PREFIX);
   }
 }

@@ -56,16 +56,12 @@ record RegistryProperties(
   /** An empty value, as from {@code ${ZONE:}}, is not set. Spring does that for other types. */
   RegistryProperties {
     root = root.isEmpty() ? ROOT : root;
-    service = nullIfEmpty(service);
-    instanceId = nullIfEmpty(instanceId);
-    host = nullIfEmpty(host);
+    service = EtcdProperties.unlessEmpty(service);
+    instanceId = EtcdProperties.unlessEmpty(instanceId);
+    host = EtcdProperties.unlessEmpty(host);
     grpcScheme = grpcScheme.isEmpty() ? GRPC_SCHEME : grpcScheme;
     metadata = new HashMap<>(metadata);
     metadata.values().removeIf(String::isEmpty);
-  }
-
-  private static @Nullable String nullIfEmpty(@Nullable String value) {
-    return value == null || value.isEmpty() ? null : value;
   }
 
   ServiceRegistry<ServiceAddress> registryOn(Etcd etcd) {
