@@ -36,7 +36,7 @@ public final class EtcdAutoConfiguration {
       ApplicationContext context) {
     var tls =
         new BundleTls(properties.ssl(), bundles.getIfAvailable(DefaultSslBundleRegistry::new));
-    EtcdImport imported = imports.getIfAvailable();
+    EtcdImport imported = imports.getIfAvailable(); // also of a parent that has no Etcd bean
     Etcd etcd;
     if (imported == null) {
       etcd =

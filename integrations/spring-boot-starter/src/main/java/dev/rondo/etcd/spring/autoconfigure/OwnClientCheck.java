@@ -82,6 +82,7 @@ final class OwnClientCheck
 
   private void compare(String bean) {
     Etcd own = context.getBean(bean, Etcd.class);
+    // Also that of a parent: a child that shares its environment has no import of its own.
     EtcdImport imported = context.getBeanProvider(EtcdImport.class).getIfAvailable();
     String features = StarterFeature.expectedBy(context);
     if (imported != null) {
