@@ -41,7 +41,7 @@ final class EnvironmentUpdater {
     this.records = records;
     this.bindings = bindings;
     this.refresh = refresh;
-    this.beans = new PropertiesBeans(context);
+    this.beans = new PropertiesBeans(context, records);
     this.logLevels = new LogLevels(context);
   }
 

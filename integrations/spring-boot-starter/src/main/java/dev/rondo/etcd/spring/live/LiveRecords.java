@@ -19,6 +19,10 @@ public final class LiveRecords {
     this.binder = new PropertiesBinder(context);
   }
 
+  PropertiesBinder binder() {
+    return binder;
+  }
+
   /** Returns the handle for a type, which is bound when it is first asked for. */
   @SuppressWarnings("unchecked") // each record is stored under its own type
   public synchronized <T extends Record> Live<T> of(Class<T> type) {

@@ -30,10 +30,10 @@ public final class PropertiesBeans {
   private final ConfigurableListableBeanFactory factory;
   private final PropertiesBinder binder;
 
-  public PropertiesBeans(ConfigurableApplicationContext context) {
+  public PropertiesBeans(ConfigurableApplicationContext context, LiveRecords records) {
     this.context = context;
     this.factory = context.getBeanFactory();
-    this.binder = new PropertiesBinder(context);
+    this.binder = records.binder().forContext(context);
   }
 
   /**

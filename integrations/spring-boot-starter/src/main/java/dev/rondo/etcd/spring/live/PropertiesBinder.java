@@ -51,6 +51,11 @@ final class PropertiesBinder {
         conversions, context.getBeanFactory(), ConfigurationPropertiesBinding.VALUE);
   }
 
+  /** Returns a binder with the converters of {@code wanted}, which may be a child context. */
+  PropertiesBinder forContext(ConfigurableApplicationContext wanted) {
+    return wanted.equals(context) ? this : new PropertiesBinder(wanted);
+  }
+
   <T extends Record> T bind(Class<T> type, ConfigurableEnvironment environment) {
     var annotation =
         AnnotatedElementUtils.findMergedAnnotation(type, ConfigurationProperties.class);
