@@ -42,6 +42,9 @@ public final class PropertiesBeans {
    * @param changed the properties that differ in their sources
    */
   public List<String> affectedBy(Set<String> changed, ConfigurableEnvironment next) {
+    if (changed.isEmpty()) {
+      return List.of();
+    }
     List<ConfigurationPropertyName> names = withOtherPlaceholderValue(next);
     changed.forEach(name -> names.add(ConfigurationPropertyName.adapt(name, '.')));
     return Stream.of(factory.getBeanDefinitionNames())

@@ -23,6 +23,7 @@ import org.springframework.core.env.PropertySource;
 public final class ParsedFolders {
   private final List<EtcdPropertySource> sources = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
+  private final Map<String, Placed> winners = new LinkedHashMap<>(); // by property name
 
   /** The same value in another source may rank differently, and belongs to another list. */
   private record Placed(String source, Object value) {}
@@ -40,6 +41,11 @@ public final class ParsedFolders {
         if (applies(source, isActive)) {
           sources.add(0, withoutWhatIsReadEarlier(source));
         }
+      }
+    }
+    for (EtcdPropertySource source : sources) {
+      for (EtcdProperty property : source.properties()) {
+        winners.putIfAbsent(property.name(), new Placed(source.getName(), property.value()));
       }
     }
   }
@@ -89,37 +95,24 @@ public final class ParsedFolders {
 
   /** Returns the names of the properties that were added, changed, moved or removed. */
   public Set<String> changesSince(ParsedFolders before) {
-    Map<String, Placed> now = winners();
-    Map<String, Placed> then = before.winners();
-    Set<String> names = new TreeSet<>(now.keySet());
-    names.addAll(then.keySet());
-    names.removeIf(name -> Objects.equals(now.get(name), then.get(name)));
+    Set<String> names = new TreeSet<>(winners.keySet());
+    names.addAll(before.winners.keySet());
+    names.removeIf(name -> Objects.equals(winners.get(name), before.winners.get(name)));
     return Collections.unmodifiableSet(names);
   }
 
   /** Refuses a value that can never be resolved in {@code environment}, which has these sources. */
   public void checkPlaceholders(Environment environment) {
-    winners()
-        .forEach(
-            (name, placed) -> {
-              try {
-                environment.resolvePlaceholders(placed.value().toString());
-              } catch (IllegalArgumentException | StackOverflowError e) {
-                throw new EtcdConfigurationException(
-                    "%s gives %s a placeholder that leads to itself"
-                        .formatted(originOf(name).orElseThrow(), name));
-              }
-            });
-  }
-
-  private Map<String, Placed> winners() {
-    Map<String, Placed> winners = new LinkedHashMap<>();
-    for (EtcdPropertySource source : sources) {
-      for (EtcdProperty property : source.properties()) {
-        winners.putIfAbsent(property.name(), new Placed(source.getName(), property.value()));
-      }
-    }
-    return winners;
+    winners.forEach(
+        (name, placed) -> {
+          try {
+            environment.resolvePlaceholders(placed.value().toString());
+          } catch (IllegalArgumentException | StackOverflowError e) {
+            throw new EtcdConfigurationException(
+                "%s gives %s a placeholder that leads to itself"
+                    .formatted(originOf(name).orElseThrow(), name));
+          }
+        });
   }
 
   @Override
