@@ -30,6 +30,9 @@ final class ImportedSources {
   private ParsedFolders installed = new ParsedFolders(List.of(), document -> true);
   private List<String> warnings = List.of();
 
+  /** The sources for each of the two places of the marker. */
+  private record Places(List<EtcdPropertySource> ordinary, List<EtcdPropertySource> ofProfiles) {}
+
   ImportedSources(
       ConfigurableEnvironment environment,
       ClassLoader loader,
@@ -42,7 +45,7 @@ final class ImportedSources {
   }
 
   /** Returns whether each revision brings a new version of {@code source}. */
-  static boolean isReplaceable(PropertySource<?> source) {
+  private static boolean isReplaceable(PropertySource<?> source) {
     return EtcdPropertySource.isFromEtcd(source) || source.getName().equals(CipherValues.SOURCE);
   }
 
@@ -71,8 +74,9 @@ final class ImportedSources {
     var parsed = new ParsedFolders(folders, new Activation(environment, loader));
     ConfigurableEnvironment copy =
         EnvironmentCopy.of(environment, source -> !EtcdPropertySource.isFromEtcd(source));
-    addAfter(marker.placeOfProfiles(), atPlaceOfProfiles(parsed, true), copy);
-    addAfter(marker.ordinaryPlace(), atPlaceOfProfiles(parsed, false), copy);
+    Places places = placesOf(parsed);
+    addAfter(marker.placeOfProfiles(), places.ofProfiles(), copy);
+    addAfter(marker.ordinaryPlace(), places.ordinary(), copy);
     var trial = new Trial(parsed, copy, parsed.changesSince(installed));
     if (CipherValues.isSupported(loader)) {
       CipherValues.decrypt(trial, beans);
@@ -84,11 +88,13 @@ final class ImportedSources {
     return trial;
   }
 
-  private List<EtcdPropertySource> atPlaceOfProfiles(ParsedFolders parsed, boolean wanted) {
-    boolean isUsed = Boolean.TRUE.equals(profilesFirst);
-    return parsed.sources().stream()
-        .filter(source -> (isUsed && source.folder().isOfProfile()) == wanted)
-        .toList();
+  private Places placesOf(ParsedFolders parsed) {
+    var places = new Places(new ArrayList<>(), new ArrayList<>());
+    for (EtcdPropertySource source : parsed.sources()) {
+      boolean ranksHigher = Boolean.TRUE.equals(profilesFirst) && source.folder().isOfProfile();
+      (ranksHigher ? places.ofProfiles() : places.ordinary()).add(source);
+    }
+    return places;
   }
 
   private static void addAfter(
@@ -149,8 +155,10 @@ final class ImportedSources {
 
   /** Returns the installed sources, for Spring Cloud's refresh, which loads all imports again. */
   ConfigData at(ImportMarker place) {
-    return place.equals(marker)
-        ? place.around(atPlaceOfProfiles(installed, false), atPlaceOfProfiles(installed, true))
-        : EtcdLoader.NOTHING.at(place);
+    if (!place.equals(marker)) {
+      return EtcdLoader.NOTHING.at(place);
+    }
+    Places places = placesOf(installed);
+    return place.around(places.ordinary(), places.ofProfiles());
   }
 }
