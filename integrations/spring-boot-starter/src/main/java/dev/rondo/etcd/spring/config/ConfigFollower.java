@@ -39,7 +39,6 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
   private volatile @Nullable Code outage; // why the last read failed
 
   // Guarded by the lock of the refresh.
-  private ConfigSnapshot installed;
   private List<ConfigFolder> lastTried = List.of(); // the status tells what became of them
 
   /** Creates a follower that begins with what the import has loaded. */
@@ -54,7 +53,6 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
     this.folders = imported.folders();
     this.refresh = BeanRefresh.of(context);
     this.updater = new EnvironmentUpdater(context, imported.sources(), records, bindings, refresh);
-    this.installed = imported.first();
     thread.setDaemon(true);
   }
 
@@ -131,7 +129,7 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
   private void applyAgain() {
     refresh.exclusively(
         () -> {
-          apply(installed);
+          apply(imported.sources().installedSnapshot());
           if (imported.status().state() == State.REFUSED || !folders.isWatching()) {
             forgetLastTry();
             folders.requestRead();
@@ -141,8 +139,6 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
 
   /** Returns whether the revision was good. */
   private boolean apply(ConfigSnapshot snapshot) {
-    ConfigSnapshot before = installed;
-    installed = snapshot; // first, because a listener of the change may refresh
     try {
       updater.apply(snapshot);
       return true;
@@ -151,7 +147,6 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
     } catch (RuntimeException | Error e) { // of the application's converters
       refuse(BindFailures.describe(e));
     }
-    installed = before;
     return false;
   }
 

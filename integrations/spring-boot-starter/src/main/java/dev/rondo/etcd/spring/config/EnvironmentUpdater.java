@@ -51,7 +51,7 @@ final class EnvironmentUpdater {
    * @throws EtcdConfigurationException if it is not good; nothing has changed then
    */
   void apply(ConfigSnapshot snapshot) {
-    Trial trial = sources.prepare(snapshot.folders(), context);
+    Trial trial = sources.prepare(snapshot, context);
     ConfigurableEnvironment next = trial.environment();
     List<String> affected = beans.affectedBy(trial.changed(), next);
     try {

@@ -38,7 +38,6 @@ public final class EtcdImport {
   private final Etcd etcd;
   private final WatchedFolders folders;
   private final ImportedSources sources;
-  private final ConfigSnapshot first;
   private volatile ConfigStatus status = ConfigStatus.current(Revision.NONE);
   private volatile Runnable beforeCloudRefresh = () -> {};
 
@@ -54,8 +53,8 @@ public final class EtcdImport {
             properties, BundleTls.beforeBeans(properties.ssl(), binder), null, List.of(), loader);
     this.folders = new WatchedFolders(etcd.kv(), names, properties.config());
     try {
-      this.first = read(ImportMarker.isRequiredIn(environment));
-      sources.install(sources.prepare(first.folders(), new StaticListableBeanFactory()));
+      ConfigSnapshot first = read(ImportMarker.isRequiredIn(environment));
+      sources.install(sources.prepare(first, new StaticListableBeanFactory()));
       sources.newWarnings().forEach(log::warn);
     } catch (RuntimeException e) {
       etcd.close();
@@ -117,7 +116,7 @@ public final class EtcdImport {
     var beans = (DefaultSingletonBeanRegistry) context.getBeanFactory();
     beans.registerSingleton(BEAN, this);
     beans.registerDisposableBean(BEAN, this::close);
-    sources.moveTo(context, first.folders());
+    sources.moveTo(context);
     log.replayTo(EtcdImport.class);
   }
 
@@ -184,10 +183,6 @@ public final class EtcdImport {
   ConfigData reload(ImportMarker marker) {
     beforeCloudRefresh.run();
     return sources.at(marker);
-  }
-
-  ConfigSnapshot first() {
-    return first;
   }
 
   ImportedSources sources() {

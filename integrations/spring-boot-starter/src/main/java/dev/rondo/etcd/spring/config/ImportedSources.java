@@ -1,7 +1,7 @@
 package dev.rondo.etcd.spring.config;
 
+import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.spring.connection.EtcdProperties;
-import dev.rondo.etcd.spring.source.ConfigFolder;
 import dev.rondo.etcd.spring.source.EtcdPropertySource;
 import dev.rondo.etcd.spring.source.ParsedFolders;
 import java.util.ArrayList;
@@ -27,6 +27,7 @@ final class ImportedSources {
   private final ImportMarker marker;
   private final @Nullable Boolean profilesFirst;
   private ConfigurableEnvironment environment;
+  private ConfigSnapshot installedSnapshot = new ConfigSnapshot(Revision.NONE, List.of());
   private ParsedFolders installed = new ParsedFolders(List.of(), document -> true);
   private List<String> warnings = List.of();
 
@@ -53,11 +54,15 @@ final class ImportedSources {
    * Goes on with the environment of the new context. Spring may have copied the sources into one of
    * another class, and has added those of a parent that imports other folders.
    */
-  void moveTo(ConfigurableApplicationContext context, List<ConfigFolder> folders) {
+  void moveTo(ConfigurableApplicationContext context) {
     environment = context.getEnvironment();
     if (context.getParent() != null) {
-      install(prepare(folders, context.getParent()));
+      install(prepare(installedSnapshot, context.getParent()));
     }
+  }
+
+  ConfigSnapshot installedSnapshot() {
+    return installedSnapshot;
   }
 
   ParsedFolders installed() {
@@ -70,14 +75,14 @@ final class ImportedSources {
    * @param beans has none during the start
    * @throws EtcdConfigurationException if a key cannot be used
    */
-  Trial prepare(List<ConfigFolder> folders, BeanFactory beans) {
-    var parsed = new ParsedFolders(folders, new Activation(environment, loader));
+  Trial prepare(ConfigSnapshot snapshot, BeanFactory beans) {
+    var parsed = new ParsedFolders(snapshot.folders(), new Activation(environment, loader));
     ConfigurableEnvironment copy =
         EnvironmentCopy.of(environment, source -> !EtcdPropertySource.isFromEtcd(source));
     Places places = placesOf(parsed);
     addAfter(marker.placeOfProfiles(), places.ofProfiles(), copy);
     addAfter(marker.ordinaryPlace(), places.ordinary(), copy);
-    var trial = new Trial(parsed, copy, parsed.changesSince(installed));
+    var trial = new Trial(snapshot, parsed, copy, parsed.changesSince(installed));
     if (CipherValues.isSupported(loader)) {
       CipherValues.decrypt(trial, beans);
     }
@@ -128,6 +133,7 @@ final class ImportedSources {
     next.stream()
         .filter(ImportedSources::isReplaceable)
         .forEach(source -> target.replace(NEXT + source.getName(), source));
+    installedSnapshot = trial.snapshot();
     installed = trial.folders();
   }
 

@@ -14,7 +14,11 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * @param environment a copy of the application's, as it would be with this revision
  * @param changed the names of the properties that differ from the installed revision
  */
-record Trial(ParsedFolders folders, ConfigurableEnvironment environment, Set<String> changed) {
+record Trial(
+    ConfigSnapshot snapshot,
+    ParsedFolders folders,
+    ConfigurableEnvironment environment,
+    Set<String> changed) {
   /** Returns the refusal for a value that cannot be decrypted, which one of the properties has. */
   EtcdConfigurationException undecryptable(List<String> names) {
     return new EtcdConfigurationException(
