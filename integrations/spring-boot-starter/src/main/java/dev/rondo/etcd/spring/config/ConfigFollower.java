@@ -40,6 +40,7 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
 
   // Guarded by the lock of the refresh.
   private List<ConfigFolder> lastTried = List.of(); // the status tells what became of them
+  private boolean hasRefreshRead; // until the event that ends that refresh
 
   /** Creates a follower that begins with what the import has loaded. */
   public ConfigFollower(
@@ -63,7 +64,7 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
     }
     if (event instanceof ContextRefreshedEvent && thread.getState() == Thread.State.NEW) {
       if (!folders.isWatching()) {
-        imported.beforeCloudRefresh(this::applyNewest);
+        imported.beforeCloudRefresh(this::readForRefresh);
       }
       refresh.afterOtherChanges(this::applyAgain);
       thread.start();
@@ -90,6 +91,12 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
         refuse(BindFailures.describe(e));
       }
     }
+  }
+
+  /** Only a refresh that loads this import again gets here. Others just publish their event. */
+  private void readForRefresh() {
+    applyNewest();
+    hasRefreshRead = true;
   }
 
   private void applyNewest() {
@@ -129,8 +136,10 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
   private void applyAgain() {
     refresh.exclusively(
         () -> {
+          boolean isReadDue = !folders.isWatching() && !hasRefreshRead;
+          hasRefreshRead = false;
           apply(imported.sources().installedSnapshot());
-          if (imported.status().state() == State.REFUSED || !folders.isWatching()) {
+          if (imported.status().state() == State.REFUSED || isReadDue) {
             forgetLastTry();
             folders.requestRead();
           }
