@@ -122,6 +122,7 @@ final class SeededRun {
     workloads.forEach(SeededWorkload::close);
     awaitNone("watched", this::watchedData);
     workloads.forEach(workload -> awaitNone("stored", workload::leftovers));
+    context.setup.logins().ifPresent(logins -> watchAfterExpiry(logins.tokenTtl()));
 
     applications.forEach(Application::close);
     awaitNone("connected", () -> applications.stream().filter(Application::isConnected).toList());
@@ -161,6 +162,16 @@ final class SeededRun {
             workload -> workload.equals(sure) || loop.chance(context.hasOneFault() ? 0.1 : 0.25))
         .map(workload -> workload.apply(context))
         .toList();
+  }
+
+  /**
+   * Lets a stream be the first to meet an expired token. While the workloads run, a call or the
+   * heartbeat of a watch soon replaces that token, even if streams never do.
+   */
+  private void watchAfterExpiry(Duration tokenTtl) {
+    loop.note("the clients are idle until their tokens expire");
+    cluster.advance(tokenTtl);
+    applications.forEach(Application::checkCanWatch);
   }
 
   /** A lock may watch for a late key of its own for as long as its session lives. */

@@ -3,6 +3,7 @@ package dev.rondo.etcd.seeds.run;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 public final class Application {
   /** How much later than its deadline a call may end: the time for a few hand-overs. */
   private static final Duration LATENESS = Duration.ofMillis(20);
+
+  /** Time enough for an election and for connecting again. */
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(20);
 
   /** The failures that faults explain, besides those that say "try again later". */
   private static final Set<Code> EXPLAINED =
@@ -277,13 +281,20 @@ public final class Application {
     return stepsUnderWay > 0 || inFlight > 0;
   }
 
-  /** Writes and reads, with time enough for an election and for connecting again. */
+  /** Writes and reads. */
   public void checkRecovered() {
     if (!isClosed) {
-      KvClient kv =
-          etcd.kv().with(settings -> settings.timeout(Duration.ofSeconds(20)).idempotent(true));
+      KvClient kv = etcd.kv().with(settings -> settings.timeout(RECOVERY_TIMEOUT).idempotent(true));
       kv.put("recovered", process.toString());
       kv.get("recovered");
+    }
+  }
+
+  /** Creates a watch and closes it. No other call comes first, which could log in for it. */
+  public void checkCanWatch() {
+    if (!isClosed) {
+      KvClient kv = etcd.kv().with(settings -> settings.timeout(RECOVERY_TIMEOUT));
+      kv.watch(KeyRange.prefix("recovered"), batch -> {}).close();
     }
   }
 
