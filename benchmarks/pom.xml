@@ -19,6 +19,7 @@
   <modules>
     <module>harness</module>
     <module>rondo-and-stub</module>
+    <module>shaded-grpc</module>
     <module>companion</module>
     <module>cache</module>
     <module>peers</module>

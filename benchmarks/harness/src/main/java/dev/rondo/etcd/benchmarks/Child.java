@@ -42,6 +42,10 @@ public final class Child implements AutoCloseable {
     return contestant;
   }
 
+  public ProcessHandle process() {
+    return process.toHandle();
+  }
+
   public void tell(String command) {
     commands.println(command);
   }

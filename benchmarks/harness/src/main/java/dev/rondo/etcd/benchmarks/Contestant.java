@@ -76,6 +76,12 @@ public record Contestant(String name, Path program, List<String> arguments, bool
         classPath(benchmarks, "peers/jetcd", "peers/jetcd-over-rondo"));
   }
 
+  /** Returns a program for the plain stub, on {@code grpc-netty-shaded}. */
+  public static Contestant overShadedGrpc(Path benchmarks, String name, String mainClass)
+      throws IOException {
+    return java(name, ROOT + mainClass, classPath(benchmarks, "rondo-and-stub", "shaded-grpc"));
+  }
+
   /** Returns this program on {@code jetcd-over-rondo} with exactly-once writes. */
   public Contestant exactlyOnce() {
     return variant("exactly once", "-Drondo.jetcd.exactlyOnce=true");

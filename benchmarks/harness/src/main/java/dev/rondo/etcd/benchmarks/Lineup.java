@@ -21,13 +21,12 @@ public final class Lineup {
         --profiles=FOLDER      leave a flight recording of each client there; costs time of its own
       """;
 
-  /** The flags of every JVM. Without native transports, all clients use the NIO of the JDK. */
+  /** The flags of every JVM. */
   private static final List<String> FLAGS =
       List.of(
           "-Xms512m",
           "-Xmx512m",
           "-XX:+UseG1GC",
-          "-Dio.netty.transport.noNative=true",
           "-Xlog:jfr+startup=error"); // because standard output is for responses
 
   private final Instant start = Instant.now();

@@ -9,14 +9,18 @@ import dev.rondo.etcd.kv.CompactOptions;
 import dev.rondo.etcd.testing.Closing;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.etcd.EtcdMember;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Three members that sync their disks, with a Rondo client that prepares them for each turn. */
 final class LoadedCluster implements AutoCloseable {
   private static final Duration COMPACTION_TIMEOUT = Duration.ofMinutes(2);
+  private static final Pattern KV_REQUESTS =
+      Pattern.compile("(?m)^grpc_server_handled_total\\{.*\"etcdserverpb.KV\".*} (\\S+)$");
 
   private final EtcdCluster cluster;
   private final Etcd etcd;
@@ -37,6 +41,23 @@ final class LoadedCluster implements AutoCloseable {
         .mapToObj(caller -> etcd.kv().async().put(Bytes.of(LoadShape.key(caller)), value))
         .toList()
         .forEach(CompletableFuture::join);
+  }
+
+  /** Returns the ids of the members, in the order of the endpoints. */
+  List<Long> memberIds() {
+    return cluster.members().stream().map(EtcdMember::id).toList();
+  }
+
+  MemberRequests requests() {
+    return new MemberRequests(cluster.members().stream().map(LoadedCluster::requests).toList());
+  }
+
+  private static long requests(EtcdMember member) {
+    return KV_REQUESTS
+        .matcher(member.metrics())
+        .results()
+        .mapToLong(line -> (long) Double.parseDouble(line.group(1)))
+        .sum();
   }
 
   /** Moves the leadership to {@code member}, unless it is the leader already. */

@@ -73,7 +73,12 @@ public final class ThroughputBenchmark {
       try {
         benchmark.start(folder);
         benchmark.warmUp();
-        return title(backend, settings) + benchmark.measure().markdown();
+        StringBuilder tables = new StringBuilder(title(backend, settings));
+        for (LeaderPlace leader : settings.leaders()) {
+          tables.append("%nThe leader is %s.%n%n".formatted(leader.description()));
+          tables.append(benchmark.measure(leader).markdown());
+        }
+        return tables.toString();
       } finally {
         benchmark.clients.values().forEach(Child::close);
       }
@@ -81,7 +86,7 @@ public final class ThroughputBenchmark {
   }
 
   private static String title(EtcdBackend backend, ThroughputSettings settings) {
-    return "Three members of %s, %d processors, Java %d. Medians of %d rounds of %d ms. No call failed.%n%n"
+    return "Three members of %s, %d processors, Java %d. Medians of %d rounds of %d ms. No call failed.%n"
         .formatted(
             backend,
             Runtime.getRuntime().availableProcessors(),
@@ -136,11 +141,16 @@ public final class ThroughputBenchmark {
     }
   }
 
-  private ThroughputTable measure() throws IOException, InterruptedException {
+  private ThroughputTable measure(LeaderPlace leader) throws IOException, InterruptedException {
+    place(leader);
+    for (ThroughputClient client : clients.keySet()) {
+      warmUp(client, settings.rows(), settings.roundMillis()); // it learns who leads now
+    }
     ThroughputTable table = new ThroughputTable();
     for (int round = 0; round < settings.rounds(); round++) {
       settings.lineup().tell("round " + (round + 1) + " of " + settings.rounds());
       for (LoadShape row : settings.rows()) {
+        place(leader);
         takeTurns(row, round).forEach((client, turn) -> table.add(row, client, turn));
       }
     }
@@ -150,7 +160,6 @@ public final class ThroughputBenchmark {
   /** Gives each client one turn, and removes the revisions that they have written. */
   private Map<ThroughputClient, TurnFigures> takeTurns(LoadShape row, int round)
       throws IOException, InterruptedException {
-    favourIbm();
     List<ThroughputClient> order = new ArrayList<>(clients.keySet());
     order.removeIf(client -> !client.runs(row));
     Collections.rotate(order, round);
@@ -158,10 +167,12 @@ public final class ThroughputBenchmark {
     ProcessorTime all = ProcessorTime.ofChildren();
     all.awaitIdle();
     for (ThroughputClient client : order) {
+      MemberRequests served = cluster.requests();
       Duration before = members.total();
       LoadReport report = turn(client, row, settings.roundMillis());
       all.awaitIdle(); // followers still apply writes, and the JIT compiler may be busy
-      turns.put(client, new TurnFigures(report, members.total().minus(before)));
+      Duration etcdCpu = members.total().minus(before);
+      turns.put(client, new TurnFigures(report, etcdCpu, cluster.requests().since(served)));
     }
     if (row.operation() == LoadOperation.PUT) {
       cluster.compact();
@@ -173,7 +184,15 @@ public final class ThroughputBenchmark {
     return LoadReport.parse(requireNonNull(clients.get(client)).ask(millis + " " + row));
   }
 
-  /** IBM's client sends all calls to one member, and is fastest if that is the leader. */
+  private void place(LeaderPlace leader) throws IOException {
+    List<Long> ids = cluster.memberIds();
+    switch (leader) {
+      case IBM -> favourIbm();
+      case FIRST -> cluster.lead(ids.get(0));
+      case LAST -> cluster.lead(ids.get(ids.size() - 1));
+    }
+  }
+
   private void favourIbm() throws IOException {
     Child ibm = clients.get(ThroughputClient.IBM);
     if (ibm != null) {

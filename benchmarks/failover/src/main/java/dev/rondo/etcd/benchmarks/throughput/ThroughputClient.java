@@ -10,6 +10,7 @@ import java.util.Optional;
 /** The clients that are compared, in the order of the table. */
 enum ThroughputClient {
   RONDO(Contestant.RONDO),
+  LEADER_FIRST(Contestant.RONDO + ", LEADER_FIRST"),
   BATCHING(Contestant.RONDO + ", batching"),
   EXACTLY_ONCE(Contestant.RONDO + ", batching, exactly once"),
   JETCD_OVER_RONDO(Contestant.JETCD_OVER_RONDO + ", batching"),
@@ -33,7 +34,7 @@ enum ThroughputClient {
   }
 
   boolean runs(LoadShape shape) {
-    return this != EXACTLY_ONCE || shape.operation() == LoadOperation.PUT;
+    return shape.operation() == LoadOperation.PUT ? this != LEADER_FIRST : this != EXACTLY_ONCE;
   }
 
   /**
@@ -44,6 +45,7 @@ enum ThroughputClient {
   Optional<Contestant> program(Path folder) throws IOException {
     return switch (this) {
       case RONDO -> Optional.of(rondo(folder));
+      case LEADER_FIRST -> Optional.of(rondo(folder).withPolicy("LEADER_FIRST"));
       case BATCHING -> Optional.of(batching(folder));
       case EXACTLY_ONCE ->
           Optional.of(batching(folder).variant("exactly once", "-Dbenchmark.exactlyOnce=true"));

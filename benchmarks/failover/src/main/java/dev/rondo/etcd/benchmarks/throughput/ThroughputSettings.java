@@ -21,7 +21,8 @@ final class ThroughputSettings {
         --warm-up-millis=24000  how long each Java client runs before anything counts
         --callers=1,8,64,512    how many calls at a time
         --operations=put,get    what the callers do
-        --clients=NAME,NAME     rondo, batching, exactly-once, jetcd-over-rondo, jetcd, ibm, go; all by default
+        --leader=ibm            which member leads: ibm, first, last; each gets a table
+        --clients=NAME,NAME     rondo, leader-first, batching, exactly-once, jetcd-over-rondo, jetcd, ibm, go; all by default
         --profiles=FOLDER       leave a flight recording of each Java client there; costs time of its own
       """;
 
@@ -31,6 +32,7 @@ final class ThroughputSettings {
   private List<Integer> callers = List.of(1, 8, 64, 512);
   private Set<LoadOperation> operations = EnumSet.allOf(LoadOperation.class);
   private Set<ThroughputClient> clients = EnumSet.allOf(ThroughputClient.class);
+  private Set<LeaderPlace> leaders = EnumSet.of(LeaderPlace.IBM);
   private final Lineup lineup = new Lineup();
 
   private ThroughputSettings() {}
@@ -53,6 +55,7 @@ final class ThroughputSettings {
           callers = list(value).stream().map(word -> number(name, word)).distinct().toList();
       case "--operations" -> operations = some(EnumSet.allOf(LoadOperation.class), name, value);
       case "--clients" -> clients = some(EnumSet.allOf(ThroughputClient.class), name, value);
+      case "--leader" -> leaders = some(EnumSet.allOf(LeaderPlace.class), name, value);
       case "--profiles" -> lineup.set(name, value);
       default -> throw new IllegalArgumentException("unknown option " + option + "\n" + USAGE);
     }
@@ -84,6 +87,10 @@ final class ThroughputSettings {
 
   Set<ThroughputClient> clients() {
     return clients;
+  }
+
+  Set<LeaderPlace> leaders() {
+    return leaders;
   }
 
   Lineup lineup() {

@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
 final class ThroughputTable {
   private static final String HEAD =
       """
-      | call | callers | client | calls per second | to the fastest other | to plain Rondo | p99, ms | etcd's CPU, µs | client's CPU, µs | JIT, % |
-      |---|--:|---|--:|--:|--:|--:|--:|--:|--:|
+      | call | callers | client | calls per second | to the fastest other | to plain Rondo | p99, ms | etcd's CPU, µs | client's CPU, µs | JIT, % | at each member, % |
+      |---|--:|---|--:|--:|--:|--:|--:|--:|--:|--:|
       """;
 
   private final Map<LoadShape, Map<ThroughputClient, List<TurnFigures>>> rows =
@@ -45,7 +45,7 @@ final class ThroughputTable {
             lines.append(
                 String.format(
                     Locale.ROOT,
-                    "| %s | %d | %s | %,.0f | %s | %s | %.1f | %.0f | %.0f | %.0f |%n",
+                    "| %s | %d | %s | %,.0f | %s | %s | %.1f | %.0f | %.0f | %.0f | %s |%n",
                     row.operation(),
                     row.callers(),
                     client.title(),
@@ -55,7 +55,8 @@ final class ThroughputTable {
                     median(turns, TurnFigures::p99Millis),
                     median(turns, TurnFigures::etcdMicrosPerCall),
                     median(turns, TurnFigures::clientMicrosPerCall),
-                    median(turns, TurnFigures::jitPercent))));
+                    median(turns, TurnFigures::jitPercent),
+                    shares(turns))));
     return lines.toString();
   }
 
@@ -66,6 +67,14 @@ final class ThroughputTable {
         .filter(client -> client.getKey().isOther())
         .map(Map.Entry::getValue)
         .max(Comparator.comparingDouble(turns -> median(turns, TurnFigures::callsPerSecond)));
+  }
+
+  private static String shares(List<TurnFigures> turns) {
+    return turns.stream()
+        .map(TurnFigures::requests)
+        .reduce(MemberRequests::plus)
+        .orElseThrow()
+        .shares();
   }
 
   private static double median(List<TurnFigures> turns, ToDoubleFunction<TurnFigures> figure) {

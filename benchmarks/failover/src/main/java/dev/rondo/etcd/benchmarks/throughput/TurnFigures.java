@@ -8,7 +8,7 @@ import java.time.Duration;
  *
  * @param etcdCpu the processor time of all members together
  */
-record TurnFigures(LoadReport report, Duration etcdCpu) {
+record TurnFigures(LoadReport report, Duration etcdCpu, MemberRequests requests) {
   double callsPerSecond() {
     return report.calls() * 1e9 / report.elapsedNanos();
   }

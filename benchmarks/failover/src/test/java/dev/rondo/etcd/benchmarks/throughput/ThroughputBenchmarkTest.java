@@ -27,4 +27,21 @@ class ThroughputBenchmarkTest {
     assertThat(ThroughputBenchmark.run(Path.of(".."), brief))
         .contains("| put | 8 | Rondo, batching |", "| get | 8 | Rondo, batching |");
   }
+
+  @Test
+  void showsWhereTheReadsWent() throws Exception {
+    List<String> brief =
+        List.of(
+            "--rounds=1",
+            "--round-millis=500",
+            "--warm-up-millis=1",
+            "--callers=8",
+            "--operations=get",
+            "--clients=leader-first",
+            "--leader=first,last");
+
+    assertThat(ThroughputBenchmark.run(Path.of(".."), brief))
+        .containsSubsequence(
+            "first in the list", "| 100 / 0 / 0 |", "last in the list", "| 0 / 0 / 100 |");
+  }
 }

@@ -43,8 +43,8 @@ public final class Benchmark {
     return Contestant.withGo(
         folder,
         "cost",
-        Contestant.built(folder, Contestant.STUB, "rondo-and-stub", "rondo.StubTarget"),
-        Contestant.built(folder, "stub with threads", "rondo-and-stub", "rondo.StubWithThreads"),
+        Contestant.overShadedGrpc(folder, Contestant.STUB, "rondo.StubTarget"),
+        Contestant.overShadedGrpc(folder, "stub with threads", "rondo.StubWithThreads"),
         Contestant.built(folder, Contestant.RONDO, "rondo-and-stub", "rondo.RondoTarget"),
         Contestant.built(
             folder, "Rondo, Micrometer", "rondo-and-stub", "rondo.RondoWithMicrometer"),

@@ -30,7 +30,7 @@ final class CostTable {
 
   private void print() {
     line(
-        "Plaintext over the NIO of the JDK, loopback, %d processors, Java %s. Medians of %d rounds of"
+        "Plaintext, loopback, %d processors, Java %s. Medians of %d rounds of"
             + " %d ms. The stub's are absolute; the others are ratios to the stub in the same round,"
             + " (least..greatest).",
         Runtime.getRuntime().availableProcessors(),

@@ -32,7 +32,8 @@ public final class WatchBenchmark {
     }
     Contestant server =
         Contestant.built(folder, "server", "rondo-and-stub", "rondo.CannedWatchServer");
-    System.out.print(run(options, server, clients(folder)));
+    System.out.print(
+        run(options, server, Contestant.withEarlierRondo("rondo.RondoWatches", clients(folder))));
   }
 
   private static List<Contestant> clients(Path folder) throws IOException {
@@ -40,6 +41,8 @@ public final class WatchBenchmark {
         folder,
         "watches",
         Contestant.built(folder, Contestant.STUB, "rondo-and-stub", "rondo.StubWatches"),
+        Contestant.built(folder, "stub with threads", "rondo-and-stub", "rondo.StubWatches")
+            .withFlag("-Dbenchmark.threads=true"),
         Contestant.built(folder, Contestant.RONDO, "rondo-and-stub", "rondo.RondoWatches"),
         Contestant.built(folder, Contestant.JETCD, "peers/jetcd", "jetcd.JetcdWatches"),
         Contestant.built(folder, Contestant.IBM, "peers/ibm", "ibm.IbmWatches"));

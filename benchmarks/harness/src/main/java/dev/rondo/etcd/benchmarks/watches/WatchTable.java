@@ -26,7 +26,7 @@ final class WatchTable {
 
   private void print() {
     line(
-        "%d idle watches; plaintext over the NIO of the JDK, loopback, %d processors, Java %s."
+        "%d idle watches; plaintext, loopback, %d processors, Java %s."
             + " Medians of %d rounds of %d ms; ratios are to the stub in the same round,"
             + " (least..greatest).",
         settings.watches(),

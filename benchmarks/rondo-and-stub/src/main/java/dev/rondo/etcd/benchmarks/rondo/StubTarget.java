@@ -12,7 +12,7 @@ import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.ManagedChannelBuilder;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
@@ -30,7 +30,7 @@ public final class StubTarget implements Target {
   private final KVGrpc.KVBlockingStub blocking;
   private final KVGrpc.KVFutureStub async;
 
-  private StubTarget(NettyChannelBuilder builder) {
+  private StubTarget(ManagedChannelBuilder<?> builder) {
     ManagedChannel channel = builder.usePlaintext().build();
     blocking = KVGrpc.newBlockingStub(channel);
     async = KVGrpc.newFutureStub(channel);
@@ -38,13 +38,14 @@ public final class StubTarget implements Target {
 
   /** Returns stubs whose async responses are handled on threads of gRPC's pool, its default. */
   static StubTarget withThreads(int port) {
-    return new StubTarget(NettyChannelBuilder.forAddress("127.0.0.1", port));
+    return new StubTarget(ManagedChannelBuilder.forAddress("127.0.0.1", port));
   }
 
   public static void main(String[] arguments) {
     CostWorker.serve(
         arguments,
-        port -> new StubTarget(NettyChannelBuilder.forAddress("127.0.0.1", port).directExecutor()));
+        port ->
+            new StubTarget(ManagedChannelBuilder.forAddress("127.0.0.1", port).directExecutor()));
   }
 
   @Override

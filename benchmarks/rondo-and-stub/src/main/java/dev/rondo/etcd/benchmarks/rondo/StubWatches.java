@@ -17,19 +17,19 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The generated stub. All watches share one stream, and events are handled on the event loop, where
- * applications must not block.
+ * applications must not block. With the system property {@code benchmark.threads}, they are handled
+ * on gRPC's pool.
  */
 public final class StubWatches implements WatchTarget {
   private final WatchGrpc.WatchStub stub;
   private final List<StreamObserver<WatchRequest>> open = new ArrayList<>();
 
   private StubWatches(int port) {
-    stub =
-        WatchGrpc.newStub(
-            NettyChannelBuilder.forAddress("127.0.0.1", port)
-                .directExecutor()
-                .usePlaintext()
-                .build());
+    NettyChannelBuilder builder = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext();
+    if (!Boolean.getBoolean("benchmark.threads")) {
+      builder.directExecutor();
+    }
+    stub = WatchGrpc.newStub(builder.build());
   }
 
   public static void main(String[] arguments) {
