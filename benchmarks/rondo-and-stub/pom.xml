@@ -36,6 +36,13 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
     </dependency>
+    <!-- Not on the class path of the clients: one of them adds it. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-x86_64</classifier>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>dev.rondo</groupId>
       <artifactId>rondo-client-testing</artifactId>
@@ -67,6 +74,17 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputFile>${project.build.directory}/class-path</outputFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>epoll</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <includeArtifactIds>netty-transport-native-epoll,netty-transport-classes-epoll</includeArtifactIds>
+              <outputFile>${project.build.directory}/epoll-class-path</outputFile>
             </configuration>
           </execution>
         </executions>

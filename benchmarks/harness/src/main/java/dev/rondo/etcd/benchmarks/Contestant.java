@@ -76,6 +76,16 @@ public record Contestant(String name, Path program, List<String> arguments, bool
         classPath(benchmarks, "peers/jetcd", "peers/jetcd-over-rondo"));
   }
 
+  /** Returns a program for {@link #RONDO}, with Netty's epoll transport for x86-64. */
+  public static Contestant rondoWithEpoll(Path benchmarks, String mainClass) throws IOException {
+    String epoll =
+        Files.readString(benchmarks.resolve("rondo-and-stub/target/epoll-class-path")).strip();
+    return java(
+        RONDO + ", epoll",
+        ROOT + mainClass,
+        classPath(benchmarks, "rondo-and-stub", "rondo-and-stub") + ":" + epoll);
+  }
+
   /** Returns a program for the plain stub, on {@code grpc-netty-shaded}. */
   public static Contestant overShadedGrpc(Path benchmarks, String name, String mainClass)
       throws IOException {

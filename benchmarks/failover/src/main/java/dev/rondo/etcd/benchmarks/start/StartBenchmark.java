@@ -18,6 +18,9 @@ import java.util.List;
  * Then several JVMs of each client are idle side by side.
  */
 public final class StartBenchmark {
+  /** The periods differ, because a JVM goes on compiling, and timers may take minutes. */
+  private static final int IDLE_PERIODS = 3;
+
   private final StartSettings settings;
   private final List<Contestant> clients;
   private final List<String> endpoints;
@@ -93,15 +96,23 @@ public final class StartBenchmark {
         }
       }
       Thread.sleep(settings.settle().toMillis());
-      List<ThreadTimes> before = timesOf(children);
-      Thread.sleep(settings.idle().toMillis());
-      List<ThreadTimes> after = timesOf(children);
-      String what = "CPU in " + settings.idle().toSeconds() + " idle seconds";
-      for (int i = 0; i < children.size(); i++) {
-        table.add(what, children.get(i).contestant(), after.get(i).since(before.get(i)));
+      for (int period = 1; period <= IDLE_PERIODS; period++) {
+        measureIdlePeriod(
+            "CPU in idle period %d of %d s".formatted(period, settings.idle().toSeconds()),
+            children);
       }
     } finally {
       children.forEach(Child::close);
+    }
+  }
+
+  private void measureIdlePeriod(String what, List<Child> children)
+      throws IOException, InterruptedException {
+    List<ThreadTimes> before = timesOf(children);
+    Thread.sleep(settings.idle().toMillis());
+    List<ThreadTimes> after = timesOf(children);
+    for (int i = 0; i < children.size(); i++) {
+      table.add(what, children.get(i).contestant(), after.get(i).since(before.get(i)));
     }
   }
 

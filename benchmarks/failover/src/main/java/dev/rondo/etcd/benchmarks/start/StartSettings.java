@@ -14,7 +14,7 @@ final class StartSettings {
         --rounds=15          how often each client starts
         --idle-copies=5      how many processes of each client are idle side by side
         --settle-seconds=10  how long they are idle before that is measured
-        --idle-seconds=60    how long it is measured
+        --idle-seconds=60    how long it is measured, three times in a row
         --jvm-flags=A,B      for all clients; none by default
       """;
 

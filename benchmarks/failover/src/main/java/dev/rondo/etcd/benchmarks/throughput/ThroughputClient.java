@@ -5,6 +5,7 @@ import dev.rondo.etcd.benchmarks.load.LoadShape;
 import dev.rondo.etcd.benchmarks.load.LoadShape.LoadOperation;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** The clients that are compared, in the order of the table. */
@@ -12,6 +13,7 @@ enum ThroughputClient {
   RONDO(Contestant.RONDO),
   LEADER_FIRST(Contestant.RONDO + ", LEADER_FIRST"),
   BATCHING(Contestant.RONDO + ", batching"),
+  BATCHING_BEFORE(Contestant.RONDO + ", before, batching"),
   EXACTLY_ONCE(Contestant.RONDO + ", batching, exactly once"),
   JETCD_OVER_RONDO(Contestant.JETCD_OVER_RONDO + ", batching"),
   JETCD(Contestant.JETCD),
@@ -38,7 +40,8 @@ enum ThroughputClient {
   }
 
   /**
-   * Returns the program. It is empty for Go's client if that was not built.
+   * Returns the program. It is empty for Go's client if that was not built, and for an earlier
+   * Rondo if none was named.
    *
    * @param folder the directory of all benchmarks
    */
@@ -46,9 +49,14 @@ enum ThroughputClient {
     return switch (this) {
       case RONDO -> Optional.of(rondo(folder));
       case LEADER_FIRST -> Optional.of(rondo(folder).withPolicy("LEADER_FIRST"));
-      case BATCHING -> Optional.of(batching(folder));
+      case BATCHING -> Optional.of(batching(rondo(folder)));
+      case BATCHING_BEFORE ->
+          Contestant.withEarlierRondo("rondo.RondoUnderLoad", List.of()).stream()
+              .map(ThroughputClient::batching)
+              .findFirst();
       case EXACTLY_ONCE ->
-          Optional.of(batching(folder).variant("exactly once", "-Dbenchmark.exactlyOnce=true"));
+          Optional.of(
+              batching(rondo(folder)).variant("exactly once", "-Dbenchmark.exactlyOnce=true"));
       case JETCD_OVER_RONDO ->
           Optional.of(
               Contestant.jetcdOverRondo(folder, "jetcd.JetcdUnderLoad")
@@ -64,7 +72,7 @@ enum ThroughputClient {
     return Contestant.built(folder, Contestant.RONDO, "rondo-and-stub", "rondo.RondoUnderLoad");
   }
 
-  private static Contestant batching(Path folder) throws IOException {
-    return rondo(folder).variant("batching", "-Dbenchmark.batching=true");
+  private static Contestant batching(Contestant rondo) {
+    return rondo.variant("batching", "-Dbenchmark.batching=true");
   }
 }

@@ -22,7 +22,8 @@ final class ThroughputSettings {
         --callers=1,8,64,512    how many calls at a time
         --operations=put,get    what the callers do
         --leader=ibm            which member leads: ibm, first, last; each gets a table
-        --clients=NAME,NAME     rondo, leader-first, batching, exactly-once, jetcd-over-rondo, jetcd, ibm, go; all by default
+        --clients=NAME,NAME     rondo, leader-first, batching, batching-before, exactly-once, jetcd-over-rondo,
+                                jetcd, ibm, go; all by default
         --profiles=FOLDER       leave a flight recording of each Java client there; costs time of its own
       """;
 

@@ -23,7 +23,7 @@ class StartBenchmarkTest {
         List.of("--rounds=1", "--idle-copies=1", "--settle-seconds=1", "--idle-seconds=1");
 
     assertThat(StartBenchmark.run(Path.of(".."), brief))
-        .contains("| CPU to the first put | Rondo |", "| CPU in 1 idle seconds | stub |")
+        .contains("| CPU to the first put | Rondo |", "| CPU in idle period 3 of 1 s | stub |")
         .doesNotContain("NaN", "Infinity");
   }
 }

@@ -46,6 +46,7 @@ public final class Benchmark {
         Contestant.overShadedGrpc(folder, Contestant.STUB, "rondo.StubTarget"),
         Contestant.overShadedGrpc(folder, "stub with threads", "rondo.StubWithThreads"),
         Contestant.built(folder, Contestant.RONDO, "rondo-and-stub", "rondo.RondoTarget"),
+        Contestant.rondoWithEpoll(folder, "rondo.RondoTarget"),
         Contestant.built(
             folder, "Rondo, Micrometer", "rondo-and-stub", "rondo.RondoWithMicrometer"),
         Contestant.jetcdOverRondo(folder, "jetcd.JetcdTarget"),

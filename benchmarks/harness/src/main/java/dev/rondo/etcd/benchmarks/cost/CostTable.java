@@ -8,7 +8,7 @@ import java.util.function.ToDoubleFunction;
 
 /** Formats the scores in Markdown, with the limits that Rondo exceeds. */
 final class CostTable {
-  private static final double CPU_LIMIT = 1.25;
+  private static final double CPU_LIMIT = 1.2;
   private static final double BYTES_LIMIT = 0.85;
   private static final double THROUGHPUT_LIMIT = 0.95;
 

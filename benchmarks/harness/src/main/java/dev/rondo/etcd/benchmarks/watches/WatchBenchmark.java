@@ -17,6 +17,9 @@ import java.util.List;
 public final class WatchBenchmark {
   private static final int HEARERS = 1_000;
 
+  /** Without these, a round of single events mostly measures the JIT compiler. */
+  private static final int RAPID_TURNS = 8;
+
   private WatchBenchmark() {}
 
   /**
@@ -68,6 +71,9 @@ public final class WatchBenchmark {
     settings.lineup().tell("warming up");
     for (Child child : children) {
       measure(child, settings, new WatchScores());
+      for (int i = 0; i < RAPID_TURNS && child.contestant().isJvm(); i++) {
+        var unused = hear(child, settings, WatchKeys.RAPID, HEARERS);
+      }
     }
     WatchScores scores = new WatchScores();
     List<Child> inTurn = new ArrayList<>(children);

@@ -16,6 +16,9 @@ public final class WatchKeys {
    */
   public static final String PACED = "paced/";
 
+  /** As {@link #PACED}, at ten times the rate, so that a JVM soon has compiled their path. */
+  public static final String RAPID = "rapid/";
+
   /** The number of events in a message for {@link #FLOOD}. */
   public static final int BATCH = 100;
 

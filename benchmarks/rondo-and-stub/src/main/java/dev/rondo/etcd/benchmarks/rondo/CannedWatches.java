@@ -8,6 +8,7 @@ import dev.rondo.etcd.wire.WatchResponse;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -18,15 +19,14 @@ import org.jspecify.annotations.Nullable;
 final class CannedWatches implements StreamObserver<WatchRequest> {
   private static final long REVISION = 1_000_000;
   private static final ByteString FLOOD = ByteString.copyFromUtf8(WatchKeys.FLOOD);
-  private static final ByteString PACED = ByteString.copyFromUtf8(WatchKeys.PACED);
 
   private final ServerCallStreamObserver<WatchResponse> responses; // guarded by this
-  private final PacedWatches paced;
+  private final List<PacedWatches> paced;
   private final Map<Long, CannedWatch> watches = new HashMap<>(); // used on the event loop
   private long nextId; // for clients that choose no id; used on the event loop
   private @Nullable CannedWatch flooded; // used on the event loop
 
-  CannedWatches(ServerCallStreamObserver<WatchResponse> responses, PacedWatches paced) {
+  CannedWatches(ServerCallStreamObserver<WatchResponse> responses, List<PacedWatches> paced) {
     this.responses = responses;
     this.paced = paced;
     responses.setOnReadyHandler(this::flood);
@@ -49,9 +49,8 @@ final class CannedWatches implements StreamObserver<WatchRequest> {
         new CannedWatch(this, id, request.getKey(), start == 0 ? REVISION + 1 : start);
     watches.put(id, watch);
     send(message(id).setCreated(true).build());
-    if (watch.key().startsWith(PACED)) {
-      paced.add(watch);
-    } else if (watch.key().startsWith(FLOOD)) {
+    paced.forEach(each -> each.offer(watch));
+    if (watch.key().startsWith(FLOOD)) {
       flooded = watch;
       flood();
     }
@@ -83,7 +82,7 @@ final class CannedWatches implements StreamObserver<WatchRequest> {
   }
 
   private void leave(CannedWatch watch) {
-    paced.remove(watch);
+    paced.forEach(each -> each.remove(watch));
     if (watch == flooded) {
       flooded = null;
     }

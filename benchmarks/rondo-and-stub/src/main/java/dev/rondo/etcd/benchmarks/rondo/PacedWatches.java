@@ -1,20 +1,28 @@
 package dev.rondo.etcd.benchmarks.rondo;
 
-import dev.rondo.etcd.benchmarks.watches.WatchKeys;
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/** Sends single events to all watches in turn, at a fixed total rate. */
+/** Sends single events to all watches of a prefix in turn, at a fixed total rate. */
 final class PacedWatches {
+  private final ByteString prefix;
+  private final int eventsPerSecond;
   private final List<CannedWatch> watches = new CopyOnWriteArrayList<>();
   private final ScheduledExecutorService clock =
       Executors.newSingleThreadScheduledExecutor(PacedWatches::daemon);
+  private @Nullable Future<?> timer; // runs while there are watches; guarded by this
   private int turn; // used only by the timer
 
-  PacedWatches() {}
+  PacedWatches(String prefix, int eventsPerSecond) {
+    this.prefix = ByteString.copyFromUtf8(prefix);
+    this.eventsPerSecond = eventsPerSecond;
+  }
 
   private static Thread daemon(Runnable task) {
     Thread thread = new Thread(task, "paced-watches");
@@ -22,18 +30,25 @@ final class PacedWatches {
     return thread;
   }
 
-  void start() {
-    var unused =
-        clock.scheduleAtFixedRate(
-            this::sendNext, 0, 1_000_000 / WatchKeys.EVENTS_PER_SECOND, TimeUnit.MICROSECONDS);
-  }
-
-  void add(CannedWatch watch) {
+  /** Adds a watch, if its key has the prefix. */
+  synchronized void offer(CannedWatch watch) {
+    if (!watch.key().startsWith(prefix)) {
+      return;
+    }
     watches.add(watch);
+    if (timer == null) {
+      timer =
+          clock.scheduleAtFixedRate(
+              this::sendNext, 0, 1_000_000 / eventsPerSecond, TimeUnit.MICROSECONDS);
+    }
   }
 
-  void remove(CannedWatch watch) {
+  synchronized void remove(CannedWatch watch) {
     watches.remove(watch);
+    if (watches.isEmpty() && timer != null) {
+      timer.cancel(false);
+      timer = null;
+    }
   }
 
   private void sendNext() {
