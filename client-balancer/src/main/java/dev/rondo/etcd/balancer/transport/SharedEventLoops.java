@@ -82,9 +82,12 @@ public final class SharedEventLoops implements AutoCloseable {
     return loops;
   }
 
-  /** Has a channel use these event loops. */
+  /**
+   * Gives a channel the next of these event loops. With several, gRPC would set the deadline of
+   * each call on another one, and wake it for that.
+   */
   public void addTo(NettyChannelBuilder builder) {
-    builder.eventLoopGroup(loops).channelType(channelType, InetSocketAddress.class);
+    builder.eventLoopGroup(loops.next()).channelType(channelType, InetSocketAddress.class);
   }
 
   /** Returns whether one of the event loops has ended. Netty goes on giving it new connections. */
