@@ -486,6 +486,8 @@
           <compilerArgs>
             <!-- Modules export to those that are built after them, and gRPC has automatic modules only. -->
             <arg>-Xlint:-module,-requires-transitive-automatic</arg>
+            <!-- Otherwise the JVM generates classes for each new kind of concatenation, which slows down the start. -->
+            <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
         </configuration>
         <executions>
@@ -666,6 +668,7 @@
               <compilerArgs>
                 <arg>${lint.arguments}</arg>
                 <arg>-Werror</arg>
+                <arg>-XDstringConcat=inline</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <!-- See .ci/mvn-with-lint. -->
                 <arg>-XDprocloader=SharedLoader</arg>

@@ -16,6 +16,9 @@ import java.util.function.Consumer;
 
 /** Retries a failed operation with Failsafe. */
 public final class FailsafeRetry {
+  /** Leaves the processors to the first calls. A program that ends sooner needs no warm-up. */
+  private static final Duration WARM_UP_DELAY = Duration.ofSeconds(2);
+
   private static final AtomicBoolean wasWarmedUp = new AtomicBoolean();
 
   /**
@@ -82,9 +85,13 @@ public final class FailsafeRetry {
    * @param elsewhere runs the warm-up on a background thread
    */
   public static void warmUp(Consumer<Runnable> elsewhere, Scheduler scheduler) {
-    if (!wasWarmedUp.getAndSet(true)) {
-      elsewhere.accept(() -> runWarmUp(scheduler));
-    }
+    scheduler.after(
+        WARM_UP_DELAY,
+        () -> {
+          if (!wasWarmedUp.getAndSet(true)) {
+            elsewhere.accept(() -> runWarmUp(scheduler));
+          }
+        });
   }
 
   private static void runWarmUp(Scheduler scheduler) {

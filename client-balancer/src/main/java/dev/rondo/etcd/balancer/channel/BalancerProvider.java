@@ -58,8 +58,8 @@ final class BalancerProvider extends LoadBalancerProvider {
       ProbeSender probes,
       KnownCluster cluster,
       Consumer<BalancerProvider> onOver) {
-    this.name =
-        "dev.rondo.etcd-" + context.scheduler().uniqueId() + "-" + CHANNELS.incrementAndGet();
+    long id = context.scheduler().random().nextLong(1, Long.MAX_VALUE);
+    this.name = "dev.rondo.etcd-" + id + "-" + CHANNELS.incrementAndGet();
     this.context = context;
     this.transport = transport;
     this.probes = probes;

@@ -39,12 +39,6 @@ import org.jspecify.annotations.Nullable;
  * connection is open. Safe for use by many threads.
  */
 public final class CredentialBundle {
-  private static final ApplicationProtocolConfig HTTP_2 =
-      new ApplicationProtocolConfig(
-          Protocol.ALPN,
-          SelectorFailureBehavior.NO_ADVERTISE,
-          SelectedListenerFailureBehavior.ACCEPT,
-          ApplicationProtocolNames.HTTP_2);
 
   /**
    * Matches the TLS alerts about a certificate from BoringSSL and the JDK. Netty's servers send
@@ -102,13 +96,19 @@ public final class CredentialBundle {
    */
   public static CredentialBundle tls(SSLContext context, @Nullable String fixedName) {
     SSLParameters defaults = context.getDefaultSSLParameters();
+    var http2 =
+        new ApplicationProtocolConfig(
+            Protocol.ALPN,
+            SelectorFailureBehavior.NO_ADVERTISE,
+            SelectedListenerFailureBehavior.ACCEPT,
+            ApplicationProtocolNames.HTTP_2);
     SslContext wrapped =
         new JdkSslContext(
             context,
             true,
             List.of(defaults.getCipherSuites()),
             SupportedCipherSuiteFilter.INSTANCE,
-            HTTP_2,
+            http2,
             ClientAuth.NONE,
             defaults.getProtocols(),
             false);

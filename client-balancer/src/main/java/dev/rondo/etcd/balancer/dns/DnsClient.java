@@ -13,8 +13,6 @@ import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.handler.codec.dns.DnsResponse;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import io.netty.handler.codec.dns.DnsSection;
-import io.netty.resolver.HostsFileEntriesResolver;
-import io.netty.resolver.ResolvedAddressTypes;
 import io.netty.resolver.dns.DefaultDnsCache;
 import io.netty.resolver.dns.DnsCache;
 import io.netty.resolver.dns.DnsNameResolver;
@@ -57,15 +55,11 @@ public final class DnsClient implements AutoCloseable {
   /** Protects the DNS servers: a disconnected endpoint looks up its host several times a second. */
   private static final int MAX_TTL_SECONDS = 1;
 
-  /** {@link HostLookup} reads the hosts file itself, without a cache. */
-  private static final HostsFileEntriesResolver NO_HOSTS_FILE =
-      (String name, ResolvedAddressTypes types) -> null;
-
   private final DnsServers servers;
-  private final DnsCache cache = new SharedCache();
   private final FailedLookups failedLookups = new FailedLookups();
   private final LongSupplier nanoTime;
   private @Nullable EventLoopGroup loops; // guarded by this
+  private @Nullable DnsCache cache; // guarded by this
   private @Nullable DnsNameResolver resolver; // guarded by this
   private long resolverMadeAt; // guarded by this
   private boolean isClosed; // guarded by this
@@ -269,13 +263,16 @@ public final class DnsClient implements AutoCloseable {
 
   @SuppressWarnings("deprecation") // the replacement of channelType is missing in Netty 4.1.110
   private DnsNameResolver newResolver(EventLoopGroup loops) {
+    if (cache == null) {
+      cache = new SharedCache();
+    }
     DnsNameResolverBuilder builder =
         new DnsNameResolverBuilder(loops.next())
             .channelType(NioDatagramChannel.class)
             .socketChannelType(NioSocketChannel.class) // for responses that are too large for UDP
             .nameServerProvider(servers)
             .queryTimeoutMillis(QUERY_TIMEOUT.toMillis())
-            .hostsFileEntriesResolver(NO_HOSTS_FILE)
+            .hostsFileEntriesResolver((name, types) -> null) // HostLookup reads that file itself
             .resolveCache(cache)
             .cnameCache(NoopDnsCnameCache.INSTANCE)
             .authoritativeDnsServerCache(NoopAuthoritativeDnsServerCache.INSTANCE)

@@ -167,6 +167,27 @@ class ClassPathTest {
         .doesNotContain(" WARN ", "SLF4J", "io.grpc", "tcnative");
   }
 
+  @Test
+  void aPlainCallToAnAddressStartsNeitherTlsNorDns() throws Exception {
+    List<File> classPath =
+        classPaths.of(
+            HostApplication.NOTHING_ELSE, List.of("rondo-client"), Resolution.MAVEN_FIRST);
+
+    ProgramResult programResult =
+        JavaProgram.run(
+            List.of(
+                "-verbose:class",
+                "-cp",
+                join(classPath) + File.pathSeparator + programs(),
+                LookupProgram.class.getName(),
+                plain.endpoints().get(0)));
+
+    assertThat(programResult.output())
+        .contains("PutResponse$Builder")
+        .doesNotContain(
+            "io.netty.handler.ssl.OpenSsl ", "DefaultDnsCache", "sun.security.provider.NativePRNG");
+  }
+
   static Stream<Arguments> withoutJetcd() {
     return applications(host -> !TOO_OLD.contains(host) && host != HostApplication.JETCD);
   }

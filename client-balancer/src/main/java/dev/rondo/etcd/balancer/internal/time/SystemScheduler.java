@@ -31,11 +31,6 @@ import java.util.random.RandomGenerator;
  * notified of the calls that end then. If no thread can be created, it retries.
  */
 final class SystemScheduler extends Scheduler {
-  /**
-   * Asks the operating system. Copies of one process image (CRaC, SnapStart, a cloned VM) share the
-   * state of any generator that lives in the heap, and would draw the same numbers.
-   */
-  private static final SecureRandom ENTROPY = new SecureRandom();
 
   private static final long RETRY_MILLIS = 100;
   private static final AtomicInteger CONNECTIONS = new AtomicInteger();
@@ -110,7 +105,7 @@ final class SystemScheduler extends Scheduler {
 
   @Override
   public long uniqueId() {
-    return ENTROPY.nextLong(1, Long.MAX_VALUE);
+    return Entropy.SOURCE.nextLong(1, Long.MAX_VALUE);
   }
 
   @Override
@@ -169,5 +164,14 @@ final class SystemScheduler extends Scheduler {
     shared.close();
     pool.setKeepAliveTime(0, TimeUnit.SECONDS);
     List.copyOf(unstarted).forEach(this::retry); // their timers were cancelled
+  }
+
+  /** A class of its own, so that the JDK's security providers are loaded at the first use. */
+  private static final class Entropy {
+    /**
+     * Asks the operating system. Copies of one process image (CRaC, SnapStart, a cloned VM) share
+     * the state of any generator that lives in the heap, and would draw the same numbers.
+     */
+    static final SecureRandom SOURCE = new SecureRandom();
   }
 }
