@@ -1,0 +1,130 @@
+package dev.rondo.etcd.benchmarks.fleet;
+
+import static dev.rondo.etcd.benchmarks.failover.OptionValues.list;
+import static dev.rondo.etcd.benchmarks.failover.OptionValues.number;
+import static dev.rondo.etcd.benchmarks.failover.OptionValues.some;
+
+import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.Lineup;
+import dev.rondo.etcd.benchmarks.failover.OptionValues;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/** The settings of a run, parsed from the command line. */
+final class FleetSettings {
+  static final String USAGE =
+      """
+      options:
+        --sizes=10,100          how many clients a fleet has; only the largest gets the faults
+        --rounds=3              how often each fleet is measured
+        --clients=NAME,NAME     Rondo, jetcd; both by default
+        --heartbeat-millis=N    adds Rondo with this heartbeat
+        --liveness-millis=N     adds Rondo with this for both times of liveness(...), and so for its heartbeat if over 1 s
+        --phases=NAME,NAME      start, idle, leader, restart; all by default, and start in any case
+        --idle-seconds=10       how long the fleet idles
+        --phase-seconds=15      how long the other phases last at least; with less, leases cannot expire in them
+        --limit-seconds=60      when a fleet that is not at work is given up
+        --bcrypt-cost=4         from 4 to 31, and each step doubles the work of a login; etcd's default is 10
+        --profiles=FOLDER       leave a flight recording of each client's last fleet there; costs time of its own
+      """;
+
+  private List<Integer> sizes = List.of(10, 100);
+  private int rounds = 3;
+  private List<String> clients = List.of("");
+  private OptionalInt heartbeatMillis = OptionalInt.empty();
+  private OptionalInt livenessMillis = OptionalInt.empty();
+  private Set<FleetPhase> phases = EnumSet.allOf(FleetPhase.class);
+  private int idleSeconds = 10;
+  private int phaseSeconds = 15;
+  private int limitSeconds = 60;
+  private int bcryptCost = 4;
+  private final Lineup lineup = new Lineup();
+
+  private FleetSettings() {}
+
+  static FleetSettings parse(List<String> options) {
+    FleetSettings settings = new FleetSettings();
+    options.forEach(settings::set);
+    return settings;
+  }
+
+  private void set(String option) {
+    String[] nameAndValue = option.split("=", 2);
+    String name = nameAndValue[0];
+    String value = nameAndValue[nameAndValue.length - 1];
+    switch (name) {
+      case "--sizes" ->
+          sizes = list(value).stream().map(word -> number(name, word)).distinct().toList();
+      case "--rounds" -> rounds = number(name, value);
+      case "--clients" -> clients = list(value);
+      case "--heartbeat-millis" -> heartbeatMillis = OptionalInt.of(number(name, value));
+      case "--liveness-millis" -> livenessMillis = OptionalInt.of(number(name, value));
+      case "--phases" -> phases = some(EnumSet.allOf(FleetPhase.class), name, value);
+      case "--idle-seconds" -> idleSeconds = number(name, value);
+      case "--phase-seconds" -> phaseSeconds = number(name, value);
+      case "--limit-seconds" -> limitSeconds = number(name, value);
+      case "--bcrypt-cost" -> bcryptCost = validCost(number(name, value));
+      case "--profiles" -> lineup.set(name, value);
+      default -> throw new IllegalArgumentException("unknown option " + option + "\n" + USAGE);
+    }
+  }
+
+  /** etcd would replace any other cost with its default. */
+  private static int validCost(int cost) {
+    if (cost < 4 || cost > 31) {
+      throw new IllegalArgumentException("--bcrypt-cost must be 4 to 31, was " + cost);
+    }
+    return cost;
+  }
+
+  List<Integer> sizes() {
+    return sizes;
+  }
+
+  int rounds() {
+    return rounds;
+  }
+
+  /** Returns those of {@code known} that are selected. */
+  List<Contestant> clients(List<Contestant> known) {
+    return OptionValues.clients(clients, known);
+  }
+
+  OptionalInt heartbeatMillis() {
+    return heartbeatMillis;
+  }
+
+  OptionalInt livenessMillis() {
+    return livenessMillis;
+  }
+
+  /** Returns the phases of a fleet of this size, in their order. */
+  Set<FleetPhase> phases(int size) {
+    Set<FleetPhase> chosen = EnumSet.copyOf(phases);
+    if (size < Collections.max(sizes)) {
+      chosen.retainAll(Set.of(FleetPhase.IDLE));
+    }
+    chosen.add(FleetPhase.START);
+    return chosen;
+  }
+
+  Duration leastLength(FleetPhase phase) {
+    return Duration.ofSeconds(phase == FleetPhase.IDLE ? idleSeconds : phaseSeconds);
+  }
+
+  Duration limit() {
+    return Duration.ofSeconds(limitSeconds);
+  }
+
+  int bcryptCost() {
+    return bcryptCost;
+  }
+
+  Lineup lineup() {
+    return lineup;
+  }
+}

@@ -1,0 +1,114 @@
+package dev.rondo.etcd.benchmarks.fleet;
+
+import dev.rondo.etcd.benchmarks.Spread;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+
+/** The table of one phase: a row for each figure, and a column for each client. */
+final class PhaseTable {
+  /** A method gets a row if it has at least this many requests per client in some round. */
+  private static final double NOTABLE_REQUESTS = 0.2;
+
+  private final int size;
+  private final FleetPhase phase;
+  private final Map<String, List<PhaseFigures>> roundsByClient = new TreeMap<>();
+
+  PhaseTable(int size, FleetPhase phase) {
+    this.size = size;
+    this.phase = phase;
+  }
+
+  void add(String client, PhaseFigures figures) {
+    roundsByClient.computeIfAbsent(client, key -> new ArrayList<>()).add(figures);
+  }
+
+  String markdown() {
+    return heading() + times() + costs() + requests();
+  }
+
+  private String heading() {
+    return "\n### %d clients: %s\n\n| | %s |\n|---|%s\n"
+        .formatted(
+            size,
+            phase.title(),
+            String.join(" | ", roundsByClient.keySet()),
+            "--:|".repeat(roundsByClient.size()));
+  }
+
+  private String times() {
+    String atWork = row("all at work, s", "%.1f", PhaseTable::atWork);
+    return switch (phase) {
+      case START -> atWork;
+      case IDLE -> "";
+      case LEADER, RESTART ->
+          atWork
+              + row(
+                  "of these after the marker, s",
+                  "%.1f",
+                  round -> atWork(round) - seconds(round.marked()));
+    };
+  }
+
+  private static double atWork(PhaseFigures round) {
+    return round.atWork().map(PhaseTable::seconds).orElse(Double.POSITIVE_INFINITY);
+  }
+
+  private String costs() {
+    return row("leases lost", "%.0f", PhaseFigures::leasesLost)
+        + row(
+            "most watches at one member, %",
+            "%.0f", round -> 100 * round.etcd().largestShareOfWatches())
+        + row("length of the phase, s", "%.1f", round -> seconds(round.length()))
+        + row("clients' CPU, s", "%.1f", round -> seconds(round.clientCpu()))
+        + row("clients' threads", "%.0f", PhaseFigures::clientThreads)
+        + row("etcd's CPU, s", "%.2f", round -> round.etcd().cpuSeconds())
+        + row("etcd's log lines", "%.0f", round -> (double) round.etcd().logLines());
+  }
+
+  private String requests() {
+    var rows =
+        new StringBuilder(
+            row("requests per client", "%.1f", round -> round.etcd().requests() / size));
+    for (String method : notableMethods()) {
+      rows.append(row("`" + method + "`", "%.1f", round -> round.etcd().requests(method) / size));
+    }
+    return rows.toString();
+  }
+
+  private List<String> notableMethods() {
+    return roundsByClient.values().stream()
+        .flatMap(List::stream)
+        .map(PhaseFigures::etcd)
+        .flatMap(
+            etcd ->
+                etcd.methods().filter(method -> etcd.requests(method) >= NOTABLE_REQUESTS * size))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private String row(String title, String format, ToDoubleFunction<PhaseFigures> figure) {
+    return roundsByClient.values().stream()
+        .map(rounds -> cell(format, rounds.stream().mapToDouble(figure).toArray()))
+        .collect(Collectors.joining(" | ", "| " + title + " | ", " |\n"));
+  }
+
+  /** A single round has no range. A fleet that was given up has an infinite time. */
+  private static String cell(String format, double[] rounds) {
+    String text =
+        rounds.length == 1
+            ? String.format(Locale.ROOT, format, rounds[0])
+            : Spread.of(rounds).cell(format, "");
+    return text.replace("Infinity", "given up");
+  }
+
+  private static double seconds(Duration time) {
+    return time.toMillis() / 1000.0;
+  }
+}
