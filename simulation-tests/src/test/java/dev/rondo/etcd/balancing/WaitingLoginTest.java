@@ -15,6 +15,7 @@ import dev.rondo.etcd.simulation.member.LoginSetup;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.Addressing;
 import dev.rondo.etcd.wire.AuthenticateRequest;
+import dev.rondo.etcd.wire.StatusRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -71,6 +72,19 @@ class WaitingLoginTest {
     assertThat(probes() - before).isLessThan(20);
     cluster.await(read);
     assertThat(logins).hasSize(1);
+  }
+
+  @Test
+  void itsProbesDoNotAskAgainForAStatusThatNeedsTheToken() {
+    List<Object> requests = new ArrayList<>();
+    cluster.members().forEach(member -> member.load().setLoginWork(ofSeconds(5)));
+    var unused = read(cluster.newProcess());
+    cluster.advance(ofSeconds(1));
+    cluster.members().forEach(member -> member.load().onRequest(requests::add));
+
+    cluster.advance(ofSeconds(3));
+
+    assertThat(requests).isNotEmpty().noneMatch(StatusRequest.class::isInstance);
   }
 
   @Test

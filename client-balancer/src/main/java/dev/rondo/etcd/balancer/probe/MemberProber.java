@@ -84,6 +84,7 @@ public final class MemberProber {
   private boolean isStatusInFlight;
   private boolean isStatusWithTokenInFlight;
   private boolean rosterNeedsToken;
+  private volatile boolean statusNeedsToken; // written on a thread of gRPC
 
   /** Creates a prober without a listener. */
   public MemberProber(EndpointConnection connection, ProbeSender sender, ContextTimers timers) {
@@ -127,7 +128,7 @@ public final class MemberProber {
   public void identify(Duration limit, BiConsumer<@Nullable MemberReport, Status> then) {
     BiConsumer<@Nullable MemberReport, Status> inContext =
         (said, status) -> inContext(() -> then.accept(said, status));
-    if (credentials.mayNameUnknownUser()) {
+    if (credentials.mayNameUnknownUser() || (statusNeedsToken && credentials.hasUser())) {
       requestIdentity(limit, inContext);
       return;
     }
@@ -136,6 +137,7 @@ public final class MemberProber {
         limit,
         response -> {
           if (response.message() == null && response.isAuthRefusal()) {
+            statusNeedsToken = true;
             requestIdentity(limit, inContext);
           } else {
             inContext.accept(report(response), response.status());
