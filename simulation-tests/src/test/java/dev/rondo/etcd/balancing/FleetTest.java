@@ -52,12 +52,35 @@ class FleetTest {
   }
 
   @Test
-  void probesForALeaderSlowDownInALongOutage() {
+  void aClientWithoutWritesSendsFewProbesDuringAnElection() {
     cluster.connect();
+    cluster.advance(Duration.ofSeconds(1));
+    SimulatedMember follower = cluster.followers().get(0);
+    int before = follower.load().probes();
+
+    cluster.leader().kill();
+    cluster.advance(Duration.ofSeconds(3));
+
+    assertThat(follower.load().probes() - before).isLessThan(10);
+  }
+
+  @Test
+  void aWriteSoonAfterAnElectionDoesNotWaitForTheNextRareProbe() {
+    KvClient kv = KvClient.over(cluster.connect());
+    cluster.leader().kill();
+    cluster.leader(); // waits for the election
+
+    assertThat(cluster.time(() -> kv.put("key", "value"))).isLessThan(Duration.ofMillis(100));
+  }
+
+  @Test
+  void probesForALeaderSlowDownInALongOutage() {
+    KvClient kv = KvClient.over(cluster.connect());
     List<SimulatedMember> followers = cluster.followers();
     cluster.leader().kill();
     followers.get(0).kill();
     cluster.advance(Duration.ofSeconds(30));
+    var unused = kv.async().put("key", "value");
     int before = followers.get(1).load().probes();
 
     cluster.advance(Duration.ofSeconds(10));

@@ -72,11 +72,13 @@ final class EndpointBalancer extends LoadBalancer {
     Duration usual = HealthMonitor.KEEP_WARM_INTERVAL;
     Duration keepWarm = dropIn == null ? usual : Collections.min(List.of(usual, dropIn.keepWarm()));
     monitor = new HealthMonitor(timers, settings.liveness(), keepWarm, new VerdictListener());
+    publisher = new PickerPublisher(helper, timers, settings.policy());
     leaders =
         new LeaderMonitor(
             timers,
             cluster.handOverLeader(),
             () -> members().toList(),
+            publisher::hasHeldCall,
             monitor,
             channel.listener(),
             this::publish);
@@ -88,7 +90,6 @@ final class EndpointBalancer extends LoadBalancer {
             leaders::workingLeaderId,
             this::updateSearch);
     recovery = new OutageRecovery(timers, this::publish);
-    publisher = new PickerPublisher(helper, timers, settings.policy());
     ClusterAdmission admission =
         new ClusterAdmission(
             cluster, timers, channel.allowsNewCluster(), dropIn != null, leaders::clusterChanged);

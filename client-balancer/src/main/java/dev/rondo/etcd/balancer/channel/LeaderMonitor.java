@@ -8,9 +8,11 @@ import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.monitor.HealthMonitor;
 import dev.rondo.etcd.balancer.probe.MemberProber;
 import dev.rondo.etcd.balancer.probe.MemberReport;
+import dev.rondo.etcd.balancer.transport.AttemptStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,12 +35,14 @@ final class LeaderMonitor {
   private final ContextTimers timers;
   private final LeaderTracker tracker;
   private final Supplier<List<ConnectedMember>> members;
+  private final BooleanSupplier hasHeldCall;
   private final HealthMonitor health;
   private final ChannelListener listener;
   private final Runnable onChange;
   private long lostAt; // when the leader was last disconnected
-  private boolean isUrgent; // calls wait for a leader
+  private boolean isUrgent; // writes would wait for a leader
   private long urgentSince;
+  private long searchedAt;
   private boolean isStopped;
   private @Nullable Timer next;
 
@@ -46,21 +50,25 @@ final class LeaderMonitor {
    * Creates a monitor that does not probe yet.
    *
    * @param members returns those that are connected
+   * @param hasHeldCall whether a call has found no connection to go to
    * @param onChange runs when writes may have to go elsewhere
    */
   LeaderMonitor(
       ContextTimers timers,
       LeaderTracker tracker,
       Supplier<List<ConnectedMember>> members,
+      BooleanSupplier hasHeldCall,
       HealthMonitor health,
       ChannelListener listener,
       Runnable onChange) {
     this.timers = timers;
     this.tracker = tracker;
     this.members = members;
+    this.hasHeldCall = hasHeldCall;
     this.health = health;
     this.listener = listener;
     this.onChange = onChange;
+    this.searchedAt = timers.scheduler().nanoTime() - RELAXED_INTERVAL.toNanos();
   }
 
   /** See {@link LeaderTracker#leaderId}. */
@@ -159,7 +167,7 @@ final class LeaderMonitor {
   /**
    * Starts, continues or stops the probes.
    *
-   * @param isUrgent whether calls wait for a leader
+   * @param isUrgent whether writes would wait for a leader
    */
   void update(boolean isUrgent) {
     if (isStopped || (next != null && isUrgent == this.isUrgent)) {
@@ -171,7 +179,7 @@ final class LeaderMonitor {
     }
     this.isUrgent = isUrgent;
     if (isUrgent || tracker.isUnknown()) {
-      next = timers.schedule(this::search, isUrgent ? urgentInterval() : RELAXED_INTERVAL);
+      next = timers.schedule(this::searchIfDue, isUrgent ? urgentInterval() : RELAXED_INTERVAL);
     }
   }
 
@@ -195,8 +203,29 @@ final class LeaderMonitor {
     next = null;
   }
 
-  private void search() {
+  /** All clients lose the leader at once, so those that do not need it leave the members alone. */
+  private void searchIfDue() {
     next = null;
+    if (isLeaderNeeded() || timers.scheduler().since(searchedAt).compareTo(RELAXED_INTERVAL) >= 0) {
+      search();
+    }
+    update(isUrgent);
+  }
+
+  /** A write in flight may have been lost, which shows only once the next leader is known. */
+  private boolean isLeaderNeeded() {
+    for (ConnectedMember member : members.get()) {
+      for (AttemptStream attempt : member.connection().attempts()) {
+        if (attempt.isWrite()) {
+          return true;
+        }
+      }
+    }
+    return hasHeldCall.getAsBoolean();
+  }
+
+  private void search() {
+    searchedAt = timers.scheduler().nanoTime();
     if (isUrgent) {
       members.get().forEach(this::monitorIfLeader);
     }
@@ -204,7 +233,6 @@ final class LeaderMonitor {
     if (isUrgent && tracker.isMissing()) {
       probers().forEach(MemberProber::quorum);
     }
-    update(isUrgent);
   }
 
   /** Calls wait until the leader names itself, so none of them would notice that it is silent. */

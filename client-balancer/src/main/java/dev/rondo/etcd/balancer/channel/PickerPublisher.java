@@ -36,6 +36,7 @@ final class PickerPublisher {
   private final Map<RequiredMember, PickStrategy> strategies = new EnumMap<>(RequiredMember.class);
   private volatile @Nullable PickTargets inEffect; // those of the picker that new calls get
   private @Nullable PickTargets published;
+  private @Nullable SubchannelPicker picker; // for the published targets
   private Map<Endpoint, Status> publishedFailures = Map.of();
 
   PickerPublisher(Helper helper, ContextTimers timers, PickPolicy policy) {
@@ -65,7 +66,7 @@ final class PickerPublisher {
       return; // with each new picker, gRPC picks again for all waiting calls
     }
     boolean isOutage = failures.size() == connectors.size();
-    SubchannelPicker picker =
+    picker =
         failures.values().stream()
             .filter(
                 failure -> targets.all().isEmpty() && FailureReason.isIncompatibleLibrary(failure))
@@ -109,6 +110,11 @@ final class PickerPublisher {
     boolean wasPublished = published != null;
     published = null;
     return wasPublished;
+  }
+
+  /** Returns whether a call has found no connection among the current targets. */
+  boolean hasHeldCall() {
+    return picker instanceof EndpointPicker current && current.hasHeldCall();
   }
 
   /** Returns the connections that new attempts get. */

@@ -36,6 +36,7 @@ public final class EndpointPicker extends SubchannelPicker {
   private final @Nullable Status misconfiguration;
   private final Map<RequiredMember, PickStrategy> strategies;
   private final Scheduler scheduler;
+  private volatile boolean hasHeldCall;
 
   /**
    * Creates a picker.
@@ -60,6 +61,11 @@ public final class EndpointPicker extends SubchannelPicker {
     this.misconfiguration = misconfiguration;
     this.strategies = strategies;
     this.scheduler = scheduler;
+  }
+
+  /** Returns whether this picker has let a call wait for the next one. */
+  public boolean hasHeldCall() {
+    return hasHeldCall;
   }
 
   @Override
@@ -227,6 +233,7 @@ public final class EndpointPicker extends SubchannelPicker {
     if (pinned != null && failure != null) {
       return PickResult.withDrop(UnreachableEndpointException.status(pinned, failure));
     }
+    hasHeldCall = true;
     boolean hasWaited = attempt.markWaiting();
     return hasWaited && misconfiguration != null
         ? PickResult.withDrop(misconfiguration)
