@@ -64,6 +64,7 @@ class FailoverTimingTest {
   @Test
   void aFrozenFollowerDelaysOneReadAndIsTheOnlyEndpointThatIsDropped() {
     SimulatedMember follower = cluster.followers().get(0);
+    cluster.advance(ofSeconds(1)); // or the probes of the start may find it before a read does
 
     follower.freeze();
     List<Duration> took = readFor(ofSeconds(30));

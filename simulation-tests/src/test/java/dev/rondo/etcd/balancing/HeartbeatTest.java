@@ -24,6 +24,7 @@ import dev.rondo.etcd.simulation.member.LoginSetup;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.wire.AuthenticateRequest;
 import dev.rondo.etcd.wire.RangeRequest;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +62,39 @@ class HeartbeatTest {
     cluster.advance(ofSeconds(70)); // a stream asks for the version once
 
     assertThat(probesDuring(ofMinutes(5))).isBetween(280, 300);
+  }
+
+  @Test
+  void betweenTwoHeartbeatsTheClientSleeps() {
+    KvClient kv = KvClient.over(cluster.connect());
+    long withoutWatch = tasksDuring(ofSeconds(100));
+
+    kv.watch(TimedWatcher.RANGE, batch -> {});
+
+    long perHeartbeat = (tasksDuring(ofSeconds(100)) - withoutWatch) / 100;
+    assertThat(perHeartbeat).as("tasks of client, network and members").isLessThan(15);
+  }
+
+  @Test
+  void aFailedProbeThatNobodyRepeatsDoesNotKeepTheClientAwake() {
+    Connection connection = cluster.connect();
+    LeaseClient.over(connection).keep(ofSeconds(10));
+    long usual = tasksDuring(ofSeconds(100));
+    var watch = KvClient.over(connection).watch(TimedWatcher.RANGE, batch -> {});
+
+    cluster.members().forEach(member -> member.failReadsAfter(Duration.ZERO, Status.UNAVAILABLE));
+    cluster.advance(ofSeconds(2));
+    watch.close();
+    cluster.members().forEach(SimulatedMember::heal);
+    cluster.advance(ofSeconds(5));
+
+    assertThat(tasksDuring(ofSeconds(100))).isLessThan(usual + 300);
+  }
+
+  private long tasksDuring(Duration time) {
+    long before = cluster.loop().submissions();
+    cluster.advance(time);
+    return cluster.loop().submissions() - before;
   }
 
   @Test

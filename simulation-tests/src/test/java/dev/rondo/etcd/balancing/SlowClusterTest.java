@@ -1,16 +1,21 @@
 package dev.rondo.etcd.balancing;
 
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.ScanPage;
 import dev.rondo.etcd.simulation.SimulatedCluster;
+import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on simulated time that the client does not add to the work of a cluster that is slow. */
 class SlowClusterTest {
@@ -20,6 +25,59 @@ class SlowClusterTest {
   @AfterEach
   void close() {
     cluster.close();
+  }
+
+  @Test
+  void callsThatAreSlowAtAllMembersCauseFewProbes() {
+    cluster.advance(ofSeconds(1));
+    delayAll(ofMillis(400));
+    int before = probes();
+
+    for (int i = 0; i < 50; i++) {
+      kv.put("key", "value");
+      kv.get("key");
+    }
+
+    assertThat(probes() - before).isLessThan(80);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onceTheMembersAreQuickAgainAFrozenOneIsLeftAsSoonAsEver(boolean hasCalledSince) {
+    delayAll(ofMillis(800));
+    IntStream.range(0, 3).forEach(i -> kv.get("key"));
+    delayAll(Duration.ZERO);
+    cluster.advance(ofSeconds(hasCalledSince ? 1 : 4));
+    if (hasCalledSince) {
+      kv.put("key", "value");
+    }
+
+    cluster.followers().get(0).freeze();
+
+    assertThat(cluster.time(() -> IntStream.range(0, 3).forEach(i -> kv.get("key"))))
+        .isLessThan(ofMillis(400));
+  }
+
+  @Test
+  void aClientWithoutReadsSeldomChecksADistantMember() {
+    cluster.advance(ofSeconds(1));
+    cluster.followers().get(0).delayClients(ofMillis(20));
+    Connection idle = cluster.connect();
+    cluster.advance(ofSeconds(2));
+    int before = probes();
+
+    cluster.advance(ofSeconds(30));
+
+    assertThat(idle.endpoints()).filteredOn(status -> status.slowBy().isPresent()).hasSize(1);
+    assertThat(probes() - before).isLessThan(20);
+  }
+
+  private void delayAll(Duration time) {
+    cluster.members().forEach(member -> member.delayClients(time));
+  }
+
+  private int probes() {
+    return cluster.members().stream().mapToInt(member -> member.load().probes()).sum();
   }
 
   @Test

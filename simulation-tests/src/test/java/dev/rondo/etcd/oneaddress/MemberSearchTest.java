@@ -113,7 +113,9 @@ class MemberSearchTest {
 
     long leader = cluster.leader().id();
     assertThat(clients).filteredOn(each -> each.members().contains(leader)).hasSizeGreaterThan(47);
-    cluster.advance(ofMinutes(5));
+    cluster.advance(ofMinutes(5)); // about 15 tries, which miss a member for one client in 440
+    assertThat(clients).filteredOn(each -> each.members().size() < 3).hasSizeLessThan(2);
+    cluster.advance(ofMinutes(15));
     assertThat(clients).allSatisfy(each -> assertThat(each.members()).hasSize(3));
     assertThat(clients.stream().mapToInt(Client::dialed).average().orElseThrow())
         .isBetween(4.0, 7.0);

@@ -94,12 +94,12 @@ final class LeaderMonitor {
     }
     if (wasTermKnown) {
       health.leaderChanged(report.leaderId() != 0); // before waiting writes start
+      probeAll(); // each member reports itself whether it leads; at the start, all do so anyway
     }
     if (report.leaderId() != 0) {
       listener.onEvent(
           new ConnectionEvent.LeaderSeen(MemberId.of(report.leaderId()), report.term()));
     }
-    probeAll(); // each member reports itself whether it leads
     onChange.run();
   }
 
@@ -176,6 +176,7 @@ final class LeaderMonitor {
     cancelNext();
     if (isUrgent && !this.isUrgent) {
       urgentSince = timers.scheduler().nanoTime();
+      searchedAt = urgentSince; // what has caused this has also caused a probe
     }
     this.isUrgent = isUrgent;
     if (isUrgent || tracker.isUnknown()) {

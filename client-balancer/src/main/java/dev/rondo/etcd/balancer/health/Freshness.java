@@ -102,6 +102,16 @@ public final class Freshness {
     return known == createdAt ? OptionalLong.empty() : OptionalLong.of(known);
   }
 
+  /** Returns whether the member is not behind, and its latest confirmation has settled. */
+  public boolean isAtRest() {
+    return !isBehind && settledAt == currentAt.get();
+  }
+
+  /** Returns the latest time at which the member is known to have been current. */
+  public long currentAt() {
+    return currentAt.get();
+  }
+
   /** Returns whether the member has all that was committed before this time. */
   public boolean isCurrentAt(long time) {
     return currentAt.get() - time >= 0;

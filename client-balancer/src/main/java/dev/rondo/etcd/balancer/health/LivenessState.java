@@ -30,6 +30,7 @@ public final class LivenessState {
 
   private final LivenessSettings limits;
   private @Nullable Duration roundTrip; // the shortest so far; null before the first one
+  private Duration sharedDelay = Duration.ZERO;
   private @Nullable Long promptProbeAt; // when the latest began; null if its response was late
   private int quietTicks; // ticks with calls in flight and no data
   private int ticksSinceProbe = -1; // -1 while no probe is in flight
@@ -55,6 +56,11 @@ public final class LivenessState {
     }
   }
 
+  /** Sets how long even the quickest member takes at present. No round trip counts as shorter. */
+  public void setSharedDelay(Duration delay) {
+    sharedDelay = delay;
+  }
+
   /** Records the response to a probe that began at this time. */
   public void probeAnswered(long startNanos, Duration took) {
     observeRoundTrip(took);
@@ -68,7 +74,9 @@ public final class LivenessState {
 
   /** Returns a limit in ticks, which is extended to a number of round trips. */
   public int within(Duration limit, int roundTrips) {
-    Duration trips = roundTrip == null ? Duration.ZERO : roundTrip.multipliedBy(roundTrips);
+    Duration one =
+        roundTrip == null || roundTrip.compareTo(sharedDelay) < 0 ? sharedDelay : roundTrip;
+    Duration trips = one.multipliedBy(roundTrips);
     return LivenessSettings.ticks(trips.compareTo(limit) > 0 ? trips : limit);
   }
 
@@ -166,8 +174,8 @@ public final class LivenessState {
 
   /**
    * Records whether the event loop of the connection has kept up in a tick. If not, that puts off
-   * the disconnect, up to the limit for a lone endpoint. The suspicion comes as usual, because
-   * another event loop may serve the reads.
+   * the disconnect, up to the limit for a lone endpoint. The suspicion comes as usual, because the
+   * application may have given the other connections other event loops.
    */
   public void observeEventLoop(boolean isStalled) {
     stalledTicks += isStalled ? 1 : 0;

@@ -27,6 +27,7 @@ public final class MemberHealth {
   private final LivenessState liveness;
   private final QuorumState quorum;
   private final Freshness freshness;
+  private final ResponseTime responseTime;
   private final MemberLatency localLatency = new MemberLatency();
   private final MemberLatency quorumLatency = new MemberLatency();
   private final AtomicInteger defragmentations = new AtomicInteger(); // in flight
@@ -44,6 +45,7 @@ public final class MemberHealth {
     this.liveness = new LivenessState(context.limits());
     this.quorum = new QuorumState(context.clock());
     this.freshness = new Freshness(context.clock());
+    this.responseTime = new ResponseTime(context.clock());
   }
 
   public HealthContext context() {
@@ -60,6 +62,10 @@ public final class MemberHealth {
 
   public Freshness freshness() {
     return freshness;
+  }
+
+  public ResponseTime responseTime() {
+    return responseTime;
   }
 
   /** Returns null unless the connection leads to a balancer of requests. */
@@ -151,6 +157,7 @@ public final class MemberHealth {
     boolean may = quorum.tryStartProbe();
     if (may) {
       freshness.probeStarted();
+      context.clock().start();
     }
     return may;
   }

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts ticks while attempts are in flight. Late ticks do not count: this process had no CPU time
+ * Counts ticks while a response is due. Late ticks do not count: this process had no CPU time
  * meanwhile, so missing responses prove nothing.
  *
  * <p>Runs in gRPC's synchronization context, except for {@link #now}, {@link #nanoTime} and {@link

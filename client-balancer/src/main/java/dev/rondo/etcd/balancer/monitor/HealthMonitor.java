@@ -24,15 +24,18 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges all members at each tick, while attempts are in flight. The detectors compare the members
- * and ask for probes, each {@link MemberHealth} gives its verdict, and attempts leave their members
- * as the {@link RoutingRules} say.
+ * Judges all members at each tick, while a response is due. The detectors compare the members and
+ * ask for probes, each {@link MemberHealth} gives its verdict, and attempts leave their members as
+ * the {@link RoutingRules} say.
  *
  * <p>Runs in gRPC's synchronization context.
  */
 public final class HealthMonitor {
   /** NATs and firewalls drop connections that are idle for more than a few minutes. */
   public static final Duration KEEP_WARM_INTERVAL = Duration.ofMinutes(1);
+
+  /** While streams are open, the ticks pause no longer than this. */
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
 
   private final ContextTimers timers;
   private final Duration keepWarmInterval;
@@ -51,6 +54,7 @@ public final class HealthMonitor {
   private final LateCallRepeater lateCalls;
   private final StuckStreamMover stuckStreams;
   private @Nullable Timer warmTimer;
+  private @Nullable Timer pauseTimer;
 
   /** Creates a monitor without connections. */
   public HealthMonitor(
@@ -61,7 +65,7 @@ public final class HealthMonitor {
     this.keepWarmInterval = keepWarmInterval;
     this.timers = timers;
     this.listener = listener;
-    TickClock clock = new TickClock(timers, this::tick, this::isIdle);
+    TickClock clock = new TickClock(timers, this::tick, this::tryPause);
     this.context =
         new HealthContext(
             limits,
@@ -74,7 +78,7 @@ public final class HealthMonitor {
     this.overdueWrites = new OverdueWriteDetector(context, connections);
     this.lag = new LagDetector(context, members.values());
     this.calls = new CallMover(context);
-    this.streams = new StreamMover(lag, listener);
+    this.streams = new StreamMover(timers.scheduler(), lag, listener);
     this.lateCalls = new LateCallRepeater(context, timers.scheduler());
     this.stuckStreams = new StuckStreamMover();
     this.lostWrites = new LostWriteDetector(context, connections, this::probeQuorum);
@@ -128,6 +132,8 @@ public final class HealthMonitor {
                 .filter(connection -> !connection.isUnresponsive())
                 .mapToLong(EndpointConnection::requestBytes)
                 .sum());
+    Duration shared = SharedDelay.of(connections);
+    connections.forEach(connection -> connection.health().liveness().setSharedDelay(shared));
     silence.check(tick);
     for (MonitoredConnection member : members.values()) {
       heartbeat.check(member, tick);
@@ -182,6 +188,46 @@ public final class HealthMonitor {
     }
   }
 
+  /**
+   * Returns whether the ticks may pause until the next request. If streams are open, a timer ends
+   * the pause one tick before their next heartbeat.
+   */
+  private boolean tryPause() {
+    Timer.stop(pauseTimer);
+    if (isIdle()) {
+      return true;
+    }
+    long pause = MAX_PAUSE.toNanos();
+    for (EndpointConnection connection : connections) {
+      if (!awaitsNothing(connection)) {
+        return false;
+      }
+      pause =
+          Math.min(pause, heartbeat.nanosUntilNext(connection) - LivenessSettings.TICK.toNanos());
+    }
+    if (pause > 0) {
+      pauseTimer = timers.schedule(context.clock()::start, Duration.ofNanos(pause));
+    }
+    return pause > 0;
+  }
+
+  /** Behind a balancer of requests, each stream is checked by itself, and that needs all ticks. */
+  private static boolean awaitsNothing(EndpointConnection connection) {
+    if (!connection.isReady()) {
+      return isIdle(connection);
+    }
+    for (AttemptStream attempt : connection.attempts()) {
+      if (!attempt.isQuietStream()) {
+        return false;
+      }
+    }
+    MemberHealth health = connection.health();
+    return !health.isUndecided()
+        && !health.quorum().isProbeInFlight()
+        && health.freshness().isAtRest()
+        && health.balanced() == null;
+  }
+
   private boolean isIdle() {
     return connections.stream().allMatch(HealthMonitor::isIdle);
   }
@@ -222,6 +268,7 @@ public final class HealthMonitor {
   public void stop() {
     context.clock().stop();
     Timer.stop(warmTimer);
+    Timer.stop(pauseTimer);
     connections.forEach(EndpointConnection::close);
     latency.stop();
   }

@@ -59,13 +59,13 @@ final class Heartbeat {
       }
     }
     member.freshness().tick(oldest == null ? -1 : oldest.age(tick)); // before the next one waits
-    if (oldest != null && isDue(member, oldest)) {
+    if (oldest != null && isDue(member)) {
       member.prober().heartbeat(key);
       pause = nextPause();
     }
   }
 
-  private boolean isDue(MonitoredConnection member, AttemptStream oldest) {
+  private boolean isDue(MonitoredConnection member) {
     if (!member.prober().canConfirmQuorum() || member.health().quorum().isProbeInFlight()) {
       return false;
     }
@@ -74,7 +74,22 @@ final class Heartbeat {
     if (freshness.isAwaited()) {
       return now - freshness.probedAt() >= Math.min(pause, RETRY.toNanos());
     }
-    return now - oldest.startNanos() >= pause && !freshness.isCurrentAt(now - pause + 1);
+    return nanosUntilNext(member.connection()) <= 0;
+  }
+
+  /**
+   * Returns the time until the next regular heartbeat; {@link Long#MAX_VALUE} if none is needed.
+   */
+  long nanosUntilNext(EndpointConnection connection) {
+    long now = scheduler.nanoTime();
+    long unconfirmed = now - connection.health().freshness().currentAt();
+    long left = Long.MAX_VALUE;
+    for (AttemptStream attempt : connection.attempts()) {
+      if (needsHeartbeat(attempt, connection.health())) {
+        left = Math.min(left, pause - Math.min(unconfirmed, now - attempt.startNanos()));
+      }
+    }
+    return left;
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.monitor;
 
 import dev.rondo.etcd.balancer.health.HealthContext;
+import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.QuorumState;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
@@ -32,7 +33,10 @@ final class OverdueWriteDetector {
     }
     QuorumState quorum = member.health().quorum();
     int limit =
-        context.slowWrites().ticks() / OVERDUE_DIVISOR + context.throughput().ticksInFlight();
+        Math.max(
+                context.slowWrites().ticks() / OVERDUE_DIVISOR,
+                3 * LivenessSettings.ticks(SharedDelay.of(connections)))
+            + context.throughput().ticksInFlight();
     // a busy leader confirms its quorum with each write
     if (tick - quorum.confirmedAt() >= limit
         && connections.stream().filter(EndpointConnection::isReady).count() > 1) {

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class SlowMemberDetector {
   private static final Duration ROUND = Duration.ofMillis(25);
 
+  /** While all members are slow, a round may last so many of their response times. */
+  private static final int DELAYS_PER_ROUND = 5;
+
   /** The pause after a comparison, in which reads cannot start another. */
   private static final Duration REST = Duration.ofMillis(300);
 
@@ -41,10 +44,8 @@ final class SlowMemberDetector {
   /** A verdict that does not last this long was a false alarm, for which the budget pays. */
   private static final Duration BRIEF = Duration.ofSeconds(1);
 
-  /** An older verdict is likely to be about distance, and is checked as often as reads justify. */
-  private static final Duration SETTLED = Duration.ofSeconds(30);
-
-  private static final int READS_PER_RECHECK = 20;
+  /** Fewer reads than this are not worth frequent probes. */
+  private static final int FEW_READS = 20;
 
   private final ReadPath path;
   private final ContextTimers timers;
@@ -116,7 +117,7 @@ final class SlowMemberDetector {
         comparison != null || hasSlowMember() || (hasNewMember && path == ReadPath.LOCAL);
     stop();
     if (isDue) { // for watches, the distance must be known without any read
-      next = timers.schedule(this::compare, about(ROUND));
+      next = timers.schedule(this::compare, roundLength());
     }
   }
 
@@ -178,7 +179,16 @@ final class SlowMemberDetector {
   }
 
   private void awaitRound(LatencyComparison running) {
-    next = timers.schedule(() -> endRound(running), about(ROUND));
+    next = timers.schedule(() -> endRound(running), roundLength());
+  }
+
+  /**
+   * Without reads the verdicts are not urgent, and a fleet that starts must not queue behind its
+   * probes.
+   */
+  private Duration roundLength() {
+    Duration delay = reads.count() < FEW_READS ? SharedDelay.of(connections) : Duration.ZERO;
+    return about(Collections.max(List.of(ROUND, delay.multipliedBy(DELAYS_PER_ROUND))));
   }
 
   private void endRound(LatencyComparison running) {
@@ -243,10 +253,11 @@ final class SlowMemberDetector {
     next = timers.schedule(this::recheck, about(pause));
   }
 
+  /** With few reads, the pauses go on growing with the age of the verdict. */
   private void recheck() {
-    if (scheduler.since(changedAt).compareTo(SETTLED) < 0
-        || reads.count() - readsAtComparison >= READS_PER_RECHECK
-        || scheduler.since(comparedAt).compareTo(HealthMonitor.KEEP_WARM_INTERVAL) >= 0) {
+    long pause = Math.min(comparedAt - changedAt, HealthMonitor.KEEP_WARM_INTERVAL.toNanos());
+    if (reads.count() - readsAtComparison >= FEW_READS
+        || scheduler.nanoTime() - comparedAt >= pause) {
       compare();
     } else {
       scheduleRecheck();

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.monitor;
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.routing.RoutingRules;
 import dev.rondo.etcd.balancer.routing.RoutingRules.Traffic;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
@@ -27,7 +28,7 @@ import java.util.Set;
  * <p>Runs in gRPC's synchronization context.
  */
 final class StreamMover {
-  private static final int CALM_TICKS = LivenessSettings.ticks(Duration.ofMinutes(1));
+  private static final Duration CALM = Duration.ofMinutes(1);
 
   /** The time in which a member that has had streams is overtaken. */
   private static final class Episode {
@@ -41,21 +42,23 @@ final class StreamMover {
     }
   }
 
+  private final Scheduler scheduler;
   private final LagDetector lag;
   private final MonitorListener balancer;
   private final Map<EndpointConnection, Episode> episodes = new HashMap<>();
   private int patience; // in ticks
-  private int patienceSince;
+  private long patienceSince; // not in ticks, which pause while streams are quiet
 
-  StreamMover(LagDetector lag, MonitorListener balancer) {
+  StreamMover(Scheduler scheduler, LagDetector lag, MonitorListener balancer) {
+    this.scheduler = scheduler;
     this.lag = lag;
     this.balancer = balancer;
   }
 
   void check(MonitoredConnection member, int tick) {
     EndpointConnection connection = member.connection();
-    if (tick - patienceSince >= CALM_TICKS) {
-      setPatience(patience / 2, tick);
+    if (scheduler.since(patienceSince).compareTo(CALM) >= 0) {
+      setPatience(patience / 2);
     }
     if (!connection.isReady()) {
       return;
@@ -89,7 +92,7 @@ final class StreamMover {
         Status.UNAVAILABLE.withDescription(
             "moved away from the member: " + health.reason(health.verdict()));
     if (!episode.advice.wasGiven()) {
-      growPatience(tick);
+      growPatience();
     }
     Runnable move =
         () -> {
@@ -124,12 +127,12 @@ final class StreamMover {
   private void recovered(EndpointConnection connection, int tick) {
     Episode over = episodes.remove(connection);
     if (over != null && !over.advice.wasGiven() && 2 * (tick - over.start) >= patience) {
-      growPatience(tick);
+      growPatience();
     }
   }
 
-  private void growPatience(int tick) {
-    setPatience(Math.min(2 * patience + 2, CALM_TICKS), tick);
+  private void growPatience() {
+    setPatience(Math.min(2 * patience + 2, LivenessSettings.ticks(CALM)));
   }
 
   /** Forgets all other connections. */
@@ -137,8 +140,8 @@ final class StreamMover {
     episodes.keySet().retainAll(connections);
   }
 
-  private void setPatience(int ticks, int now) {
+  private void setPatience(int ticks) {
     patience = ticks;
-    patienceSince = now;
+    patienceSince = scheduler.nanoTime();
   }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.probe;
 
+import dev.rondo.etcd.balancer.health.ResponseTime;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
@@ -98,6 +99,7 @@ public final class ProbeSender {
         (message, status) -> {
           var response = new ProbeResponse<R>(message, status, scheduler.since(start));
           connection.respondedBy(response.memberId());
+          recordTime(connection.health().responseTime(), request, response);
           if (token != null && TokenRefusal.isTokenRefused(response.code())) {
             credentials.refused(token, connection.member());
           } else if (token != null && response.result() == ProbeResult.ANSWERED) {
@@ -105,5 +107,14 @@ public final class ProbeSender {
           }
           then.accept(response);
         });
+  }
+
+  /** A read also waits for the leader, and so for an election. */
+  private static void recordTime(ResponseTime time, Object request, ProbeResponse<?> response) {
+    if (response.result() == ProbeResult.ANSWERED && !(request instanceof RangeRequest)) {
+      time.probeAnswered(response.took());
+    } else {
+      time.responded(response.took().toNanos());
+    }
   }
 }

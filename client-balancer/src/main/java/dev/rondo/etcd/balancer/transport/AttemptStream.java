@@ -96,6 +96,18 @@ public final class AttemptStream extends ClientStreamTracer {
     return openRequest;
   }
 
+  /**
+   * Returns whether this is a long-lived stream on which nothing is awaited. etcd never answers
+   * some requests, so a later confirmation of the member counts too.
+   */
+  public boolean isQuietStream() {
+    OpenRequest open = openRequest;
+    return kind() == CallAttempt.Kind.STREAM
+        && receivingSince < 0
+        && attempt.evictionReason() == null
+        && (open == null || health.freshness().isCurrentAt(open.nanoTime()));
+  }
+
   Progress progress() {
     return progress;
   }
@@ -267,6 +279,7 @@ public final class AttemptStream extends ClientStreamTracer {
       health.quorum().confirm();
     }
     long end = context.clock().nanoTime();
+    health.responseTime().responded(end - startNanos);
     if (attempt.confirmsRevision()) {
       health.freshness().callSucceeded(startNanos, end);
     }

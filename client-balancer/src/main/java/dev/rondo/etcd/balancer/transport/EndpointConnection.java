@@ -316,6 +316,9 @@ public final class EndpointConnection {
       close();
     }
     evictAttempts();
+    if (inFlight() > 0) {
+      health.context().clock().start();
+    }
   }
 
   /** Allows no more probes. gRPC closes the socket once the attempts in flight have ended. */

@@ -121,7 +121,16 @@ class SlowMemberDetectorTest {
     time.advance(ofSeconds(5));
 
     assertThat(early).isEqualTo(3 * 3);
-    assertThat(probesDuring(ofMillis(7_750), () -> {})).isEqualTo(3 * 10);
+    assertThat(probesDuring(ofMillis(7_750), () -> read(20))).isEqualTo(3 * 10);
+  }
+
+  @Test
+  void withoutReadsThePausesDoubleUpToAMinute() {
+    makeSlow(a);
+    time.advance(ofSeconds(1));
+
+    assertThat(probesDuring(ofSeconds(70), () -> {})).isEqualTo(3 * 6);
+    assertThat(probesDuring(Duration.ofMinutes(3), () -> {})).isEqualTo(3 * 3);
   }
 
   @Test

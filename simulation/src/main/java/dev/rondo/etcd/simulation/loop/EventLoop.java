@@ -93,6 +93,11 @@ public final class EventLoop {
     return current;
   }
 
+  /** Returns how many tasks and timers all lanes have been given so far. */
+  public long submissions() {
+    return submissions;
+  }
+
   LaneTask add(Lane lane, long delay, Runnable action) {
     LaneTask task =
         new LaneTask(lane, now + Math.min(Math.max(0, delay), FOREVER), submissions++, action);

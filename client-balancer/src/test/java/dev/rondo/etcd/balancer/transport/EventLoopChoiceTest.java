@@ -1,11 +1,13 @@
-package dev.rondo.etcd.balancer;
+package dev.rondo.etcd.balancer.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -71,7 +73,7 @@ class EventLoopChoiceTest {
           || other.received(KVGrpc.getRangeMethod()).isEmpty()) {
         Blocking.await(
             Calls.over(connection)
-                .call(ConnectionTest.GET, RangeRequest.getDefaultInstance(), response -> response));
+                .call(Rpcs.Kv.GET, RangeRequest.getDefaultInstance(), response -> response));
       }
     }
   }

@@ -1,0 +1,28 @@
+package dev.rondo.etcd.balancer.monitor;
+
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import java.time.Duration;
+import java.util.Collection;
+
+/**
+ * The delay that all members have in common, because the cluster, the network or this process is
+ * overloaded. It says nothing against any of them, and each probe would add to it.
+ */
+final class SharedDelay {
+  private static final Duration MAX = Duration.ofSeconds(1);
+
+  private SharedDelay() {}
+
+  /** Returns the response time of the quickest member; zero unless there are several. */
+  static Duration of(Collection<EndpointConnection> connections) {
+    long quickest = MAX.toNanos();
+    int members = 0;
+    for (EndpointConnection connection : connections) {
+      if (connection.isReady() && connection.health().balanced() == null) {
+        quickest = Math.min(quickest, connection.health().responseTime().nanos());
+        members++;
+      }
+    }
+    return members > 1 ? Duration.ofNanos(quickest) : Duration.ZERO;
+  }
+}
