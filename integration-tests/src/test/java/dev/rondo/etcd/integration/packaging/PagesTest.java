@@ -54,7 +54,8 @@ class PagesTest {
     try (Stream<Path> top = Files.list(ROOT);
         Stream<Path> docs = Files.walk(DOCS)) {
       return Stream.concat(
-              Stream.concat(top, docs), Stream.of(ROOT.resolve("benchmarks/README.md")))
+              Stream.concat(top, docs),
+              Stream.of(ROOT.resolve("benchmarks/README.md"), ROOT.resolve("benchmarks/fleet.md")))
           .filter(file -> file.toString().endsWith(".md"))
           .map(ManualPage::new)
           .toList();

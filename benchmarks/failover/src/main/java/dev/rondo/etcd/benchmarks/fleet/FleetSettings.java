@@ -28,7 +28,7 @@ final class FleetSettings {
         --idle-seconds=10       how long the fleet idles
         --phase-seconds=15      how long the other phases last at least; with less, leases cannot expire in them
         --limit-seconds=60      when a fleet that is not at work is given up
-        --bcrypt-cost=4         from 4 to 31, and each step doubles the work of a login; etcd's default is 10
+        --bcrypt-cost=10        from 4 to 31, and each step doubles the work of a login; the default is etcd's
         --profiles=FOLDER       leave a flight recording of each client's last fleet there; costs time of its own
       """;
 
@@ -41,7 +41,7 @@ final class FleetSettings {
   private int idleSeconds = 10;
   private int phaseSeconds = 15;
   private int limitSeconds = 60;
-  private int bcryptCost = 4;
+  private int bcryptCost = 10;
   private final Lineup lineup = new Lineup();
 
   private FleetSettings() {}
