@@ -68,7 +68,7 @@ final class LeaderMonitor {
     this.health = health;
     this.listener = listener;
     this.onChange = onChange;
-    this.searchedAt = timers.scheduler().nanoTime() - RELAXED_INTERVAL.toNanos();
+    this.searchedAt = timers.scheduler().nanoTime();
   }
 
   /** See {@link LeaderTracker#leaderId}. */

@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * connection is open. Safe for use by many threads.
  */
 public final class CredentialBundle {
-
   /**
    * Matches the TLS alerts about a certificate from BoringSSL and the JDK. Netty's servers send
    * {@code internal_error}.

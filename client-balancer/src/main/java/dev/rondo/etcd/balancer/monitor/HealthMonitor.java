@@ -34,9 +34,6 @@ public final class HealthMonitor {
   /** NATs and firewalls drop connections that are idle for more than a few minutes. */
   public static final Duration KEEP_WARM_INTERVAL = Duration.ofMinutes(1);
 
-  /** While streams are open, the ticks pause no longer than this. */
-  private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
-
   private final ContextTimers timers;
   private final Duration keepWarmInterval;
   private final MonitorListener listener;
@@ -45,6 +42,7 @@ public final class HealthMonitor {
   private final HealthContext context;
   private final SilenceDetector silence;
   private final Heartbeat heartbeat;
+  private final TickPause pause;
   private final OverdueWriteDetector overdueWrites;
   private final LagDetector lag;
   private final LostWriteDetector lostWrites;
@@ -54,7 +52,6 @@ public final class HealthMonitor {
   private final LateCallRepeater lateCalls;
   private final StuckStreamMover stuckStreams;
   private @Nullable Timer warmTimer;
-  private @Nullable Timer pauseTimer;
 
   /** Creates a monitor without connections. */
   public HealthMonitor(
@@ -65,7 +62,9 @@ public final class HealthMonitor {
     this.keepWarmInterval = keepWarmInterval;
     this.timers = timers;
     this.listener = listener;
-    TickClock clock = new TickClock(timers, this::tick, this::tryPause);
+    this.heartbeat = new Heartbeat(timers.scheduler(), limits.heartbeat());
+    this.pause = new TickPause(timers, connections, heartbeat, this::resumeTicks);
+    TickClock clock = new TickClock(timers, this::tick, pause::tryStart);
     this.context =
         new HealthContext(
             limits,
@@ -74,7 +73,6 @@ public final class HealthMonitor {
             new SlowCallThreshold(),
             new RequestThroughput());
     this.silence = new SilenceDetector(context, members.values());
-    this.heartbeat = new Heartbeat(timers.scheduler(), limits.heartbeat());
     this.overdueWrites = new OverdueWriteDetector(context, connections);
     this.lag = new LagDetector(context, members.values());
     this.calls = new CallMover(context);
@@ -100,7 +98,7 @@ public final class HealthMonitor {
   }
 
   private void removeEnded() {
-    connections.removeIf(connection -> connection.isEnded() && isIdle(connection));
+    connections.removeIf(connection -> connection.isEnded() && TickPause.isIdle(connection));
     streams.retain(connections);
   }
 
@@ -123,6 +121,10 @@ public final class HealthMonitor {
     }
   }
 
+  private void resumeTicks() {
+    context.clock().start();
+  }
+
   private void tick(int tick) {
     connections.forEach(EndpointConnection::evictAttempts);
     context
@@ -137,7 +139,7 @@ public final class HealthMonitor {
     silence.check(tick);
     for (MonitoredConnection member : members.values()) {
       heartbeat.check(member, tick);
-      overdueWrites.check(member, tick);
+      overdueWrites.check(member, shared, tick);
       lostWrites.check(member.connection(), tick);
     }
     lag.check(tick);
@@ -189,56 +191,6 @@ public final class HealthMonitor {
   }
 
   /**
-   * Returns whether the ticks may pause until the next request. If streams are open, a timer ends
-   * the pause one tick before their next heartbeat.
-   */
-  private boolean tryPause() {
-    Timer.stop(pauseTimer);
-    if (isIdle()) {
-      return true;
-    }
-    long pause = MAX_PAUSE.toNanos();
-    for (EndpointConnection connection : connections) {
-      if (!awaitsNothing(connection)) {
-        return false;
-      }
-      pause =
-          Math.min(pause, heartbeat.nanosUntilNext(connection) - LivenessSettings.TICK.toNanos());
-    }
-    if (pause > 0) {
-      pauseTimer = timers.schedule(context.clock()::start, Duration.ofNanos(pause));
-    }
-    return pause > 0;
-  }
-
-  /** Behind a balancer of requests, each stream is checked by itself, and that needs all ticks. */
-  private static boolean awaitsNothing(EndpointConnection connection) {
-    if (!connection.isReady()) {
-      return isIdle(connection);
-    }
-    for (AttemptStream attempt : connection.attempts()) {
-      if (!attempt.isQuietStream()) {
-        return false;
-      }
-    }
-    MemberHealth health = connection.health();
-    return !health.isUndecided()
-        && !health.quorum().isProbeInFlight()
-        && health.freshness().isAtRest()
-        && health.balanced() == null;
-  }
-
-  private boolean isIdle() {
-    return connections.stream().allMatch(HealthMonitor::isIdle);
-  }
-
-  private static boolean isIdle(EndpointConnection connection) {
-    return connection.inFlight() == 0
-        && !(connection.isReady() && connection.health().isUndecided())
-        && !(connection.isEnded() && connection.isOpen());
-  }
-
-  /**
    * Probes idle connections from time to time. This keeps NATs and firewalls from dropping them,
    * and detects dropped connections before a call uses them.
    */
@@ -248,8 +200,8 @@ public final class HealthMonitor {
         SilenceDetector.probe(member);
       }
     }
-    if (!isIdle()) {
-      context.clock().start();
+    if (!pause.areAllIdle()) {
+      resumeTicks();
     }
     warmTimer = timers.schedule(this::keepWarm, keepWarmInterval);
   }
@@ -268,7 +220,7 @@ public final class HealthMonitor {
   public void stop() {
     context.clock().stop();
     Timer.stop(warmTimer);
-    Timer.stop(pauseTimer);
+    pause.cancel();
     connections.forEach(EndpointConnection::close);
     latency.stop();
   }

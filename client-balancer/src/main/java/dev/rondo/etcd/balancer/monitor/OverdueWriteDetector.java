@@ -6,6 +6,7 @@ import dev.rondo.etcd.balancer.health.QuorumState;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import java.time.Duration;
 import java.util.Collection;
 
 /**
@@ -18,6 +19,9 @@ final class OverdueWriteDetector {
   /** A write is overdue after this fraction of the time after which it is stuck. */
   private static final int OVERDUE_DIVISOR = 4;
 
+  /** A write queues at the leader, at a follower, and at the leader again. */
+  private static final int SHARED_DELAYS = 3;
+
   private final HealthContext context;
   private final Collection<EndpointConnection> connections; // a live view
 
@@ -26,7 +30,7 @@ final class OverdueWriteDetector {
     this.connections = connections;
   }
 
-  void check(MonitoredConnection member, int tick) {
+  void check(MonitoredConnection member, Duration sharedDelay, int tick) {
     EndpointConnection connection = member.connection();
     if (!connection.isFree() || connection.isSaturated(tick)) {
       return;
@@ -35,7 +39,7 @@ final class OverdueWriteDetector {
     int limit =
         Math.max(
                 context.slowWrites().ticks() / OVERDUE_DIVISOR,
-                3 * LivenessSettings.ticks(SharedDelay.of(connections)))
+                SHARED_DELAYS * LivenessSettings.ticks(sharedDelay))
             + context.throughput().ticksInFlight();
     // a busy leader confirms its quorum with each write
     if (tick - quorum.confirmedAt() >= limit

@@ -128,7 +128,7 @@ public final class MemberProber {
   public void identify(Duration limit, BiConsumer<@Nullable MemberReport, Status> then) {
     BiConsumer<@Nullable MemberReport, Status> inContext =
         (said, status) -> inContext(() -> then.accept(said, status));
-    if (credentials.mayNameUnknownUser() || (statusNeedsToken && credentials.hasUser())) {
+    if (needsTokenForStatus()) {
       requestIdentity(limit, inContext);
       return;
     }
@@ -143,6 +143,11 @@ public final class MemberProber {
             inContext.accept(report(response), response.status());
           }
         });
+  }
+
+  /** Returns whether a status request without the user's token would be in vain. */
+  private boolean needsTokenForStatus() {
+    return credentials.mayNameUnknownUser() || (statusNeedsToken && credentials.hasUser());
   }
 
   /** Requests the status of the member. Any response shows that it is alive. */
@@ -358,9 +363,9 @@ public final class MemberProber {
     }
   }
 
-  /** Measures the round trip with a status request, or with its refusal without a login. */
+  /** Measures the round trip with a request that the member answers, or refuses, by itself. */
   public void roundTrip() {
-    if (credentials.mayNameUnknownUser()) {
+    if (needsTokenForStatus()) {
       timed(
           ReadPath.LOCAL,
           KVGrpc.getTxnMethod(),
