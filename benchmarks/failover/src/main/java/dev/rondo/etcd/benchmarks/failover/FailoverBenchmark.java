@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -36,19 +35,13 @@ public final class FailoverBenchmark {
    * options.
    */
   public static void main(String[] arguments) throws IOException, InterruptedException {
-    List<String> options = Arrays.asList(arguments).subList(1, arguments.length);
-    if (options.contains("--help")) {
-      System.out.print(FailoverSettings.USAGE);
-      return;
-    }
-    try {
-      List<Contestant> clients = clients(Path.of(arguments[0]));
-      System.out.print(
-          run(options, Contestant.withEarlierRondo("rondo.RondoUnderFaults", clients)));
-    } catch (IllegalArgumentException | IllegalStateException e) {
-      System.err.println(e.getMessage());
-      System.exit(1);
-    }
+    BenchmarkLauncher.launch(
+        arguments,
+        FailoverSettings.USAGE,
+        (folder, options) -> {
+          var known = Contestant.withEarlierRondo("rondo.RondoUnderFaults", clients(folder));
+          System.out.print(run(options, known));
+        });
   }
 
   private static List<Contestant> clients(Path folder) throws IOException {
@@ -75,7 +68,7 @@ public final class FailoverBenchmark {
    */
   static String run(List<String> options, List<Contestant> clients)
       throws IOException, InterruptedException {
-    FailoverSettings failoverSettings = FailoverSettings.parse(options);
+    FailoverSettings failoverSettings = new FailoverSettings(options);
     EtcdBackend backend = EtcdBackend.any();
     return new FailoverBenchmark(failoverSettings, backend, failoverSettings.clients(clients))
         .run();

@@ -1,9 +1,5 @@
 package dev.rondo.etcd.benchmarks.failover;
 
-import static dev.rondo.etcd.benchmarks.failover.OptionValues.list;
-import static dev.rondo.etcd.benchmarks.failover.OptionValues.number;
-import static dev.rondo.etcd.benchmarks.failover.OptionValues.some;
-
 import dev.rondo.etcd.benchmarks.Contestant;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,40 +49,29 @@ final class FailoverSettings {
   private int pauseMillis = 30;
   private int distanceMillis;
 
-  private FailoverSettings() {}
-
-  static FailoverSettings parse(List<String> options) {
-    FailoverSettings failoverSettings = new FailoverSettings();
-    options.forEach(failoverSettings::set);
-    if (failoverSettings.rows().isEmpty()) {
+  FailoverSettings(List<String> options) {
+    new OptionParser(USAGE)
+        .on("--rounds", option -> rounds = option.number())
+        .on("--transport", option -> clientTransports = option.some(ClientTransport.class))
+        .on("--faults", option -> failoverFaults = option.some(FailoverFault.class))
+        .on(
+            "--victims",
+            option -> {
+              faultedMembers = option.some(EnumSet.complementOf(EnumSet.of(FaultedMember.EACH)));
+              faultedMembers.add(FaultedMember.EACH); // a rolling restart hits every member
+            })
+        .on("--clients", option -> clients = option.list())
+        .on("--fault-seconds", option -> fault = option.seconds())
+        .on("--warm-up-seconds", option -> warmUp = option.seconds())
+        .on("--before-seconds", option -> before = option.seconds())
+        .on("--after-seconds", option -> after = option.seconds())
+        .on("--readers", option -> readers = option.number())
+        .on("--writers", option -> writers = option.number())
+        .on("--pause-millis", option -> pauseMillis = option.number())
+        .on("--distance-millis", option -> distanceMillis = option.number())
+        .parse(options);
+    if (rows().isEmpty()) {
       throw new IllegalArgumentException("these options leave nothing to measure: " + options);
-    }
-    return failoverSettings;
-  }
-
-  private void set(String option) {
-    String[] nameAndValue = option.split("=", 2);
-    String name = nameAndValue[0];
-    String value = nameAndValue[nameAndValue.length - 1];
-    switch (name) {
-      case "--rounds" -> rounds = number(name, value);
-      case "--transport" ->
-          clientTransports = some(EnumSet.allOf(ClientTransport.class), name, value);
-      case "--faults" -> failoverFaults = some(EnumSet.allOf(FailoverFault.class), name, value);
-      case "--victims" -> {
-        faultedMembers = some(EnumSet.complementOf(EnumSet.of(FaultedMember.EACH)), name, value);
-        faultedMembers.add(FaultedMember.EACH); // a rolling restart hits every member
-      }
-      case "--clients" -> clients = list(value);
-      case "--fault-seconds" -> fault = Duration.ofSeconds(number(name, value));
-      case "--warm-up-seconds" -> warmUp = Duration.ofSeconds(number(name, value));
-      case "--before-seconds" -> before = Duration.ofSeconds(number(name, value));
-      case "--after-seconds" -> after = Duration.ofSeconds(number(name, value));
-      case "--readers" -> readers = number(name, value);
-      case "--writers" -> writers = number(name, value);
-      case "--pause-millis" -> pauseMillis = number(name, value);
-      case "--distance-millis" -> distanceMillis = number(name, value);
-      default -> throw new IllegalArgumentException("unknown option " + option + "\n" + USAGE);
     }
   }
 

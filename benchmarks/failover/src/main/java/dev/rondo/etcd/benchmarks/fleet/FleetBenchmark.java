@@ -2,13 +2,12 @@ package dev.rondo.etcd.benchmarks.fleet;
 
 import dev.rondo.etcd.benchmarks.Child;
 import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.failover.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.instances.FleetWorker;
-import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 
@@ -32,17 +31,10 @@ public final class FleetBenchmark {
    * options.
    */
   public static void main(String[] arguments) throws InterruptedException {
-    List<String> options = Arrays.asList(arguments).subList(1, arguments.length);
-    if (options.contains("--help")) {
-      System.out.print(FleetSettings.USAGE);
-      return;
-    }
-    try {
-      System.out.print(run(Path.of(arguments[0]), options));
-    } catch (IOException | IllegalArgumentException | MissingPrerequisite e) {
-      System.err.println(e.getMessage());
-      System.exit(1);
-    }
+    BenchmarkLauncher.launch(
+        arguments,
+        FleetSettings.USAGE,
+        (folder, options) -> System.out.print(run(folder, options)));
   }
 
   /**
@@ -53,7 +45,7 @@ public final class FleetBenchmark {
    * @throws IllegalArgumentException if an option is invalid
    */
   static String run(Path folder, List<String> options) throws IOException, InterruptedException {
-    FleetBenchmark benchmark = new FleetBenchmark(FleetSettings.parse(options));
+    FleetBenchmark benchmark = new FleetBenchmark(new FleetSettings(options));
     benchmark.measure(benchmark.clients(folder));
     return benchmark.title() + benchmark.tables.markdown();
   }

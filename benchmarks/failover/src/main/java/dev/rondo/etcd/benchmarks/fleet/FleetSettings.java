@@ -1,11 +1,8 @@
 package dev.rondo.etcd.benchmarks.fleet;
 
-import static dev.rondo.etcd.benchmarks.failover.OptionValues.list;
-import static dev.rondo.etcd.benchmarks.failover.OptionValues.number;
-import static dev.rondo.etcd.benchmarks.failover.OptionValues.some;
-
 import dev.rondo.etcd.benchmarks.Contestant;
 import dev.rondo.etcd.benchmarks.Lineup;
+import dev.rondo.etcd.benchmarks.failover.OptionParser;
 import dev.rondo.etcd.benchmarks.failover.OptionValues;
 import java.time.Duration;
 import java.util.Collections;
@@ -44,33 +41,20 @@ final class FleetSettings {
   private int bcryptCost = 10;
   private final Lineup lineup = new Lineup();
 
-  private FleetSettings() {}
-
-  static FleetSettings parse(List<String> options) {
-    FleetSettings settings = new FleetSettings();
-    options.forEach(settings::set);
-    return settings;
-  }
-
-  private void set(String option) {
-    String[] nameAndValue = option.split("=", 2);
-    String name = nameAndValue[0];
-    String value = nameAndValue[nameAndValue.length - 1];
-    switch (name) {
-      case "--sizes" ->
-          sizes = list(value).stream().map(word -> number(name, word)).distinct().toList();
-      case "--rounds" -> rounds = number(name, value);
-      case "--clients" -> clients = list(value);
-      case "--heartbeat-millis" -> heartbeatMillis = OptionalInt.of(number(name, value));
-      case "--liveness-millis" -> livenessMillis = OptionalInt.of(number(name, value));
-      case "--phases" -> phases = some(EnumSet.allOf(FleetPhase.class), name, value);
-      case "--idle-seconds" -> idleSeconds = number(name, value);
-      case "--phase-seconds" -> phaseSeconds = number(name, value);
-      case "--limit-seconds" -> limitSeconds = number(name, value);
-      case "--bcrypt-cost" -> bcryptCost = validCost(number(name, value));
-      case "--profiles" -> lineup.set(name, value);
-      default -> throw new IllegalArgumentException("unknown option " + option + "\n" + USAGE);
-    }
+  FleetSettings(List<String> options) {
+    new OptionParser(USAGE)
+        .on("--sizes", option -> sizes = option.numbers())
+        .on("--rounds", option -> rounds = option.number())
+        .on("--clients", option -> clients = option.list())
+        .on("--heartbeat-millis", option -> heartbeatMillis = OptionalInt.of(option.number()))
+        .on("--liveness-millis", option -> livenessMillis = OptionalInt.of(option.number()))
+        .on("--phases", option -> phases = option.some(FleetPhase.class))
+        .on("--idle-seconds", option -> idleSeconds = option.number())
+        .on("--phase-seconds", option -> phaseSeconds = option.number())
+        .on("--limit-seconds", option -> limitSeconds = option.number())
+        .on("--bcrypt-cost", option -> bcryptCost = validCost(option.number()))
+        .on("--profiles", option -> lineup.set(option.name(), option.value()))
+        .parse(options);
   }
 
   /** etcd would replace any other cost with its default. */

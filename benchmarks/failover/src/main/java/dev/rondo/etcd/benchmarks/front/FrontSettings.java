@@ -1,6 +1,7 @@
 package dev.rondo.etcd.benchmarks.front;
 
 import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.failover.OptionParser;
 import dev.rondo.etcd.benchmarks.failover.OptionValues;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -51,28 +52,19 @@ final class FrontSettings {
    */
   FrontSettings(List<String> options, List<Contestant> known) {
     contestants = known;
-    options.forEach(this::set);
-  }
-
-  private void set(String option) {
-    String[] nameAndValue = option.split("=", 2);
-    String name = nameAndValue[0];
-    String value = nameAndValue[nameAndValue.length - 1];
-    switch (name) {
-      case "--tables" -> parts = OptionValues.some(EnumSet.allOf(FrontPart.class), name, value);
-      case "--fronts" -> fronts = OptionValues.some(EnumSet.allOf(FrontKind.class), name, value);
-      case "--faults" -> faults = OptionValues.some(EnumSet.allOf(FrontFault.class), name, value);
-      case "--security" ->
-          securities = OptionValues.some(EnumSet.allOf(FrontSecurity.class), name, value);
-      case "--clients" -> contestants = OptionValues.clients(OptionValues.list(value), contestants);
-      case "--rounds" -> rounds = OptionValues.number(name, value);
-      case "--seconds" -> length = Duration.ofSeconds(OptionValues.number(name, value));
-      case "--per-role" -> clientsPerRole = OptionValues.number(name, value);
-      case "--start-seconds" -> start = Duration.ofSeconds(OptionValues.number(name, value));
-      case "--idle-seconds" -> idle = Duration.ofSeconds(OptionValues.number(name, value));
-      case "--show-failures" -> showsFailures = true;
-      default -> throw new IllegalArgumentException("unknown option " + option + "\n" + USAGE);
-    }
+    new OptionParser(USAGE)
+        .on("--tables", option -> parts = option.some(FrontPart.class))
+        .on("--fronts", option -> fronts = option.some(FrontKind.class))
+        .on("--faults", option -> faults = option.some(FrontFault.class))
+        .on("--security", option -> securities = option.some(FrontSecurity.class))
+        .on("--clients", option -> contestants = OptionValues.clients(option.list(), contestants))
+        .on("--rounds", option -> rounds = option.number())
+        .on("--seconds", option -> length = option.seconds())
+        .on("--per-role", option -> clientsPerRole = option.number())
+        .on("--start-seconds", option -> start = option.seconds())
+        .on("--idle-seconds", option -> idle = option.seconds())
+        .on("--show-failures", option -> showsFailures = true)
+        .parse(options);
   }
 
   boolean includes(FrontPart part) {

@@ -1,17 +1,16 @@
 package dev.rondo.etcd.benchmarks.front;
 
 import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.failover.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.failover.ClientProcess;
 import dev.rondo.etcd.benchmarks.front.FrontSettings.FrontPart;
 import dev.rondo.etcd.testing.Certificates;
-import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -38,17 +37,11 @@ public final class OneAddressBenchmark {
    * options.
    */
   public static void main(String[] arguments) throws Exception {
-    List<String> options = Arrays.asList(arguments).subList(1, arguments.length);
-    if (options.contains("--help")) {
-      System.out.print(FrontSettings.USAGE);
-      return;
-    }
-    try {
-      run(new FrontSettings(options, contestants(Path.of(arguments[0]))), System.out::print);
-    } catch (IllegalArgumentException | IllegalStateException | MissingPrerequisite e) {
-      System.err.println(e.getMessage());
-      System.exit(1);
-    }
+    BenchmarkLauncher.launch(
+        arguments,
+        FrontSettings.USAGE,
+        (folder, options) ->
+            run(new FrontSettings(options, contestants(folder)), System.out::print));
   }
 
   private static List<Contestant> contestants(Path folder) throws IOException {

@@ -1,14 +1,14 @@
 package dev.rondo.etcd.benchmarks.late;
 
 import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.failover.BenchmarkLauncher;
+import dev.rondo.etcd.benchmarks.failover.OptionParser;
 import dev.rondo.etcd.benchmarks.failover.OptionValues;
-import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.fault.QuietFault;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -39,8 +39,14 @@ public final class LateEventsBenchmark {
   private Set<QuietFault> faults = EnumSet.allOf(QuietFault.class);
   private List<Contestant> clients;
 
-  private LateEventsBenchmark(List<Contestant> known) {
+  private LateEventsBenchmark(List<String> options, List<Contestant> known) {
     this.clients = known;
+    new OptionParser(USAGE)
+        .on("--rounds", option -> rounds = option.number())
+        .on("--seconds", option -> length = option.seconds())
+        .on("--faults", option -> faults = option.some(QuietFault.class))
+        .on("--clients", option -> clients = OptionValues.clients(option.list(), clients))
+        .parse(options);
   }
 
   /**
@@ -48,17 +54,8 @@ public final class LateEventsBenchmark {
    * options.
    */
   public static void main(String[] arguments) throws Exception {
-    List<String> options = Arrays.asList(arguments).subList(1, arguments.length);
-    if (options.contains("--help")) {
-      System.out.print(USAGE);
-      return;
-    }
-    try {
-      System.out.print(run(options, contestants(Path.of(arguments[0]))));
-    } catch (IllegalArgumentException | IllegalStateException | MissingPrerequisite e) {
-      System.err.println(e.getMessage());
-      System.exit(1);
-    }
+    BenchmarkLauncher.launch(
+        arguments, USAGE, (folder, options) -> System.out.print(run(options, contestants(folder))));
   }
 
   private static List<Contestant> contestants(Path folder) throws IOException {
@@ -82,22 +79,7 @@ public final class LateEventsBenchmark {
    * @throws IllegalArgumentException if an option is invalid
    */
   static String run(List<String> options, List<Contestant> known) throws Exception {
-    LateEventsBenchmark benchmark = new LateEventsBenchmark(known);
-    options.forEach(benchmark::set);
-    return benchmark.measure(EtcdBackend.any());
-  }
-
-  private void set(String option) {
-    String[] nameAndValue = option.split("=", 2);
-    String name = nameAndValue[0];
-    String value = nameAndValue[nameAndValue.length - 1];
-    switch (name) {
-      case "--rounds" -> rounds = OptionValues.number(name, value);
-      case "--seconds" -> length = Duration.ofSeconds(OptionValues.number(name, value));
-      case "--faults" -> faults = OptionValues.some(EnumSet.allOf(QuietFault.class), name, value);
-      case "--clients" -> clients = OptionValues.clients(OptionValues.list(value), clients);
-      default -> throw new IllegalArgumentException("unknown option " + option + "\n" + USAGE);
-    }
+    return new LateEventsBenchmark(options, known).measure(EtcdBackend.any());
   }
 
   private String measure(EtcdBackend backend) throws Exception {

@@ -3,6 +3,7 @@ package dev.rondo.etcd.benchmarks.late;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.benchmarks.Contestant;
 import dev.rondo.etcd.benchmarks.failover.ClientProcess;
+import dev.rondo.etcd.benchmarks.failover.MemberMetrics;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.Polling;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** One fault of a follower, at which each contestant has some watches. */
 final class LateEventsRound {
@@ -27,8 +27,6 @@ final class LateEventsRound {
   private static final Duration WARM_UP = Duration.ofSeconds(3);
   private static final Duration WARM_UP_OF_READS = Duration.ofSeconds(12); // or the JIT is busy
   private static final Duration AFTER = Duration.ofMillis(2_500);
-  private static final Pattern WATCHERS =
-      Pattern.compile("(?m)^etcd_debugging_mvcc_watcher_total (\\d+)");
 
   private final EtcdCluster cluster;
   private final EtcdMember follower;
@@ -90,8 +88,7 @@ final class LateEventsRound {
   }
 
   private static int watchers(EtcdMember member) {
-    return Integer.parseInt(
-        WATCHERS.matcher(member.metrics()).results().findFirst().orElseThrow().group(1));
+    return (int) new MemberMetrics(member.metrics()).value("etcd_debugging_mvcc_watcher_total");
   }
 
   @SuppressWarnings("try") // the fault only has to last

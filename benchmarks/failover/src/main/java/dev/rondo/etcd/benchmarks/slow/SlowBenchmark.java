@@ -1,9 +1,9 @@
 package dev.rondo.etcd.benchmarks.slow;
 
 import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.failover.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.failover.ClientProcess;
 import dev.rondo.etcd.testing.Closing;
-import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -40,21 +39,13 @@ public final class SlowBenchmark {
    * options.
    */
   public static void main(String[] arguments) throws IOException, InterruptedException {
-    List<String> options = Arrays.asList(arguments).subList(1, arguments.length);
-    if (options.contains("--help")) {
-      System.out.print(SlowSettings.USAGE);
-      return;
-    }
-    try {
-      System.out.print(
-          run(
-              options,
-              Contestant.withEarlierRondo(
-                  "rondo.RondoUnderFaults", contestants(Path.of(arguments[0])))));
-    } catch (IllegalArgumentException | IllegalStateException | MissingPrerequisite e) {
-      System.err.println(e.getMessage());
-      System.exit(1);
-    }
+    BenchmarkLauncher.launch(
+        arguments,
+        SlowSettings.USAGE,
+        (folder, options) -> {
+          var known = Contestant.withEarlierRondo("rondo.RondoUnderFaults", contestants(folder));
+          System.out.print(run(options, known));
+        });
   }
 
   private static List<Contestant> contestants(Path folder) throws IOException {
@@ -75,7 +66,7 @@ public final class SlowBenchmark {
    */
   static String run(List<String> options, List<Contestant> known)
       throws IOException, InterruptedException {
-    SlowSettings settings = SlowSettings.parse(options);
+    SlowSettings settings = new SlowSettings(options);
     List<Contestant> contestants = settings.clients(known);
     SlowBenchmark benchmark = new SlowBenchmark(settings);
     try {

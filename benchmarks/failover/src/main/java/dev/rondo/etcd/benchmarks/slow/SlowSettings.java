@@ -1,11 +1,8 @@
 package dev.rondo.etcd.benchmarks.slow;
 
-import static dev.rondo.etcd.benchmarks.failover.OptionValues.list;
-import static dev.rondo.etcd.benchmarks.failover.OptionValues.number;
-import static dev.rondo.etcd.benchmarks.failover.OptionValues.some;
-
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.failover.OptionParser;
 import dev.rondo.etcd.benchmarks.failover.OptionValues;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,36 +32,24 @@ final class SlowSettings {
   private List<String> clients = List.of("");
   private List<String> policies = List.of();
 
-  private SlowSettings() {}
-
-  static SlowSettings parse(List<String> options) {
-    SlowSettings settings = new SlowSettings();
-    options.forEach(settings::set);
-    return settings;
+  SlowSettings(List<String> options) {
+    new OptionParser(USAGE)
+        .on("--rounds", option -> rounds = option.number())
+        .on("--seconds", option -> window = option.seconds())
+        .on("--warm-up-seconds", option -> warmUp = option.seconds())
+        .on("--rows", option -> rows = option.some(SlowRow.class))
+        .on("--clients", option -> clients = option.list())
+        .on("--policies", option -> policies = policies(option))
+        .parse(options);
   }
 
-  private void set(String option) {
-    String[] nameAndValue = option.split("=", 2);
-    String name = nameAndValue[0];
-    String value = nameAndValue[nameAndValue.length - 1];
-    switch (name) {
-      case "--rounds" -> rounds = number(name, value);
-      case "--seconds" -> window = Duration.ofSeconds(number(name, value));
-      case "--warm-up-seconds" -> warmUp = Duration.ofSeconds(number(name, value));
-      case "--rows" -> rows = some(EnumSet.allOf(SlowRow.class), name, value);
-      case "--clients" -> clients = list(value);
-      case "--policies" -> policies = policies(value);
-      default -> throw new IllegalArgumentException("unknown option " + option + "\n" + USAGE);
-    }
-  }
-
-  private static List<String> policies(String value) {
+  private static List<String> policies(OptionValues option) {
     List<String> known = Stream.of(PickPolicy.values()).map(PickPolicy::name).toList();
-    if (!known.containsAll(list(value))) {
+    if (!known.containsAll(option.list())) {
       throw new IllegalArgumentException(
-          "--policies must be of " + String.join(", ", known) + ", was " + value);
+          "--policies must be of " + String.join(", ", known) + ", was " + option.value());
     }
-    return list(value).stream().distinct().toList();
+    return option.list().stream().distinct().toList();
   }
 
   /** Returns the selected clients of {@code known}, with Rondo once more for each policy. */

@@ -2,14 +2,13 @@ package dev.rondo.etcd.benchmarks.start;
 
 import dev.rondo.etcd.benchmarks.Child;
 import dev.rondo.etcd.benchmarks.Contestant;
-import dev.rondo.etcd.testing.MissingPrerequisite;
+import dev.rondo.etcd.benchmarks.failover.BenchmarkLauncher;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 
@@ -37,22 +36,15 @@ public final class StartBenchmark {
    * options.
    */
   public static void main(String[] arguments) throws InterruptedException {
-    List<String> options = Arrays.asList(arguments).subList(1, arguments.length);
-    if (options.contains("--help")) {
-      System.out.print(StartSettings.USAGE);
-      return;
-    }
-    try {
-      System.out.print(run(Path.of(arguments[0]), options));
-    } catch (IOException | IllegalArgumentException | MissingPrerequisite e) {
-      System.err.println(e.getMessage());
-      System.exit(1);
-    }
+    BenchmarkLauncher.launch(
+        arguments,
+        StartSettings.USAGE,
+        (folder, options) -> System.out.print(run(folder, options)));
   }
 
   /** Returns the table in Markdown. */
   static String run(Path folder, List<String> options) throws IOException, InterruptedException {
-    StartSettings settings = StartSettings.parse(options);
+    StartSettings settings = new StartSettings(options);
     try (EtcdCluster cluster = EtcdBackend.any().cluster().members(3).start()) {
       var benchmark = new StartBenchmark(settings, clients(folder), cluster.endpoints());
       benchmark.measureStarts();

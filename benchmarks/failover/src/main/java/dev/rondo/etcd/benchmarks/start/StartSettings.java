@@ -1,8 +1,6 @@
 package dev.rondo.etcd.benchmarks.start;
 
-import static dev.rondo.etcd.benchmarks.failover.OptionValues.list;
-import static dev.rondo.etcd.benchmarks.failover.OptionValues.number;
-
+import dev.rondo.etcd.benchmarks.failover.OptionParser;
 import java.time.Duration;
 import java.util.List;
 
@@ -24,26 +22,14 @@ final class StartSettings {
   private Duration idle = Duration.ofMinutes(1);
   private List<String> jvmFlags = List.of();
 
-  private StartSettings() {}
-
-  static StartSettings parse(List<String> options) {
-    StartSettings settings = new StartSettings();
-    options.forEach(settings::set);
-    return settings;
-  }
-
-  private void set(String option) {
-    String[] nameAndValue = option.split("=", 2);
-    String name = nameAndValue[0];
-    String value = nameAndValue[nameAndValue.length - 1];
-    switch (name) {
-      case "--rounds" -> rounds = number(name, value);
-      case "--idle-copies" -> idleCopies = number(name, value);
-      case "--settle-seconds" -> settle = Duration.ofSeconds(number(name, value));
-      case "--idle-seconds" -> idle = Duration.ofSeconds(number(name, value));
-      case "--jvm-flags" -> jvmFlags = list(value);
-      default -> throw new IllegalArgumentException("unknown option " + option + "\n" + USAGE);
-    }
+  StartSettings(List<String> options) {
+    new OptionParser(USAGE)
+        .on("--rounds", option -> rounds = option.number())
+        .on("--idle-copies", option -> idleCopies = option.number())
+        .on("--settle-seconds", option -> settle = option.seconds())
+        .on("--idle-seconds", option -> idle = option.seconds())
+        .on("--jvm-flags", option -> jvmFlags = option.list())
+        .parse(options);
   }
 
   int rounds() {

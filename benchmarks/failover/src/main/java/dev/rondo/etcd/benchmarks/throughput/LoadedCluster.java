@@ -3,6 +3,7 @@ package dev.rondo.etcd.benchmarks.throughput;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.benchmarks.failover.MemberMetrics;
 import dev.rondo.etcd.benchmarks.failover.SyncedDisks;
 import dev.rondo.etcd.benchmarks.load.LoadShape;
 import dev.rondo.etcd.kv.CompactOptions;
@@ -13,14 +14,11 @@ import dev.rondo.etcd.testing.etcd.EtcdMember;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Three members that sync their disks, with a Rondo client that prepares them for each turn. */
 final class LoadedCluster implements AutoCloseable {
   private static final Duration COMPACTION_TIMEOUT = Duration.ofMinutes(2);
-  private static final Pattern KV_REQUESTS =
-      Pattern.compile("(?m)^grpc_server_handled_total\\{.*\"etcdserverpb.KV\".*} (\\S+)$");
 
   private final EtcdCluster cluster;
   private final Etcd etcd;
@@ -53,11 +51,10 @@ final class LoadedCluster implements AutoCloseable {
   }
 
   private static long requests(EtcdMember member) {
-    return KV_REQUESTS
-        .matcher(member.metrics())
-        .results()
-        .mapToLong(line -> (long) Double.parseDouble(line.group(1)))
-        .sum();
+    return new MemberMetrics(member.metrics())
+        .sumsBy("grpc_server_handled_total", "grpc_service")
+        .getOrDefault("etcdserverpb.KV", 0.0)
+        .longValue();
   }
 
   /** Moves the leadership to {@code member}, unless it is the leader already. */

@@ -4,16 +4,15 @@ import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.benchmarks.Child;
 import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.failover.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.load.LoadReport;
 import dev.rondo.etcd.benchmarks.load.LoadShape;
 import dev.rondo.etcd.benchmarks.load.LoadShape.LoadOperation;
-import dev.rondo.etcd.testing.MissingPrerequisite;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -44,17 +43,10 @@ public final class ThroughputBenchmark {
    * options.
    */
   public static void main(String[] arguments) throws InterruptedException {
-    List<String> options = Arrays.asList(arguments).subList(1, arguments.length);
-    if (options.contains("--help")) {
-      System.out.print(ThroughputSettings.USAGE);
-      return;
-    }
-    try {
-      System.out.print(run(Path.of(arguments[0]), options));
-    } catch (IOException | IllegalArgumentException | MissingPrerequisite e) {
-      System.err.println(e.getMessage());
-      System.exit(1);
-    }
+    BenchmarkLauncher.launch(
+        arguments,
+        ThroughputSettings.USAGE,
+        (folder, options) -> System.out.print(run(folder, options)));
   }
 
   /**
@@ -66,7 +58,7 @@ public final class ThroughputBenchmark {
    * @throws IOException if a client has ended, as it does when a call fails
    */
   static String run(Path folder, List<String> options) throws IOException, InterruptedException {
-    ThroughputSettings settings = ThroughputSettings.parse(options);
+    ThroughputSettings settings = new ThroughputSettings(options);
     EtcdBackend backend = EtcdBackend.any();
     try (LoadedCluster cluster = new LoadedCluster(backend)) {
       ThroughputBenchmark benchmark = new ThroughputBenchmark(settings, cluster);

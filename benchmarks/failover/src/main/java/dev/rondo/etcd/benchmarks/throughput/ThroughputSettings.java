@@ -1,10 +1,7 @@
 package dev.rondo.etcd.benchmarks.throughput;
 
-import static dev.rondo.etcd.benchmarks.failover.OptionValues.list;
-import static dev.rondo.etcd.benchmarks.failover.OptionValues.number;
-import static dev.rondo.etcd.benchmarks.failover.OptionValues.some;
-
 import dev.rondo.etcd.benchmarks.Lineup;
+import dev.rondo.etcd.benchmarks.failover.OptionParser;
 import dev.rondo.etcd.benchmarks.load.LoadShape;
 import dev.rondo.etcd.benchmarks.load.LoadShape.LoadOperation;
 import java.util.EnumSet;
@@ -36,30 +33,17 @@ final class ThroughputSettings {
   private Set<LeaderPlace> leaders = EnumSet.of(LeaderPlace.IBM);
   private final Lineup lineup = new Lineup();
 
-  private ThroughputSettings() {}
-
-  static ThroughputSettings parse(List<String> options) {
-    ThroughputSettings settings = new ThroughputSettings();
-    options.forEach(settings::set);
-    return settings;
-  }
-
-  private void set(String option) {
-    String[] nameAndValue = option.split("=", 2);
-    String name = nameAndValue[0];
-    String value = nameAndValue[nameAndValue.length - 1];
-    switch (name) {
-      case "--rounds" -> rounds = number(name, value);
-      case "--round-millis" -> roundMillis = number(name, value);
-      case "--warm-up-millis" -> warmUpMillis = number(name, value);
-      case "--callers" ->
-          callers = list(value).stream().map(word -> number(name, word)).distinct().toList();
-      case "--operations" -> operations = some(EnumSet.allOf(LoadOperation.class), name, value);
-      case "--clients" -> clients = some(EnumSet.allOf(ThroughputClient.class), name, value);
-      case "--leader" -> leaders = some(EnumSet.allOf(LeaderPlace.class), name, value);
-      case "--profiles" -> lineup.set(name, value);
-      default -> throw new IllegalArgumentException("unknown option " + option + "\n" + USAGE);
-    }
+  ThroughputSettings(List<String> options) {
+    new OptionParser(USAGE)
+        .on("--rounds", option -> rounds = option.number())
+        .on("--round-millis", option -> roundMillis = option.number())
+        .on("--warm-up-millis", option -> warmUpMillis = option.number())
+        .on("--callers", option -> callers = option.numbers())
+        .on("--operations", option -> operations = option.some(LoadOperation.class))
+        .on("--clients", option -> clients = option.some(ThroughputClient.class))
+        .on("--leader", option -> leaders = option.some(LeaderPlace.class))
+        .on("--profiles", option -> lineup.set(option.name(), option.value()))
+        .parse(options);
   }
 
   int rounds() {

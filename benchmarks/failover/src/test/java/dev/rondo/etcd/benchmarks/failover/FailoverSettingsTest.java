@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 class FailoverSettingsTest {
   @Test
   void allRowsAreMeasuredUnlessTold() {
-    assertThat(FailoverSettings.parse(List.of()).rows()).hasSize(14);
+    assertThat(new FailoverSettings(List.of()).rows()).hasSize(14);
     assertThat(
-            FailoverSettings.parse(List.of("--transport=tls", "--faults=freeze,rolling-restart"))
+            new FailoverSettings(List.of("--transport=tls", "--faults=freeze,rolling-restart"))
                 .rows())
         .extracting(FailoverRow::toString)
         .containsExactly(
@@ -21,15 +21,15 @@ class FailoverSettingsTest {
 
   @Test
   void saysWhatIsAllowed() {
-    assertThatThrownBy(() -> FailoverSettings.parse(List.of("--faults=kill,flood")))
+    assertThatThrownBy(() -> new FailoverSettings(List.of("--faults=kill,flood")))
         .hasMessage("--faults must be of kill, freeze, black-hole, rolling-restart, was flood");
-    assertThatThrownBy(() -> FailoverSettings.parse(List.of("--victims=each")))
+    assertThatThrownBy(() -> new FailoverSettings(List.of("--victims=each")))
         .hasMessage("--victims must be of follower, leader, was each");
-    assertThatThrownBy(() -> FailoverSettings.parse(List.of("--rounds=0")))
+    assertThatThrownBy(() -> new FailoverSettings(List.of("--rounds=0")))
         .hasMessage("--rounds must be at least 1, was 0");
-    assertThatThrownBy(() -> FailoverSettings.parse(List.of("--round=1")))
+    assertThatThrownBy(() -> new FailoverSettings(List.of("--round=1")))
         .hasMessageStartingWith("unknown option --round=1\noptions:");
-    FailoverSettings etcd4j = FailoverSettings.parse(List.of("--clients=Rondo,etcd4j"));
+    FailoverSettings etcd4j = new FailoverSettings(List.of("--clients=Rondo,etcd4j"));
     assertThatThrownBy(() -> etcd4j.clients(List.of(Contestant.java("Rondo", "", ""))))
         .hasMessage("--clients must be of Rondo, was etcd4j");
   }
