@@ -37,6 +37,15 @@ class FleetTest {
   }
 
   @Test
+  void aFrozenEndpointDelaysTheFirstCallByNoMoreThanAnotherTookToConnect() {
+    cluster.members().forEach(member -> member.delayClients(Duration.ofMillis(20)));
+    cluster.followers().get(0).freeze();
+    KvClient kv = KvClient.over(cluster.newProcess().connect(Connection.builder()));
+
+    assertThat(cluster.time(() -> kv.get("key"))).isLessThan(Duration.ofMillis(100));
+  }
+
+  @Test
   void readsThatHaveWaitedInAnOutageGoToAllMembers() {
     SimulatedProcess process = cluster.newProcess();
     AsyncKvClient kv = KvClient.over(cluster.connect(process, Connection.builder())).async();

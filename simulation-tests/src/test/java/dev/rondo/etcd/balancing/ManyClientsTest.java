@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ManyClientsTest {
   private static final Duration STEP = ofMillis(500);
 
-  // With about one seed in twelve, a saturated cluster still swings; see the decision's page.
+  // With this seed a saturated cluster swings at first, as with one in four; see the decision's
+  // page.
   private final SimulatedCluster cluster = new SimulatedCluster(3);
   private final SimulatedReaders readers = new SimulatedReaders(cluster);
 
@@ -69,9 +70,9 @@ class ManyClientsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {500, 1_000})
-  void aSaturatedClusterKeepsItsThroughput(int cpuMicros) {
+  void aSaturatedClusterSettlesAtItsFullThroughput(int cpuMicros) {
     startClients(ofNanos(cpuMicros * 1_000L));
-    cluster.advance(ofSeconds(4));
+    cluster.advance(ofSeconds(8));
 
     Period period = readers.during(ofSeconds(4));
 

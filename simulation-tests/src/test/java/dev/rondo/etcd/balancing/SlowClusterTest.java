@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.ScanPage;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -70,6 +73,53 @@ class SlowClusterTest {
 
     assertThat(idle.endpoints()).filteredOn(status -> status.slowBy().isPresent()).hasSize(1);
     assertThat(probes() - before).isLessThan(20);
+  }
+
+  @Test
+  void theProbesOfSlowMembersEndWithTheCallThatCausedThem() {
+    cluster.advance(ofSeconds(1));
+    delayUnevenly();
+    IntStream.range(0, 3).forEach(i -> kv.get("key"));
+    cluster.advance(ofSeconds(3));
+    int before = probes();
+
+    cluster.advance(ofSeconds(10));
+
+    assertThat(probes() - before).isZero();
+  }
+
+  @Test
+  void theFirstResponseOfASlowClusterDoesNotDisconnectTheOtherMembers() {
+    Connection connection = cluster.connect();
+    cluster.advance(ofSeconds(1));
+    List<Instant> connectedAt = connection.endpoints().stream().map(EndpointStatus::since).toList();
+    delayUnevenly();
+
+    IntStream.range(0, 3).forEach(i -> KvClient.over(connection).put("key", "value"));
+
+    assertThat(connection.endpoints()).map(EndpointStatus::since).isEqualTo(connectedAt);
+  }
+
+  @Test
+  void aClientWithoutReadsComparesTheMembersOnceTheirQueuesAreGone() {
+    cluster.advance(ofSeconds(1));
+    delayUnevenly();
+    Connection idle = cluster.connect();
+    cluster.advance(ofSeconds(5));
+    assertThat(idle.endpoints()).allMatch(status -> status.slowBy().isEmpty());
+
+    delayAll(Duration.ZERO);
+    cluster.followers().get(0).delayClients(ofMillis(20));
+    cluster.advance(ofSeconds(30));
+
+    assertThat(idle.endpoints()).filteredOn(status -> status.slowBy().isPresent()).hasSize(1);
+  }
+
+  /** Makes all members slower than the timeout of a probe, and the leader the slowest. */
+  private void delayUnevenly() {
+    cluster.followers().get(0).delayClients(ofMillis(600));
+    cluster.followers().get(1).delayClients(ofMillis(750));
+    cluster.leader().delayClients(ofMillis(900));
   }
 
   private void delayAll(Duration time) {

@@ -5,6 +5,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
@@ -15,11 +16,14 @@ import dev.rondo.etcd.simulation.member.LoginSetup;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.Addressing;
 import dev.rondo.etcd.wire.AuthenticateRequest;
+import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.StatusRequest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -50,10 +54,14 @@ class WaitingLoginTest {
     }
   }
 
-  private CompletableFuture<?> read(SimulatedProcess process) {
+  private static Connection connect(SimulatedProcess process) {
     var builder = Connection.builder().user("shop", "password".toCharArray());
     builder.calls(call -> call.timeout(ofMinutes(2)));
-    return KvClient.over(process.connect(builder)).async().get("key");
+    return process.connect(builder);
+  }
+
+  private CompletableFuture<?> read(SimulatedProcess process) {
+    return KvClient.over(connect(process)).async().get("key");
   }
 
   private int probes() {
@@ -85,6 +93,61 @@ class WaitingLoginTest {
     cluster.advance(ofSeconds(3));
 
     assertThat(requests).isNotEmpty().noneMatch(StatusRequest.class::isInstance);
+  }
+
+  @Test
+  void atBusyMembersItsProbesBecomeRareAndAskForNoQuorum() {
+    List<Object> requests = new ArrayList<>();
+    for (SimulatedMember member : cluster.members()) {
+      member.delayClients(ofMillis(300));
+      member.load().setLoginWork(ofMinutes(1));
+      member.load().onRequest(requests::add);
+    }
+    var unused = read(cluster.newProcess());
+
+    cluster.advance(ofSeconds(55));
+
+    assertThat(requests).hasSizeLessThan(40).noneMatch(RangeRequest.class::isInstance);
+  }
+
+  @Test
+  void theLoginsOfAFleetDoNotAllGoToTheMemberThatAnswersFirst() {
+    cluster.leader().delayClients(ofMillis(40));
+    cluster.followers().forEach(member -> member.delayClients(ofMillis(60)));
+
+    IntStream.range(0, 90)
+        .mapToObj(i -> read(cluster.newProcess()))
+        .toList()
+        .forEach(cluster::await);
+
+    assertThat(cluster.members())
+        .allSatisfy(member -> assertThat(Collections.frequency(logins, member)).isBetween(15, 45));
+  }
+
+  @Test
+  void afterASlowOneWatchesStayAtABusyMemberForAsLongAgain() {
+    cluster.members().forEach(member -> member.load().setLoginWork(ofSeconds(8)));
+    KvClient.over(connect(cluster.newProcess())).watch(KeyRange.prefix("config/"), batch -> {});
+    SimulatedMember issuer = logins.get(0);
+    issuer.delayClients(ofMillis(700));
+
+    cluster.advance(ofSeconds(6));
+    assertThat(issuer.watchedKeys()).isNotEmpty();
+
+    cluster.advance(ofSeconds(6));
+    assertThat(issuer.watchedKeys()).isEmpty();
+  }
+
+  @Test
+  void afterwardsAStatusIsOneRequest() {
+    cluster.await(read(cluster.newProcess()));
+    cluster.advance(ofSeconds(5));
+    List<Object> requests = new ArrayList<>();
+    cluster.leader().load().onRequest(requests::add);
+
+    cluster.advance(ofMinutes(1));
+
+    assertThat(requests).singleElement().isInstanceOf(StatusRequest.class);
   }
 
   @Test

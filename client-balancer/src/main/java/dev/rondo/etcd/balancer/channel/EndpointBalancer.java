@@ -41,7 +41,7 @@ final class EndpointBalancer extends LoadBalancer {
   private final LeaderMonitor leaders;
   private final MemberSearch search;
   private final BalancerContext context;
-  private final OutageRecovery recovery;
+  private final ConnectGracePeriod gracePeriod;
   private final PickerPublisher publisher;
   private final ReplacementQueue replacements = new ReplacementQueue();
   private final Runnable onOver;
@@ -72,7 +72,7 @@ final class EndpointBalancer extends LoadBalancer {
     Duration usual = HealthMonitor.KEEP_WARM_INTERVAL;
     Duration keepWarm = dropIn == null ? usual : Collections.min(List.of(usual, dropIn.keepWarm()));
     monitor = new HealthMonitor(timers, settings.liveness(), keepWarm, new VerdictListener());
-    publisher = new PickerPublisher(helper, timers, settings.policy());
+    publisher = new PickerPublisher(helper, timers, settings.policy(), () -> leaders().callHeld());
     leaders =
         new LeaderMonitor(
             timers,
@@ -89,7 +89,7 @@ final class EndpointBalancer extends LoadBalancer {
             () -> connectors.values().stream().map(EndpointConnector::pool).toList(),
             leaders::workingLeaderId,
             this::updateSearch);
-    recovery = new OutageRecovery(timers, this::publish);
+    gracePeriod = new ConnectGracePeriod(timers, this::publish);
     ClusterAdmission admission =
         new ClusterAdmission(
             cluster, timers, channel.allowsNewCluster(), dropIn != null, leaders::clusterChanged);
@@ -168,7 +168,7 @@ final class EndpointBalancer extends LoadBalancer {
   }
 
   private void publish() {
-    recovery.update(connectors.values());
+    gracePeriod.update(connectors.values());
     updateSearch();
     List<ConnectedMember> connected = members().toList();
     List<ConnectedMember> voters = connected.stream().filter(ConnectedMember::isVoter).toList();
@@ -177,7 +177,7 @@ final class EndpointBalancer extends LoadBalancer {
       monitor.compareLatency(connections(connected), connections(voters));
     }
     PickTargets targets =
-        recovery.isWaiting()
+        gracePeriod.isWaiting()
             ? PickTargets.NONE
             : PickTargets.of(
                 policy,
@@ -343,7 +343,7 @@ final class EndpointBalancer extends LoadBalancer {
     connectors.values().forEach(EndpointConnector::close);
     monitor.stop();
     leaders.stop();
-    recovery.stop();
+    gracePeriod.stop();
     context.admission().stop();
     onOver.run();
   }

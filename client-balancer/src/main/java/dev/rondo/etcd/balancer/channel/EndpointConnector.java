@@ -293,7 +293,10 @@ final class EndpointConnector implements ConnectAttempt.Owner {
       return;
     }
     disconnected(withScheme(why), false);
-    enter(new BackingOff(context.timers().schedule(this::connect, backoff.next())));
+    // All clients lose a member at once, and there is no hurry while others serve.
+    boolean canWait = balancer.memberKeys().size() > 1;
+    Duration delay = canWait ? backoff.longest() : backoff.next();
+    enter(new BackingOff(context.timers().schedule(this::connect, delay)));
     balancer.changed();
   }
 

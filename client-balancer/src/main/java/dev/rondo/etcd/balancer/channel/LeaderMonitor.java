@@ -42,7 +42,7 @@ final class LeaderMonitor {
   private long lostAt; // when the leader was last disconnected
   private boolean isUrgent; // writes would wait for a leader
   private long urgentSince;
-  private long searchedAt;
+  private boolean isHurrying; // the next search is an urgent one
   private boolean isStopped;
   private @Nullable Timer next;
 
@@ -68,7 +68,6 @@ final class LeaderMonitor {
     this.health = health;
     this.listener = listener;
     this.onChange = onChange;
-    this.searchedAt = timers.scheduler().nanoTime();
   }
 
   /** See {@link LeaderTracker#leaderId}. */
@@ -155,9 +154,9 @@ final class LeaderMonitor {
     return members.get().stream().map(ConnectedMember::report).filter(Objects::nonNull);
   }
 
-  /** Requests the status of all connected members. */
+  /** Asks all connected members for their leader. */
   void probeAll() {
-    probers().forEach(MemberProber::status);
+    probers().forEach(MemberProber::leader);
   }
 
   private Stream<MemberProber> probers() {
@@ -176,11 +175,20 @@ final class LeaderMonitor {
     cancelNext();
     if (isUrgent && !this.isUrgent) {
       urgentSince = timers.scheduler().nanoTime();
-      searchedAt = urgentSince; // what has caused this has also caused a probe
     }
     this.isUrgent = isUrgent;
     if (isUrgent || tracker.isUnknown()) {
-      next = timers.schedule(this::searchIfDue, isUrgent ? urgentInterval() : RELAXED_INTERVAL);
+      // all clients lose the leader at once, so those that do not need it leave the members alone
+      isHurrying = isUrgent && isLeaderNeeded();
+      next = timers.schedule(this::search, isHurrying ? urgentInterval() : RELAXED_INTERVAL);
+    }
+  }
+
+  /** Handles a call that has found no connection to go to. */
+  void callHeld() {
+    if (isUrgent && !isHurrying && !isStopped) {
+      cancelNext();
+      search();
     }
   }
 
@@ -204,15 +212,6 @@ final class LeaderMonitor {
     next = null;
   }
 
-  /** All clients lose the leader at once, so those that do not need it leave the members alone. */
-  private void searchIfDue() {
-    next = null;
-    if (isLeaderNeeded() || timers.scheduler().since(searchedAt).compareTo(RELAXED_INTERVAL) >= 0) {
-      search();
-    }
-    update(isUrgent);
-  }
-
   /** A write in flight may have been lost, which shows only once the next leader is known. */
   private boolean isLeaderNeeded() {
     for (ConnectedMember member : members.get()) {
@@ -226,7 +225,7 @@ final class LeaderMonitor {
   }
 
   private void search() {
-    searchedAt = timers.scheduler().nanoTime();
+    next = null;
     if (isUrgent) {
       members.get().forEach(this::monitorIfLeader);
     }
@@ -234,6 +233,7 @@ final class LeaderMonitor {
     if (isUrgent && tracker.isMissing()) {
       probers().forEach(MemberProber::quorum);
     }
+    update(isUrgent);
   }
 
   /** Calls wait until the leader names itself, so none of them would notice that it is silent. */

@@ -16,6 +16,7 @@ import io.grpc.LoadBalancer.Helper;
 import io.grpc.LoadBalancer.PickResult;
 import io.grpc.LoadBalancer.SubchannelPicker;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -32,6 +33,7 @@ final class PickerPublisher {
   private final Helper helper;
   private final Executor synchronization;
   private final Scheduler scheduler;
+  private final Runnable onHeld;
   // separate cursors, so that calls of each kind are spread evenly
   private final Map<RequiredMember, PickStrategy> strategies = new EnumMap<>(RequiredMember.class);
   private volatile @Nullable PickTargets inEffect; // those of the picker that new calls get
@@ -39,7 +41,8 @@ final class PickerPublisher {
   private @Nullable SubchannelPicker picker; // for the published targets
   private Map<Endpoint, Status> publishedFailures = Map.of();
 
-  PickerPublisher(Helper helper, ContextTimers timers, PickPolicy policy) {
+  PickerPublisher(Helper helper, ContextTimers timers, PickPolicy policy, Runnable onHeld) {
+    this.onHeld = () -> timers.schedule(onHeld, Duration.ZERO); // gRPC may pick under a lock
     this.helper = helper;
     this.synchronization = timers.context();
     this.scheduler = timers.scheduler();
@@ -75,7 +78,13 @@ final class PickerPublisher {
             .orElseGet(
                 () ->
                     new EndpointPicker(
-                        targets, failures, isOutage, misconfiguration, strategies, scheduler));
+                        targets,
+                        failures,
+                        isOutage,
+                        misconfiguration,
+                        strategies,
+                        scheduler,
+                        onHeld));
     // TRANSIENT_FAILURE would have no effect: the picker decides which calls wait and which fail
     boolean isConnected = connectors.stream().anyMatch(EndpointConnector::isConnected);
     helper.updateBalancingState(

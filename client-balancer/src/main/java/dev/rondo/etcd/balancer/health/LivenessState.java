@@ -31,10 +31,11 @@ public final class LivenessState {
   private final LivenessSettings limits;
   private @Nullable Duration roundTrip; // the shortest so far; null before the first one
   private Duration sharedDelay = Duration.ZERO;
-  private @Nullable Long promptProbeAt; // when the latest began; null if its response was late
   private int quietTicks; // ticks with calls in flight and no data
   private int ticksSinceProbe = -1; // -1 while no probe is in flight
   private int silentFrom; // in ticks since the probe; each health check that succeeds puts it off
+  private boolean isHealthChecked; // since silentFrom
+  private boolean isOnlyCompared; // it was probed for the sake of another member
   private boolean areOthersResponsive; // since the probe, and under the same conditions
   private int othersRespondedAt = -1; // in ticks since the probe; -1 until one has
   private int stalledTicks; // since the probe; the event loop did not keep up in them
@@ -61,23 +62,17 @@ public final class LivenessState {
     sharedDelay = delay;
   }
 
-  /** Records the response to a probe that began at this time. */
-  public void probeAnswered(long startNanos, Duration took) {
-    observeRoundTrip(took);
-    promptProbeAt = LivenessSettings.ticks(took) < within(SUSPICION, 3) ? startNanos : null;
-  }
-
-  /** Returns whether the latest probe that was answered began after this time, and was prompt. */
-  public boolean isPromptSince(long nanoTime) {
-    return promptProbeAt != null && promptProbeAt - nanoTime >= 0;
+  /** Returns the ticks within which the member responds to a probe if it is healthy. */
+  int promptTicks() {
+    return within(SUSPICION, 3);
   }
 
   /** Returns a limit in ticks, which is extended to a number of round trips. */
   public int within(Duration limit, int roundTrips) {
     Duration one =
         roundTrip == null || roundTrip.compareTo(sharedDelay) < 0 ? sharedDelay : roundTrip;
-    Duration trips = one.multipliedBy(roundTrips);
-    return LivenessSettings.ticks(trips.compareTo(limit) > 0 ? trips : limit);
+    long trips = one.toNanos() * roundTrips; // multipliedBy is too slow for each tick
+    return Math.max(LivenessSettings.ticks(limit), LivenessSettings.ticks(Duration.ofNanos(trips)));
   }
 
   /**
@@ -103,6 +98,11 @@ public final class LivenessState {
     }
     if (isProbing()) { // continues even if the waiting calls were moved to another endpoint
       ticksSinceProbe++;
+      boolean wasOnlyCompared = isOnlyCompared;
+      isOnlyCompared &= !hasCalls;
+      if (isOnlyCompared) { // nothing waits for it, so a disconnect is not urgent
+        silentFrom = ticksSinceProbe;
+      }
       areOthersResponsive |= isDataReceivedElsewhere && isComparable;
       if (isDataReceivedElsewhere && othersRespondedAt < 0) {
         othersRespondedAt = ticksSinceProbe;
@@ -110,12 +110,14 @@ public final class LivenessState {
       maxSendTicks = Math.max(maxSendTicks, sendTicks);
       int limit = limits.loneProbeTimeoutTicks();
       if (areOthersResponsive) {
-        limit = Math.min(limit, silentFrom + within(limits.probeTimeout(), 2) + stalledTicks);
+        limit = Math.min(limit, aloneFrom() + within(limits.probeTimeout(), 2) + stalledTicks);
       }
       if (ticksSinceProbe >= limit + maxSendTicks) {
         return LivenessAction.DISCONNECT;
       }
-      return ticksSinceProbe == 1 ? LivenessAction.PROBE_OTHERS : LivenessAction.NONE;
+      return ticksSinceProbe == 1 && !wasOnlyCompared
+          ? LivenessAction.PROBE_OTHERS
+          : LivenessAction.NONE;
     }
     quietTicks = hasCalls ? quietTicks + 1 : 0;
     return quietTicks < within(limits.quietThreshold(), 2)
@@ -128,20 +130,28 @@ public final class LivenessState {
    * has.
    */
   public boolean isSuspect() {
-    return areOthersResponsive && ticksSinceProbe >= within(SUSPICION, 3) + maxSendTicks;
+    return areOthersResponsive && ticksSinceProbe >= promptTicks() + maxSendTicks;
   }
 
   /**
    * Returns whether there is somewhere else to go: another connection has responded, and this one
-   * has not done so in its time after that. If a stall of all members ends, one of them is first.
+   * has not done so in its time after that.
    *
    * <p>Another event loop is somewhere else too, if that of this connection no longer runs.
    */
   public boolean isOvertaken() {
-    int late = Math.max(silentFrom, othersRespondedAt - within(SUSPICION, 3));
     return isProbing()
         && (stalledTicksInARow >= limits.loneProbeTimeoutTicks()
-            || (othersRespondedAt >= 0 && ticksSinceProbe >= late + limits.probeTimeoutTicks()));
+            || (othersRespondedAt >= 0
+                && ticksSinceProbe >= aloneFrom() + limits.probeTimeoutTicks()));
+  }
+
+  /**
+   * Returns since when only this member is silent, in ticks since the probe. If a stall of all
+   * members ends, one of them is first, and the others need their time after that.
+   */
+  private int aloneFrom() {
+    return Math.max(silentFrom, othersRespondedAt - LivenessSettings.ticks(SUSPICION));
   }
 
   /** Returns whether the member has been silent for this long. */
@@ -149,14 +159,23 @@ public final class LivenessState {
     return ticksSinceProbe - silentFrom >= LivenessSettings.ticks(time);
   }
 
-  /** Returns whether a quarter of the time that the member may be silent ends with this tick. */
-  public boolean isHealthCheckDue() {
-    return ticksSinceProbe - silentFrom == Math.max(1, limits.probeTimeoutTicks() / 4);
+  /**
+   * Returns whether the caller should send a health check now, because a quarter of the time that
+   * the member may be silent has passed.
+   */
+  public boolean tryStartHealthCheck() {
+    boolean isDue =
+        !isHealthChecked
+            && ticksSinceProbe - aloneFrom() >= Math.max(1, limits.probeTimeoutTicks() / 4)
+            && (othersRespondedAt >= 0 || ticksSinceProbe >= limits.loneProbeTimeoutTicks() / 4);
+    isHealthChecked |= isDue;
+    return isDue;
   }
 
   /** Records a health check that has succeeded. It counts for the timeout of a probe. */
   public void healthConfirmed() {
     silentFrom = ticksSinceProbe + limits.probeTimeoutTicks();
+    isHealthChecked = false;
   }
 
   /** Records that a probe was sent. */
@@ -164,11 +183,24 @@ public final class LivenessState {
     if (!isProbing()) {
       ticksSinceProbe = 0;
       silentFrom = 0;
+      isHealthChecked = false;
+      isOnlyCompared = false;
       areOthersResponsive = false;
       othersRespondedAt = -1;
       stalledTicks = 0;
       stalledTicksInARow = 0;
       maxSendTicks = 0;
+    }
+  }
+
+  /**
+   * Records a probe for the sake of another member. A late response asks for no further comparison,
+   * or the probes of slow members would keep causing each other.
+   */
+  public void comparisonStarted() {
+    if (!isProbing()) {
+      probeStarted();
+      isOnlyCompared = true;
     }
   }
 
@@ -185,6 +217,11 @@ public final class LivenessState {
   /** Returns whether a probe waits, and the event loop would not have noticed a response. */
   public boolean isEventLoopStalled() {
     return isProbing() && stalledTicksInARow > 0;
+  }
+
+  /** Returns for how long a probe has been in flight at least: its first tick may count at once. */
+  public long probeWaitNanos() {
+    return Math.max(0, ticksSinceProbe - 1) * LivenessSettings.TICK.toNanos();
   }
 
   /** Returns whether a probe is in flight. */

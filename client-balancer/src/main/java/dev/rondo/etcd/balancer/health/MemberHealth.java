@@ -38,6 +38,7 @@ public final class MemberHealth {
   private volatile @Nullable Long leaderlessAt; // when the member last said that it sees none
   private volatile MemberVerdict judged = MemberVerdict.HEALTHY; // by all that needs ticks
   private boolean isVerdictNew;
+  private long heardAt;
 
   /** Creates the health of a member of which nothing is known. */
   public MemberHealth(HealthContext context) {
@@ -46,6 +47,7 @@ public final class MemberHealth {
     this.quorum = new QuorumState(context.clock());
     this.freshness = new Freshness(context.clock());
     this.responseTime = new ResponseTime(context.clock());
+    this.heardAt = context.clock().nanoTime();
   }
 
   public HealthContext context() {
@@ -133,7 +135,7 @@ public final class MemberHealth {
     if (liveness.isSuspect()) {
       return MemberVerdict.SILENT;
     }
-    boolean lacksQuorum = quorum.isUnconfirmed() || isLeaderless();
+    boolean lacksQuorum = quorum.isUnconfirmed(liveness.promptTicks()) || isLeaderless();
     if (freshness.isBehind()) {
       return lacksQuorum ? MemberVerdict.ISOLATED : MemberVerdict.BEHIND;
     }
@@ -256,7 +258,13 @@ public final class MemberHealth {
     boolean was = hasReceivedData;
     if (was) { // an unconditional write could lose data that arrives just now
       hasReceivedData = false;
+      heardAt = context.clock().nanoTime();
     }
     return was;
+  }
+
+  /** Returns when {@link #takeDataReceived} was last true. */
+  public long heardAt() {
+    return heardAt;
   }
 }

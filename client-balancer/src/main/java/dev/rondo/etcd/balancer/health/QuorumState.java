@@ -1,20 +1,18 @@
 package dev.rondo.etcd.balancer.health;
 
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
-import java.time.Duration;
 
 /**
  * Whether the member of one connection may have lost its quorum while writes wait there, and the
  * probes that decide that. Used in gRPC's synchronization context, except for {@link #confirm}.
  */
 public final class QuorumState {
-  private static final int PROBE_TICKS = LivenessSettings.ticks(Duration.ofMillis(100));
-
   private final TickClock clock;
   private volatile int confirmedAt = -1;
   private int probeStart; // the tick in which the latest probe began
   private int successfulProbeStart = -1;
   private boolean isProbeInFlight;
+  private int refusedAt = -1;
   private int doubtedAt = -1; // -1 while there is no doubt
 
   QuorumState(TickClock clock) {
@@ -40,6 +38,9 @@ public final class QuorumState {
     isProbeInFlight = false;
     if (result != ProbeResult.TIMED_OUT) {
       doubtedAt = -1;
+    }
+    if (result == ProbeResult.REFUSED) {
+      refusedAt = clock.now();
     }
     if (result == ProbeResult.ANSWERED) {
       successfulProbeStart = probeStart;
@@ -67,9 +68,14 @@ public final class QuorumState {
     return doubtedAt > confirmedAt;
   }
 
-  /** Returns whether the doubt has outlasted the time in which a probe is usually answered. */
-  boolean isUnconfirmed() {
-    return isInDoubt() && clock.now() - doubtedAt >= PROBE_TICKS;
+  /** Returns whether the doubt has outlasted the ticks in which a probe is usually answered. */
+  boolean isUnconfirmed(int probeTicks) {
+    return isInDoubt() && clock.now() - doubtedAt >= probeTicks;
+  }
+
+  /** Returns whether the member has confirmed or denied a quorum after this tick. */
+  public boolean isSettledSince(int tick) {
+    return Math.max(confirmedAt, refusedAt) > tick;
   }
 
   /** Returns the tick in which a call or a probe last confirmed a quorum; -1 for none. */

@@ -11,12 +11,18 @@ public final class ResponseTime {
   /** An older probe says nothing about the present. */
   private static final Duration MAX_AGE = Duration.ofSeconds(3);
 
+  /** A member that takes longer has a queue, or is on another continent. */
+  private static final Duration PROMPT = Duration.ofMillis(200);
+
   private final TickClock clock;
   private volatile long nanos;
   private volatile long probedAt;
+  private volatile long hashingUntil;
 
   ResponseTime(TickClock clock) {
     this.clock = clock;
+    this.probedAt = clock.nanoTime();
+    this.hashingUntil = probedAt;
   }
 
   /** Records a probe that the member has answered without its peers. */
@@ -30,6 +36,21 @@ public final class ResponseTime {
     if (tookNanos < nanos) {
       nanos = tookNanos;
     }
+  }
+
+  /** Records a successful login. */
+  public void loggedIn(long tookNanos) {
+    hashingUntil = clock.nanoTime() + tookNanos;
+  }
+
+  /** Returns how long the latest login took, less the time since; negative after that. */
+  public long hashingNanos() {
+    return hashingUntil - clock.nanoTime();
+  }
+
+  /** Returns whether a probe was answered after this time, and the member is prompt. */
+  public boolean isPromptSince(long nanoTime) {
+    return probedAt - nanoTime >= 0 && nanos < PROMPT.toNanos();
   }
 
   /** Returns the time; 0 if it is not known. */

@@ -94,7 +94,7 @@ final class CallMover {
         && call.attempt().earlierEvictions() == 0
         && health.verdict() == MemberVerdict.ISOLATED
         && health.freshness().awaitedTicks() >= LoginPatience.MOVE
-        && health.liveness().isPromptSince(health.freshness().behindSince());
+        && health.responseTime().isPromptSince(health.freshness().behindSince());
   }
 
   private static Status reason(MemberVerdict verdict, AttemptStream call) {

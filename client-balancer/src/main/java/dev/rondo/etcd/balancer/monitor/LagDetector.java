@@ -87,7 +87,7 @@ final class LagDetector {
       quickest = Collections.min(List.of(quickest, member.freshness().took()));
     }
     Duration atLeast =
-        Collections.max(List.of(quickest.multipliedBy(2), context.limits().quietThreshold()));
+        Collections.max(List.of(quickest.plus(quickest), context.limits().quietThreshold()));
     return Collections.min(List.of(atLeast, MAX_USUAL));
   }
 
@@ -163,10 +163,14 @@ final class LagDetector {
         && !freshness.isCurrentAt(open.nanoTime());
   }
 
-  /** A request that has waited already stands for most of the time that the probe would get. */
+  /**
+   * A late probe matters only where something else waits, or each round on a slow cluster would
+   * cause the next. A request that has waited already stands for most of the time of the probe.
+   */
   private boolean needsRound(MonitoredConnection member, int tick) {
     Freshness freshness = member.freshness();
     return !freshness.isBehind()
+        && member.connection().inFlight() > 0
         && freshness.probedAt() - unansweredAt >= 0
         && (isLate(member) || (freshness.awaitedTicks() > 0 && hasLateRequest(member, tick)));
   }

@@ -1,10 +1,13 @@
 package dev.rondo.etcd.balancer.monitor;
 
 import dev.rondo.etcd.balancer.health.LivenessSettings;
+import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.transport.AttemptStream;
+import dev.rondo.etcd.balancer.transport.CallAttempt;
 import java.time.Duration;
 
 /**
- * How long a login may wait before the monitor acts, in ticks.
+ * How long a login may wait before the monitor acts.
  *
  * <p>A login costs its member a password hash, and takes seconds when a fleet starts. So it gets
  * more time than other calls, and the steps come in the order of their price: a status probe, a
@@ -12,16 +15,42 @@ import java.time.Duration;
  */
 final class LoginPatience {
   /** One password would have been hashed by now, so the member is asked whether it is alive. */
-  static final int STATUS_PROBE = LivenessSettings.ticks(Duration.ofMillis(250));
+  private static final Duration FIRST_PROBE = Duration.ofMillis(250);
 
-  /** That probe is repeated this seldom, or a fleet would keep busy members from their hashes. */
-  static final int STATUS_PROBE_PERIOD = LivenessSettings.ticks(Duration.ofSeconds(2));
+  /** The least time between two probes, or a fleet would keep busy members from their hashes. */
+  private static final Duration MIN_PAUSE = Duration.ofSeconds(2);
 
-  /** The member is asked once whether it has a quorum. */
-  static final int QUORUM_PROBE = LivenessSettings.ticks(Duration.ofMillis(400));
-
-  /** The least time for which a member has failed to answer before a login leaves it. */
+  /** The least number of ticks for which a member has failed to answer before a login leaves it. */
   static final int MOVE = LivenessSettings.ticks(Duration.ofMillis(500));
 
   private LoginPatience() {}
+
+  /**
+   * Returns the time until a login counts as a waiting call, for which its member is probed. Each
+   * sign of life puts that off by as long as the login had waited.
+   */
+  static long nanosUntilProbe(AttemptStream login, MemberHealth health) {
+    long heardAfter = health.heardAt() - login.startNanos();
+    long dueAfter =
+        heardAfter <= FIRST_PROBE.toNanos()
+            ? FIRST_PROBE.toNanos()
+            : heardAfter + Math.max(heardAfter, MIN_PAUSE.toNanos());
+    return login.startNanos() + dueAfter - health.context().clock().nanoTime();
+  }
+
+  /**
+   * Returns whether the member should be asked for its quorum: without a token, nothing else shows
+   * that it is cut off. One that is slow in everything is only busy with other logins.
+   */
+  static boolean doubtsQuorum(AttemptStream login, MemberHealth health, int tick) {
+    return health.responseTime().isPromptSince(login.startNanos() + FIRST_PROBE.toNanos())
+        && !health.quorum().isSettledSince(tick - login.age(tick));
+  }
+
+  /** Returns whether an attempt is a login that needs no tick until its next probe. */
+  static boolean isQueued(AttemptStream attempt, int tick) {
+    return attempt.kind() == CallAttempt.Kind.LOGIN
+        && attempt.age(tick) > MOVE
+        && !attempt.isEvicted();
+  }
 }

@@ -50,7 +50,7 @@ final class OverdueWriteDetector {
         }
       }
     }
-    if (member.prober().canConfirmQuorum() && hasOverdueLogin(connection, quorum, tick)) {
+    if (member.prober().canConfirmQuorum() && hasOverdueLogin(connection, tick)) {
       quorum.doubt();
     }
     if (quorum.isInDoubt()) {
@@ -58,13 +58,10 @@ final class OverdueWriteDetector {
     }
   }
 
-  /** A login is worth one probe. Without a token, nothing else shows that its member is cut off. */
-  private static boolean hasOverdueLogin(
-      EndpointConnection connection, QuorumState quorum, int tick) {
+  private static boolean hasOverdueLogin(EndpointConnection connection, int tick) {
     for (AttemptStream stream : connection.attempts()) {
       if (stream.kind() == CallAttempt.Kind.LOGIN
-          && stream.age(tick) == LoginPatience.QUORUM_PROBE
-          && tick - quorum.confirmedAt() >= LoginPatience.QUORUM_PROBE) {
+          && LoginPatience.doubtsQuorum(stream, connection.health(), tick)) {
         return true;
       }
     }

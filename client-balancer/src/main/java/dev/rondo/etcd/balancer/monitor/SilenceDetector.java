@@ -64,17 +64,23 @@ final class SilenceDetector {
     switch (tick(member.connection(), isSaturated)) {
       case NONE -> {}
       case PROBE -> probe(member);
-      case PROBE_OTHERS ->
-          members.stream()
-              .filter(each -> each.connection().isFree())
-              .forEach(SilenceDetector::probe);
+      case PROBE_OTHERS -> probeAll();
       case DISCONNECT -> unresponsive.add(member);
     }
     if (liveness.isProbing()) {
       member.prober().status(); // probes time out, and one must be there when the member continues
     }
-    if (member.connection().isOpen() && liveness.isHealthCheckDue()) {
+    if (member.connection().isOpen() && liveness.tryStartHealthCheck()) {
       member.prober().healthCheck();
+    }
+  }
+
+  private void probeAll() {
+    for (MonitoredConnection member : members) {
+      if (member.connection().isFree()) {
+        member.health().liveness().comparisonStarted();
+        member.prober().status();
+      }
     }
   }
 
@@ -82,12 +88,10 @@ final class SilenceDetector {
     MemberHealth health = connection.health();
     boolean hasCalls = health.isResponseDue();
     for (AttemptStream stream : connection.attempts()) {
-      if (stream.kind() != CallAttempt.Kind.LOGIN) {
-        hasCalls |= stream.kind() != CallAttempt.Kind.STREAM;
-      } else if (stream.age(connection.now()) % LoginPatience.STATUS_PROBE_PERIOD
-          == LoginPatience.STATUS_PROBE) {
-        health.expectResponse();
-      }
+      hasCalls |=
+          stream.kind() == CallAttempt.Kind.LOGIN
+              ? LoginPatience.nanosUntilProbe(stream, health) <= 0
+              : stream.kind() != CallAttempt.Kind.STREAM;
     }
     boolean isDataReceived = responsive.contains(connection);
     boolean isDataReceivedElsewhere = responsive.size() > (isDataReceived ? 1 : 0);

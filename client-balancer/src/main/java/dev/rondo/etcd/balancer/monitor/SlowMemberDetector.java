@@ -27,14 +27,17 @@ import org.jspecify.annotations.Nullable;
 final class SlowMemberDetector {
   private static final Duration ROUND = Duration.ofMillis(25);
 
-  /** While all members are slow, a round may last so many of their response times. */
-  private static final int DELAYS_PER_ROUND = 5;
+  /** If even the quickest member takes longer, probes measure queues rather than distances. */
+  private static final Duration QUEUED = Duration.ofMillis(50);
 
   /** The pause after a comparison, in which reads cannot start another. */
   private static final Duration REST = Duration.ofMillis(300);
 
-  /** That pause after false alarms have overdrawn the budget. */
+  /** That pause after false alarms have overdrawn the budget, at least. */
   private static final Duration OVERDRAWN_REST = Duration.ofSeconds(3);
+
+  private static final Duration MAX_OVERDRAWN_REST = Duration.ofSeconds(20);
+  private static final Duration REST_PER_PROBE = Duration.ofMillis(200);
 
   /** A verdict is checked after as much time as it is old, within these limits. */
   private static final Duration FIRST_RECHECK = Duration.ofMillis(100);
@@ -60,7 +63,9 @@ final class SlowMemberDetector {
   private @Nullable Timer next; // round or recheck
   private int probes; // since all members were in turn, or one has returned
   private boolean isCausedByReads; // the current comparison
+  private Duration overdrawnRest = OVERDRAWN_REST;
   private boolean hasNewMember;
+  private long roundStart;
   private long changedAt;
   private long comparedAt;
   private long readsAtComparison;
@@ -117,7 +122,7 @@ final class SlowMemberDetector {
         comparison != null || hasSlowMember() || (hasNewMember && path == ReadPath.LOCAL);
     stop();
     if (isDue) { // for watches, the distance must be known without any read
-      next = timers.schedule(this::compare, roundLength());
+      next = timers.schedule(this::compare, about(ROUND));
     }
   }
 
@@ -133,7 +138,7 @@ final class SlowMemberDetector {
         isReadLate
             || (hasNewMember && isAnyDistant && reads.count() > readsAtComparison)
             || LatencyComparison.isSuggestedByReads(members);
-    Duration rest = budget.isOverdrawn() ? OVERDRAWN_REST : REST;
+    Duration rest = budget.isOverdrawn() ? overdrawnRest : REST;
     if (isInDoubt && comparison == null && scheduler.since(comparedAt).compareTo(rest) >= 0) {
       compare();
       isCausedByReads = true;
@@ -158,9 +163,11 @@ final class SlowMemberDetector {
 
   private void compare() {
     stop();
-    if (members.size() > 1) {
+    hasNewMember = false;
+    if (members.size() > 1 && canWait(SharedDelay.of(connections))) {
+      postpone();
+    } else if (members.size() > 1) {
       comparison = new LatencyComparison(members);
-      hasNewMember = false;
       isCausedByReads = false;
       startRound(comparison);
     }
@@ -174,26 +181,20 @@ final class SlowMemberDetector {
         probe.accept(connection);
       }
     }
+    roundStart = scheduler.nanoTime();
     running.addRound();
     awaitRound(running);
   }
 
   private void awaitRound(LatencyComparison running) {
-    next = timers.schedule(() -> endRound(running), roundLength());
-  }
-
-  /**
-   * Without reads the verdicts are not urgent, and a fleet that starts must not queue behind its
-   * probes.
-   */
-  private Duration roundLength() {
-    Duration delay = reads.count() < FEW_READS ? SharedDelay.of(connections) : Duration.ZERO;
-    return about(Collections.max(List.of(ROUND, delay.multipliedBy(DELAYS_PER_ROUND))));
+    next = timers.schedule(() -> endRound(running), about(ROUND));
   }
 
   private void endRound(LatencyComparison running) {
     boolean isAnswered = running.isRoundAnswered();
-    if (!isAnswered && members.stream().anyMatch(MemberLatency::isProbeInFlight)) {
+    if (!isAnswered && canWait(scheduler.since(roundStart))) {
+      postpone();
+    } else if (!isAnswered && members.stream().anyMatch(MemberLatency::isProbeInFlight)) {
       awaitRound(running);
     } else if (!isAnswered || isDisturbed()) {
       end();
@@ -216,6 +217,7 @@ final class SlowMemberDetector {
             : areSlow.isEmpty() && isCausedByReads;
     if (isFalseAlarm) {
       budget.spend(probes);
+      overdrawnRest = restAfterFalseAlarm();
     }
     if (hasReturn || areSlow.isEmpty()) {
       probes = 0;
@@ -226,6 +228,29 @@ final class SlowMemberDetector {
     end();
     if (hasReturn && !budget.isOverdrawn()) {
       compare(); // the others may be slow beside the member that has returned
+    }
+  }
+
+  /** Many probes need a long rest, or those of many clients would cause the next queue. */
+  private Duration restAfterFalseAlarm() {
+    Duration rest = Collections.max(List.of(OVERDRAWN_REST, REST_PER_PROBE.multipliedBy(probes)));
+    return Collections.min(List.of(rest, MAX_OVERDRAWN_REST));
+  }
+
+  /** With few reads no verdict is urgent, and a fleet must not queue behind its probes. */
+  private boolean canWait(Duration quickest) {
+    return reads.count() < FEW_READS && quickest.compareTo(QUEUED) > 0;
+  }
+
+  /** Reads ask for another comparison by themselves, but watches do not. */
+  private void postpone() {
+    end();
+    if (path == ReadPath.LOCAL && !hasSlowMember()) {
+      Duration age = scheduler.since(changedAt);
+      next =
+          timers.schedule(
+              this::compare,
+              about(Collections.min(List.of(age, HealthMonitor.KEEP_WARM_INTERVAL))));
     }
   }
 

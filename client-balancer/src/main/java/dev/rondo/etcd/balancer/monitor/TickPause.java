@@ -5,6 +5,7 @@ import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
+import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import java.time.Duration;
 import java.util.Collection;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the ticks of the {@link HealthMonitor} pause while no response is awaited. Any request ends
- * the pause, and so does a timer, one tick before the next heartbeat.
+ * the pause, and so does a timer, one tick before the next heartbeat, or the next probe for a
+ * login.
  *
  * <p>Runs in gRPC's synchronization context.
  */
@@ -48,13 +50,22 @@ final class TickPause {
       if (!awaitsNothing(connection)) {
         return false;
       }
-      pause =
-          Math.min(pause, heartbeat.nanosUntilNext(connection) - LivenessSettings.TICK.toNanos());
+      pause = Math.min(pause, nanosUntilProbe(connection) - LivenessSettings.TICK.toNanos());
     }
     if (pause > 0) {
       timer = timers.schedule(resume, Duration.ofNanos(pause));
     }
     return pause > 0;
+  }
+
+  private long nanosUntilProbe(EndpointConnection connection) {
+    long left = heartbeat.nanosUntilNext(connection);
+    for (AttemptStream attempt : connection.attempts()) {
+      if (attempt.kind() == CallAttempt.Kind.LOGIN) {
+        left = Math.min(left, LoginPatience.nanosUntilProbe(attempt, connection.health()));
+      }
+    }
+    return left;
   }
 
   void cancel() {
@@ -78,7 +89,7 @@ final class TickPause {
       return isIdle(connection);
     }
     for (AttemptStream attempt : connection.attempts()) {
-      if (!attempt.isQuietStream()) {
+      if (!attempt.isQuietStream() && !LoginPatience.isQueued(attempt, connection.now())) {
         return false;
       }
     }

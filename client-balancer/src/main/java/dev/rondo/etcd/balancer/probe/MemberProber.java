@@ -80,11 +80,13 @@ public final class MemberProber {
   private final Scheduler scheduler;
   private Duration quorumTimeout = MIN_QUORUM_TIMEOUT;
   private Listener listener = new Listener() {};
+  private @Nullable MemberReport identity; // the latest report that needed a token to be whole
   private boolean isLearner;
   private boolean isStatusInFlight;
   private boolean isStatusWithTokenInFlight;
   private boolean rosterNeedsToken;
   private volatile boolean statusNeedsToken; // written on a thread of gRPC
+  private volatile @Nullable Token lastStatusToken; // likewise; null unless that has succeeded
 
   /** Creates a prober without a listener. */
   public MemberProber(EndpointConnection connection, ProbeSender sender, ContextTimers timers) {
@@ -128,12 +130,13 @@ public final class MemberProber {
   public void identify(Duration limit, BiConsumer<@Nullable MemberReport, Status> then) {
     BiConsumer<@Nullable MemberReport, Status> inContext =
         (said, status) -> inContext(() -> then.accept(said, status));
-    if (needsTokenForStatus()) {
+    Token token = statusToken();
+    if (token == null && needsTokenForStatus()) {
       requestIdentity(limit, inContext);
       return;
     }
     requestStatus(
-        null,
+        token,
         limit,
         response -> {
           if (response.message() == null && response.isAuthRefusal()) {
@@ -150,6 +153,12 @@ public final class MemberProber {
     return credentials.mayNameUnknownUser() || (statusNeedsToken && credentials.hasUser());
   }
 
+  /** Returns the current token if it has got the last status, so that the member knows it. */
+  private @Nullable Token statusToken() {
+    Token current = credentials.tokenFor(connection.member());
+    return current == lastStatusToken ? current : null;
+  }
+
   /** Requests the status of the member. Any response shows that it is alive. */
   public void status() {
     if (isStatusInFlight || !connection.isOpen()) {
@@ -162,10 +171,22 @@ public final class MemberProber {
         (said, status) -> {
           isStatusInFlight = false;
           if (said != null) {
-            health.liveness().probeAnswered(start, scheduler.since(start));
+            health.liveness().observeRoundTrip(scheduler.since(start));
             complete(said);
           }
         });
+  }
+
+  /**
+   * Asks the member for its leader. Where that needs a token, no other request is sent first,
+   * unless the member was a learner and may have been promoted.
+   */
+  public void leader() {
+    if (identity != null && !identity.isLearner() && needsTokenForStatus()) {
+      complete(identity);
+    } else {
+      status();
+    }
   }
 
   /**
@@ -176,6 +197,7 @@ public final class MemberProber {
     if (said.hasLeaderInfo()) {
       listener.onReport(said);
     } else if (!isStatusWithTokenInFlight && !connection.isEnded()) {
+      identity = said;
       isStatusWithTokenInFlight = true;
       requestStatusWithToken(
           whole ->
@@ -208,7 +230,15 @@ public final class MemberProber {
 
   private void requestStatus(
       @Nullable Token token, Duration limit, Consumer<ProbeResponse<StatusResponse>> then) {
-    send(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance(), token, limit, then);
+    send(
+        MaintenanceGrpc.getStatusMethod(),
+        StatusRequest.getDefaultInstance(),
+        token,
+        limit,
+        response -> {
+          lastStatusToken = response.message() == null ? null : token;
+          then.accept(response);
+        });
   }
 
   private static @Nullable MemberReport report(ProbeResponse<StatusResponse> response) {

@@ -99,7 +99,9 @@ public final class ProbeSender {
         (message, status) -> {
           var response = new ProbeResponse<R>(message, status, scheduler.since(start));
           connection.respondedBy(response.memberId());
-          recordTime(connection.health().responseTime(), request, response);
+          if (!method.equals(HealthCheck.METHOD)) { // that is quick even where etcd is not
+            recordTime(connection.health().responseTime(), request, response);
+          }
           if (token != null && TokenRefusal.isTokenRefused(response.code())) {
             credentials.refused(token, connection.member());
           } else if (token != null && response.result() == ProbeResult.ANSWERED) {
@@ -111,7 +113,8 @@ public final class ProbeSender {
 
   /** A read also waits for the leader, and so for an election. */
   private static void recordTime(ResponseTime time, Object request, ProbeResponse<?> response) {
-    if (response.result() == ProbeResult.ANSWERED && !(request instanceof RangeRequest)) {
+    boolean isAnswered = response.message() != null || response.isAuthRefusal();
+    if (isAnswered && !(request instanceof RangeRequest)) {
       time.probeAnswered(response.took());
     } else {
       time.responded(response.took().toNanos());

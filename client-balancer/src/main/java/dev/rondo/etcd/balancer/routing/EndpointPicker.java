@@ -17,6 +17,7 @@ import io.grpc.Status;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,8 @@ public final class EndpointPicker extends SubchannelPicker {
   private final @Nullable Status misconfiguration;
   private final Map<RequiredMember, PickStrategy> strategies;
   private final Scheduler scheduler;
-  private volatile boolean hasHeldCall;
+  private final Runnable onHeld;
+  private final AtomicBoolean hasHeldCall = new AtomicBoolean();
 
   /**
    * Creates a picker.
@@ -47,6 +49,7 @@ public final class EndpointPicker extends SubchannelPicker {
    * @param isOutage whether no endpoint can be reached
    * @param misconfiguration why waiting for an endpoint is in vain; null if it is not
    * @param strategies how to choose among the connections; shared by all pickers of one channel
+   * @param onHeld runs when the first call has to wait for the next picker
    */
   public EndpointPicker(
       PickTargets targets,
@@ -54,18 +57,20 @@ public final class EndpointPicker extends SubchannelPicker {
       boolean isOutage,
       @Nullable Status misconfiguration,
       Map<RequiredMember, PickStrategy> strategies,
-      Scheduler scheduler) {
+      Scheduler scheduler,
+      Runnable onHeld) {
     this.targets = targets;
     this.failures = Map.copyOf(failures);
     this.outageStatus = isOutage ? failures.values().stream().findAny().orElse(null) : null;
     this.misconfiguration = misconfiguration;
     this.strategies = strategies;
     this.scheduler = scheduler;
+    this.onHeld = onHeld;
   }
 
   /** Returns whether this picker has let a call wait for the next one. */
   public boolean hasHeldCall() {
-    return hasHeldCall;
+    return hasHeldCall.get();
   }
 
   @Override
@@ -233,7 +238,9 @@ public final class EndpointPicker extends SubchannelPicker {
     if (pinned != null && failure != null) {
       return PickResult.withDrop(UnreachableEndpointException.status(pinned, failure));
     }
-    hasHeldCall = true;
+    if (hasHeldCall.compareAndSet(false, true)) {
+      onHeld.run();
+    }
     boolean hasWaited = attempt.markWaiting();
     return hasWaited && misconfiguration != null
         ? PickResult.withDrop(misconfiguration)

@@ -280,6 +280,9 @@ public final class AttemptStream extends ClientStreamTracer {
     }
     long end = context.clock().nanoTime();
     health.responseTime().responded(end - startNanos);
+    if (kind() == CallAttempt.Kind.LOGIN) {
+      health.responseTime().loggedIn(end - startNanos);
+    }
     if (attempt.confirmsRevision()) {
       health.freshness().callSucceeded(startNanos, end);
     }

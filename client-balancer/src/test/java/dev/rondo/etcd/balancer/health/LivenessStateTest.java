@@ -176,6 +176,20 @@ class LivenessStateTest {
   }
 
   @Test
+  void aMemberThatIsOnlyComparedHasItsTimeOnceACallWaits() {
+    liveness.comparisonStarted();
+    for (int i = 0; i < 20; i++) {
+      assertThat(liveness.tick(false, false, true, true, 0)).isEqualTo(NONE);
+      assertThat(liveness.tryStartHealthCheck()).isFalse();
+    }
+
+    assertThat(silentWithCalls(true)).isEqualTo(NONE);
+    assertThat(liveness.tryStartHealthCheck()).isTrue();
+    assertThat(silentWithCalls(true)).isEqualTo(NONE);
+    assertThat(silentWithCalls(true)).isEqualTo(DISCONNECT);
+  }
+
+  @Test
   void suspectsNobodyWhileAllAreSilent() {
     untilProbed();
 

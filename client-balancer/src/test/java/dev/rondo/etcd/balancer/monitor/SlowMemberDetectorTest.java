@@ -114,6 +114,16 @@ class SlowMemberDetectorTest {
   }
 
   @Test
+  void aFalseAlarmWithManyProbesIsFollowedByALongerRest() {
+    makeSlow(a);
+    delays.clear();
+    time.advance(ofSeconds(1));
+
+    assertThat(probesDuring(ofSeconds(8), this::lateRead)).isZero();
+    assertThat(probesDuring(ofSeconds(3), this::lateRead)).isPositive();
+  }
+
+  @Test
   void aNewVerdictIsCheckedSoonerThanAnOldOne() {
     makeSlow(a);
 

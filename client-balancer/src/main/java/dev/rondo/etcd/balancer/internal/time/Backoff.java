@@ -41,6 +41,15 @@ public final class Backoff {
     Duration wait = next;
     Duration twice = wait.multipliedBy(2);
     next = twice.compareTo(max) < 0 ? twice : max;
+    return shortened(wait);
+  }
+
+  /** Returns the longest delay, whatever the next one is. */
+  public Duration longest() {
+    return shortened(max);
+  }
+
+  private Duration shortened(Duration wait) {
     return wait.minusNanos((long) (wait.toNanos() * scheduler.random().nextDouble() * jitter));
   }
 

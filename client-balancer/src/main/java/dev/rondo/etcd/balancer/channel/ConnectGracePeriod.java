@@ -5,15 +5,20 @@ import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the other endpoints a moment to connect when the first one is back after an outage.
- * Otherwise that one would get all calls and streams that have waited. Runs in gRPC's
- * synchronization context.
+ * Gives the other endpoints a moment to connect when the first one is there, at the start or after
+ * an outage. Otherwise that one would get all calls and streams that have waited, and the logins of
+ * a whole fleet. Runs in gRPC's synchronization context.
  */
-final class OutageRecovery {
-  private static final Duration MAX_WAIT = Duration.ofMillis(100);
+final class ConnectGracePeriod {
+  /** After an outage, the other endpoints only begin to connect when the first one is back. */
+  private static final Duration MIN_WAIT_AFTER_OUTAGE = Duration.ofMillis(100);
+
+  private static final Duration MAX_WAIT = Duration.ofMillis(500);
 
   private enum Phase {
     NEVER_CONNECTED,
@@ -27,7 +32,7 @@ final class OutageRecovery {
   private Phase phase = Phase.NEVER_CONNECTED;
   private @Nullable Timer timer;
 
-  OutageRecovery(ContextTimers timers, Runnable onTimeout) {
+  ConnectGracePeriod(ContextTimers timers, Runnable onTimeout) {
     this.timers = timers;
     this.onTimeout = onTimeout;
   }
@@ -39,13 +44,26 @@ final class OutageRecovery {
       return;
     }
     if (phase == Phase.OUTAGE) {
-      enter(Phase.WAITING_FOR_OTHERS);
-      timer = timers.schedule(this::timedOut, MAX_WAIT);
+      waitForOthers(connectors, MIN_WAIT_AFTER_OUTAGE);
       connectors.forEach(EndpointConnector::retryNow);
+    } else if (phase == Phase.NEVER_CONNECTED) {
+      waitForOthers(connectors, Duration.ZERO);
     }
-    if (!isWaiting() || connectors.stream().noneMatch(OutageRecovery::isConnecting)) {
+    if (!isWaiting() || connectors.stream().noneMatch(ConnectGracePeriod::isConnecting)) {
       enter(Phase.CONNECTED);
     }
+  }
+
+  /** The others get as long again as the first one took. */
+  private void waitForOthers(Collection<EndpointConnector> connectors, Duration atLeast) {
+    Duration wait = atLeast;
+    for (EndpointConnector connector : connectors) {
+      if (connector.isConnected()) {
+        wait = Collections.max(List.of(wait, connector.pool().connectTime()));
+      }
+    }
+    enter(Phase.WAITING_FOR_OTHERS);
+    timer = timers.schedule(this::timedOut, Collections.min(List.of(wait, MAX_WAIT)));
   }
 
   /** Returns whether calls should wait for further endpoints. */
