@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -168,8 +169,19 @@ class ServiceConfigTest {
     }
     if (hadInstance) {
       await().until(() -> channel.getState(true) == ConnectivityState.TRANSIENT_FAILURE);
+      awaitQueuedUpdates(channel);
     }
     return channel;
+  }
+
+  /**
+   * The resolver drops the last instance in several steps. The state changes with the first, but
+   * the channel has its own config back only after the second. A notification queues behind both.
+   */
+  private static void awaitQueuedUpdates(ManagedChannel channel) {
+    var isNotified = new AtomicBoolean();
+    channel.notifyWhenStateChanged(ConnectivityState.READY, () -> isNotified.set(true));
+    await().untilTrue(isNotified);
   }
 
   private void addInstance(ManagedChannel channel) {
