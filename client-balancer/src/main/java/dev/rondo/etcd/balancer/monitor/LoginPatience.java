@@ -4,6 +4,7 @@ import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
+import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import java.time.Duration;
 
 /**
@@ -36,6 +37,17 @@ final class LoginPatience {
             ? FIRST_PROBE.toNanos()
             : heardAfter + Math.max(heardAfter, MIN_PAUSE.toNanos());
     return login.startNanos() + dueAfter - health.context().clock().nanoTime();
+  }
+
+  /** Returns the least such time of the logins on a connection; {@code Long.MAX_VALUE} for none. */
+  static long nanosUntilProbe(EndpointConnection connection) {
+    long least = Long.MAX_VALUE;
+    for (AttemptStream attempt : connection.attempts()) {
+      if (attempt.kind() == CallAttempt.Kind.LOGIN) {
+        least = Math.min(least, nanosUntilProbe(attempt, connection.health()));
+      }
+    }
+    return least;
   }
 
   /**

@@ -10,7 +10,6 @@ import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.latency.RecentReads;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -21,54 +20,28 @@ import org.jspecify.annotations.Nullable;
  * LatencyComparison} when reads raise a doubt, and again and again while a member is slow. Equal
  * members get no probes.
  *
- * <p>Runs in gRPC's synchronization context. Its pauses are random, so that clients do not act in
- * step with each other, or with the period of a throttled member.
+ * <p>Runs in gRPC's synchronization context. The {@link ComparisonSchedule} says when to compare.
+ * All pauses are random, so that clients do not act in step with each other, or with the period of
+ * a throttled member.
  */
 final class SlowMemberDetector {
   private static final Duration ROUND = Duration.ofMillis(25);
-
-  /** If even the quickest member takes longer, probes measure queues rather than distances. */
-  private static final Duration QUEUED = Duration.ofMillis(50);
-
-  /** The pause after a comparison, in which reads cannot start another. */
-  private static final Duration REST = Duration.ofMillis(300);
-
-  /** That pause after false alarms have overdrawn the budget, at least. */
-  private static final Duration OVERDRAWN_REST = Duration.ofSeconds(3);
-
-  private static final Duration MAX_OVERDRAWN_REST = Duration.ofSeconds(20);
-  private static final Duration REST_PER_PROBE = Duration.ofMillis(200);
-
-  /** A verdict is checked after as much time as it is old, within these limits. */
-  private static final Duration FIRST_RECHECK = Duration.ofMillis(100);
-
-  private static final Duration RECHECK = Duration.ofMillis(750);
-
-  /** A verdict that does not last this long was a false alarm, for which the budget pays. */
-  private static final Duration BRIEF = Duration.ofSeconds(1);
-
-  /** Fewer reads than this are not worth frequent probes. */
-  private static final int FEW_READS = 20;
 
   private final ReadPath path;
   private final ContextTimers timers;
   private final Scheduler scheduler;
   private final RecentReads reads = new RecentReads();
   private final HedgeBudget budget = new HedgeBudget(reads::count);
+  private final ComparisonSchedule schedule;
   private final Consumer<EndpointConnection> probe;
   private final Runnable onVerdicts;
   private List<EndpointConnection> connections = List.of();
   private List<MemberLatency> members = List.of(); // of the connections
   private @Nullable LatencyComparison comparison; // null between two
   private @Nullable Timer next; // round or recheck
-  private int probes; // since all members were in turn, or one has returned
   private boolean isCausedByReads; // the current comparison
-  private Duration overdrawnRest = OVERDRAWN_REST;
   private boolean hasNewMember;
   private long roundStart;
-  private long changedAt;
-  private long comparedAt;
-  private long readsAtComparison;
 
   /**
    * Creates a detector without members.
@@ -86,8 +59,7 @@ final class SlowMemberDetector {
     this.scheduler = timers.scheduler();
     this.probe = probe;
     this.onVerdicts = onVerdicts;
-    this.changedAt = scheduler.nanoTime();
-    this.comparedAt = changedAt - REST.toNanos();
+    this.schedule = new ComparisonSchedule(scheduler, reads, budget);
   }
 
   RecentReads reads() {
@@ -136,10 +108,9 @@ final class SlowMemberDetector {
     LatencyComparison.forgetSharedStalls(members);
     boolean isInDoubt =
         isReadLate
-            || (hasNewMember && isAnyDistant && reads.count() > readsAtComparison)
+            || (hasNewMember && isAnyDistant && schedule.readsSinceComparison() > 0)
             || LatencyComparison.isSuggestedByReads(members);
-    Duration rest = budget.isOverdrawn() ? overdrawnRest : REST;
-    if (isInDoubt && comparison == null && scheduler.since(comparedAt).compareTo(rest) >= 0) {
+    if (isInDoubt && comparison == null && !schedule.isResting()) {
       compare();
       isCausedByReads = true;
     }
@@ -164,7 +135,7 @@ final class SlowMemberDetector {
   private void compare() {
     stop();
     hasNewMember = false;
-    if (members.size() > 1 && canWait(SharedDelay.of(connections))) {
+    if (members.size() > 1 && schedule.canWait(SharedDelay.of(connections))) {
       postpone();
     } else if (members.size() > 1) {
       comparison = new LatencyComparison(members);
@@ -176,7 +147,7 @@ final class SlowMemberDetector {
   private void startRound(LatencyComparison running) {
     for (EndpointConnection connection : connections) {
       if (!connection.health().latency(path).isProbeInFlight()) {
-        probes++;
+        schedule.probeSent();
         connection.health().expectResponse();
         probe.accept(connection);
       }
@@ -192,7 +163,7 @@ final class SlowMemberDetector {
 
   private void endRound(LatencyComparison running) {
     boolean isAnswered = running.isRoundAnswered();
-    if (!isAnswered && canWait(scheduler.since(roundStart))) {
+    if (!isAnswered && schedule.canWait(scheduler.since(roundStart))) {
       postpone();
     } else if (!isAnswered && members.stream().anyMatch(MemberLatency::isProbeInFlight)) {
       awaitRound(running);
@@ -210,47 +181,18 @@ final class SlowMemberDetector {
     complete.conclude(scheduler.nanoTime());
     onVerdicts.run();
     List<MemberLatency> areSlow = slowMembers();
-    boolean hasReturn = !areSlow.containsAll(wereSlow);
-    boolean isFalseAlarm =
-        hasReturn
-            ? scheduler.since(changedAt).compareTo(BRIEF) < 0
-            : areSlow.isEmpty() && isCausedByReads;
-    if (isFalseAlarm) {
-      budget.spend(probes);
-      overdrawnRest = restAfterFalseAlarm();
-    }
-    if (hasReturn || areSlow.isEmpty()) {
-      probes = 0;
-    }
-    if (!areSlow.equals(wereSlow)) {
-      changedAt = scheduler.nanoTime();
-    }
+    schedule.concluded(wereSlow, areSlow, isCausedByReads);
     end();
-    if (hasReturn && !budget.isOverdrawn()) {
+    if (!areSlow.containsAll(wereSlow) && !budget.isOverdrawn()) {
       compare(); // the others may be slow beside the member that has returned
     }
-  }
-
-  /** Many probes need a long rest, or those of many clients would cause the next queue. */
-  private Duration restAfterFalseAlarm() {
-    Duration rest = Collections.max(List.of(OVERDRAWN_REST, REST_PER_PROBE.multipliedBy(probes)));
-    return Collections.min(List.of(rest, MAX_OVERDRAWN_REST));
-  }
-
-  /** With few reads no verdict is urgent, and a fleet must not queue behind its probes. */
-  private boolean canWait(Duration quickest) {
-    return reads.count() < FEW_READS && quickest.compareTo(QUEUED) > 0;
   }
 
   /** Reads ask for another comparison by themselves, but watches do not. */
   private void postpone() {
     end();
     if (path == ReadPath.LOCAL && !hasSlowMember()) {
-      Duration age = scheduler.since(changedAt);
-      next =
-          timers.schedule(
-              this::compare,
-              about(Collections.min(List.of(age, HealthMonitor.KEEP_WARM_INTERVAL))));
+      next = timers.schedule(this::compare, about(schedule.idlePause()));
     }
   }
 
@@ -265,24 +207,18 @@ final class SlowMemberDetector {
 
   private void end() {
     comparison = null;
-    comparedAt = scheduler.nanoTime();
-    readsAtComparison = reads.count();
+    schedule.comparisonEnded();
     if (hasSlowMember()) {
       scheduleRecheck();
     }
   }
 
   private void scheduleRecheck() {
-    Duration age = Collections.max(List.of(FIRST_RECHECK, scheduler.since(changedAt)));
-    Duration pause = budget.isOverdrawn() ? RECHECK : Collections.min(List.of(age, RECHECK));
-    next = timers.schedule(this::recheck, about(pause));
+    next = timers.schedule(this::recheck, about(schedule.recheckPause()));
   }
 
-  /** With few reads, the pauses go on growing with the age of the verdict. */
   private void recheck() {
-    long pause = Math.min(comparedAt - changedAt, HealthMonitor.KEEP_WARM_INTERVAL.toNanos());
-    if (reads.count() - readsAtComparison >= FEW_READS
-        || scheduler.nanoTime() - comparedAt >= pause) {
+    if (schedule.isRecheckDue()) {
       compare();
     } else {
       scheduleRecheck();

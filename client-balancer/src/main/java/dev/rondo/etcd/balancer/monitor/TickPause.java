@@ -5,7 +5,6 @@ import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
-import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import java.time.Duration;
 import java.util.Collection;
@@ -59,13 +58,8 @@ final class TickPause {
   }
 
   private long nanosUntilProbe(EndpointConnection connection) {
-    long left = heartbeat.nanosUntilNext(connection);
-    for (AttemptStream attempt : connection.attempts()) {
-      if (attempt.kind() == CallAttempt.Kind.LOGIN) {
-        left = Math.min(left, LoginPatience.nanosUntilProbe(attempt, connection.health()));
-      }
-    }
-    return left;
+    return Math.min(
+        heartbeat.nanosUntilNext(connection), LoginPatience.nanosUntilProbe(connection));
   }
 
   void cancel() {
