@@ -61,6 +61,21 @@ class FleetTest {
   }
 
   @Test
+  void aClientHurriesToReconnectOnlyIfFewerThanTwoMembersServe() {
+    SimulatedProcess process = cluster.newProcess();
+    cluster.connect(process, Connection.builder());
+    List<Integer> attempts = new ArrayList<>();
+
+    for (SimulatedMember follower : cluster.followers()) {
+      follower.kill();
+      cluster.advance(Duration.ofMillis(350));
+      attempts.add(process.link(follower).refusals());
+    }
+
+    assertThat(attempts).containsExactly(1, 5);
+  }
+
+  @Test
   void aClientWithoutWritesSendsFewProbesDuringAnElection() {
     cluster.connect();
     cluster.advance(Duration.ofSeconds(1));

@@ -24,8 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ManyClientsTest {
   private static final Duration STEP = ofMillis(500);
 
-  // With this seed a saturated cluster swings at first, as with one in four; see the decision's
-  // page.
+  // With this seed a saturated cluster swings at first, as with one seed in four.
   private final SimulatedCluster cluster = new SimulatedCluster(3);
   private final SimulatedReaders readers = new SimulatedReaders(cluster);
 

@@ -25,6 +25,7 @@ public final class NetworkLink {
   private final String name;
   private final Set<SimulatedSocket> sockets = new LinkedHashSet<>();
   private @Nullable RetryingProxy proxy;
+  private int refusals;
   private boolean isBlocked;
   private double faultRate;
   private Consumer<Duration> onDisturbance = delay -> {};
@@ -47,9 +48,15 @@ public final class NetworkLink {
   /** Returns the address for one connection. Nothing listens there if the member is dead. */
   public SocketAddress accept() {
     if (member.isDead()) {
+      refusals++;
       return new InProcessSocketAddress(member + ", which is down");
     }
     return connect().listen();
+  }
+
+  /** Returns how many connections were refused because the member was dead. */
+  public int refusals() {
+    return refusals;
   }
 
   SimulatedSocket connect() {
