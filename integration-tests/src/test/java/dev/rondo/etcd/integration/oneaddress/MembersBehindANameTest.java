@@ -54,10 +54,38 @@ class MembersBehindANameTest {
       awaitMembers(etcd, cluster.members());
 
       assertThat(etcd.connection().endpoints()).hasSize(1);
-      assertThat(cluster.members()).allMatch(member -> name.proxy(member).connections() == 1);
+      awaitOneConnectionEach(name, cluster);
       assertThat(etcd.kv().put("key", "").header().memberId().value())
           .isEqualTo(cluster.leader().id());
     }
+  }
+
+  @Test
+  void triesThatOverlapAtASlowMemberLeaveOneConnection() {
+    try (EtcdCluster cluster = backend.cluster().members(3).start();
+        DnsName name = DnsName.start(cluster)) {
+      name.proxy(cluster.member(2)).delay(Duration.ofMillis(500));
+
+      try (Etcd etcd = Fronts.builder(name).build()) {
+        awaitMembers(etcd, cluster.members());
+
+        awaitOneConnectionEach(name, cluster);
+      }
+    }
+  }
+
+  /**
+   * A further try may be under way when the last member is found. It is closed once it has an
+   * answer.
+   */
+  private static void awaitOneConnectionEach(DnsName name, EtcdCluster cluster) {
+    await()
+        .untilAsserted(
+            () ->
+                assertThat(cluster.members())
+                    .map(name::proxy)
+                    .map(TcpProxy::connections)
+                    .containsOnly(1));
   }
 
   @Test
