@@ -11,7 +11,7 @@
   <packaging>pom</packaging>
 
   <modules>
-    <!-- The client, from the bottom up. Applications depend on "client" or "client-shaded". -->
+    <!-- The client, from the bottom up. Applications depend on "client". -->
     <module>client-wire</module>
     <module>client-api</module>
     <module>client-balancer</module>
@@ -20,7 +20,6 @@
     <module>client-cluster</module>
     <module>client-coordination</module>
     <module>client</module>
-    <module>client-shaded</module>
 
     <!-- What fits the client to something else. -->
     <module>jetcd-over-rondo</module>
@@ -34,15 +33,16 @@
     <module>companion-server</module>
     <module>companion-program</module>
 
-    <!-- Versions for applications, and the build of the modules. -->
-    <module>bom</module>
-    <module>libraries-bom</module>
-    <module>parent</module>
+    <!-- The client with its libraries in one jar, versions for applications, and the build of the modules. -->
+    <module>packaging/client-shaded</module>
+    <module>packaging/bom</module>
+    <module>packaging/libraries-bom</module>
+    <module>packaging/parent</module>
 
     <!-- Not released. -->
-    <module>client-testing</module>
-    <module>simulation</module>
-    <module>simulation-tests</module>
+    <module>testing/client-testing</module>
+    <module>testing/simulation</module>
+    <module>testing/simulation-tests</module>
     <module>examples</module>
     <module>benchmarks</module>
     <module>integration-tests</module>

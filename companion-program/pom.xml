@@ -8,7 +8,7 @@
     <groupId>dev.rondo</groupId>
     <artifactId>rondo-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../parent</relativePath>
+    <relativePath>../packaging/parent</relativePath>
   </parent>
 
   <artifactId>rondo-companion-program</artifactId>
@@ -148,7 +148,7 @@
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
                   <resource>META-INF/license/LICENSE.protobuf.txt</resource>
-                  <file>${project.basedir}/../client-shaded/src/main/resources/META-INF/license/LICENSE.protobuf.txt</file>
+                  <file>${project.basedir}/../packaging/client-shaded/src/main/resources/META-INF/license/LICENSE.protobuf.txt</file>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">

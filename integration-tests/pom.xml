@@ -8,7 +8,7 @@
     <groupId>dev.rondo</groupId>
     <artifactId>rondo-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../parent</relativePath>
+    <relativePath>../packaging/parent</relativePath>
   </parent>
 
   <artifactId>rondo-integration-tests</artifactId>

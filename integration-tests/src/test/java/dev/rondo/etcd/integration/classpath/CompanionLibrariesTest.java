@@ -152,7 +152,7 @@ class CompanionLibrariesTest {
   }
 
   private static String version(String library, String section) throws Exception {
-    String pom = Files.readString(Path.of("../parent/pom.xml"));
+    String pom = Files.readString(Path.of("../packaging/parent/pom.xml"));
     return LibrariesBomTest.version(library, pom.substring(pom.indexOf(section)));
   }
 }

@@ -18,9 +18,9 @@ class LibrariesBomTest {
   @ParameterizedTest
   @ValueSource(strings = {"grpc", "netty", "protobuf", "failsafe", "guava", "pcollections"})
   void theVersionIsThatOfTheParent(String library) throws IOException {
-    String parent = version(library, Files.readString(Path.of("../parent/pom.xml")));
+    String parent = version(library, Files.readString(Path.of("../packaging/parent/pom.xml")));
 
-    assertThat(version(library, Files.readString(Path.of("../libraries-bom/pom.xml"))))
+    assertThat(version(library, Files.readString(Path.of("../packaging/libraries-bom/pom.xml"))))
         .isEqualTo(parent.replace("-android", "-jre"));
   }
 

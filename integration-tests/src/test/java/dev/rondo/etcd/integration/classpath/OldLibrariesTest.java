@@ -109,7 +109,7 @@ class OldLibrariesTest {
 
   /** Returns the version of the profile {@code oldest}. */
   private static String oldest(String library) throws IOException {
-    String pom = Files.readString(Path.of("../parent/pom.xml"));
+    String pom = Files.readString(Path.of("../packaging/parent/pom.xml"));
     return LibrariesBomTest.version(library, pom.substring(pom.indexOf("<id>oldest</id>")))
         .replace(".Final", "");
   }

@@ -27,7 +27,9 @@ public final class PublicClasses {
 
   /** Returns the names of the released modules: all that the BOM lists. */
   static List<String> modules(Path project) throws IOException {
-    return artifacts(Files.readString(project.resolve("bom/pom.xml"))).stream()
+    Path bom = project.resolve("packaging/bom/pom.xml");
+    Path bomOfEarlyReleases = project.resolve("bom/pom.xml");
+    return artifacts(Files.readString(Files.exists(bom) ? bom : bomOfEarlyReleases)).stream()
         .map(artifact -> artifact.replaceFirst("^rondo-", ""))
         .toList();
   }

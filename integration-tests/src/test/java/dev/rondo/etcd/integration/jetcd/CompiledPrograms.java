@@ -18,7 +18,7 @@ public record CompiledPrograms(Path classes) {
   private static final Path SOURCES = Path.of("src/test/java");
 
   /** For its proxy, which needs no library. */
-  private static final File TESTING = new File("../client-testing/target/classes");
+  private static final File TESTING = new File("../testing/client-testing/target/classes");
 
   public static CompiledPrograms of(Class<?> program, Path folder) throws RepositoryException {
     return of(

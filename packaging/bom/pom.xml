@@ -9,6 +9,7 @@
     <groupId>dev.rondo</groupId>
     <artifactId>rondo-root</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../..</relativePath>
   </parent>
 
   <artifactId>rondo-bom</artifactId>

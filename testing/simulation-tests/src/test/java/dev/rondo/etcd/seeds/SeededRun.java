@@ -79,7 +79,7 @@ final class SeededRun {
       return context;
     } catch (RuntimeException | AssertionError e) {
       String message =
-          "seed %s: %s%n%nThe last events:%n%s%n%nTo replay it:%n  mvn -pl simulation-tests -am test -Dtest=SeedsTest -Dsurefire.failIfNoSpecifiedTests=false -Drondo.seed=%1$s"
+          "seed %s: %s%n%nThe last events:%n%s%n%nTo replay it:%n  mvn -pl testing/simulation-tests -am test -Dtest=SeedsTest -Dsurefire.failIfNoSpecifiedTests=false -Drondo.seed=%1$s"
               .formatted(seed, e.getMessage(), String.join("\n", lastEvents()));
       throw new AssertionError(message, e);
     } finally {

@@ -8,6 +8,7 @@
     <groupId>dev.rondo</groupId>
     <artifactId>rondo-root</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../..</relativePath>
   </parent>
 
   <artifactId>rondo-parent</artifactId>
@@ -782,7 +783,7 @@
                 </goals>
                 <configuration>
                   <classifier>javadoc</classifier>
-                  <classesDirectory>${maven.multiModuleProjectDirectory}/parent/src/javadoc-placeholder</classesDirectory>
+                  <classesDirectory>${maven.multiModuleProjectDirectory}/packaging/parent/src/javadoc-placeholder</classesDirectory>
                 </configuration>
               </execution>
             </executions>
