@@ -5,6 +5,7 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.eclipse.aether.artifact.Artifact;
 import org.eclipse.aether.artifact.DefaultArtifact;
 import org.eclipse.aether.graph.Dependency;
@@ -58,8 +59,11 @@ final class ThisBuild implements WorkspaceReader {
   }
 
   private static Path folderOf(String module) {
-    Path integration = ROOT.resolve("integrations").resolve(module);
-    return Files.isDirectory(integration) ? integration : ROOT.resolve(module);
+    return Stream.of("integrations", "packaging", "testing")
+        .map(group -> ROOT.resolve(group).resolve(module))
+        .filter(Files::isDirectory)
+        .findFirst()
+        .orElse(ROOT.resolve(module));
   }
 
   /**
