@@ -17,6 +17,11 @@
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>
+      <artifactId>rondo-benchmarks-harness</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.rondo</groupId>
       <artifactId>rondo-companion-server</artifactId>
     </dependency>
     <dependency>

@@ -43,6 +43,9 @@ public record Contestant(String name, Path program, List<String> arguments, bool
   /** The system property that tells {@link #RONDO} the interval of its heartbeat. */
   public static final String HEARTBEAT_MILLIS = "benchmark.heartbeat";
 
+  /** The system property that tells {@link #RONDO} to write exactly once. */
+  public static final String WRITES_EXACTLY_ONCE = "benchmark.exactlyOnce";
+
   private static final String BEFORE = RONDO + ", before";
   private static final String ROOT = "dev.rondo.etcd.benchmarks.";
 
@@ -175,6 +178,11 @@ public record Contestant(String name, Path program, List<String> arguments, bool
     return Optional.ofNullable(System.getenv("RONDO_BEFORE"))
         .filter(checkout -> !checkout.isEmpty())
         .map(checkout -> Path.of(checkout, "benchmarks"));
+  }
+
+  /** Returns whether the name begins with {@code start}, in upper or lower case. */
+  boolean isNamed(String start) {
+    return name.regionMatches(/* ignoreCase= */ true, 0, start, 0, start.length());
   }
 
   /** Returns the command that starts the program. */

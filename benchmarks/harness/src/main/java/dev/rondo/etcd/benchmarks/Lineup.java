@@ -7,14 +7,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Selects the clients that are compared with the stub, and starts each in a JVM with the same
  * flags. Not thread-safe.
  */
 public final class Lineup {
-  /** The description of the options that {@link #set} accepts. */
+  /** The description of the options that {@link #parser} accepts. */
   public static final String USAGE =
       """
         --clients=NAME,NAME    only these beside the stub, such as Rondo
@@ -44,28 +43,27 @@ public final class Lineup {
     R play(List<Child> clients) throws IOException;
   }
 
-  /** Sets an option. Returns false if the name is unknown. */
-  public boolean set(String name, String value) {
-    switch (name) {
-      case "--clients" ->
-          wanted =
-              Stream.concat(Stream.of(Contestant.STUB), Stream.of(value.split(",", -1))).toList();
-      case "--profiles" -> profiles = Optional.of(Path.of(value));
-      default -> {
-        return false;
-      }
-    }
-    return true;
+  /** Returns a parser that knows the options of {@link #USAGE}. */
+  public OptionParser parser(String usage) {
+    return new OptionParser(usage)
+        .on("--clients", option -> wanted = option.list())
+        .on("--profiles", this::setProfiles);
+  }
+
+  /** Applies the option {@code --profiles}. */
+  public void setProfiles(OptionValues folder) {
+    profiles = Optional.of(Path.of(folder.value()));
   }
 
   /** Starts the server and the selected clients, runs {@code match}, and stops them. */
   public <R> R play(Contestant server, List<Contestant> clients, Match<R> match)
       throws IOException {
+    List<Contestant> chosen = OptionValues.clients(wanted, clients);
     List<Child> children = new ArrayList<>();
     try (Child serving = Child.start(server, FLAGS)) {
       String port = serving.answer();
       for (Contestant client : clients) {
-        if (wants(client)) {
+        if (chosen.contains(client) || client.isNamed(Contestant.STUB)) {
           children.add(start(client, port));
         }
       }
@@ -81,10 +79,6 @@ public final class Lineup {
   /** Starts one client, which the caller must close. Does not wait until it is ready. */
   public Child start(Contestant client, String... arguments) throws IOException {
     return Child.start(client, flags(client), arguments);
-  }
-
-  private boolean wants(Contestant client) {
-    return wanted.stream().anyMatch(client.name()::startsWith);
   }
 
   /** Returns the JVM flags for {@code client}, which include a flight recording if selected. */

@@ -3,6 +3,8 @@ package dev.rondo.etcd.benchmarks.cache;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
+import dev.rondo.etcd.benchmarks.OptionParser;
 import dev.rondo.etcd.benchmarks.Spread;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.kv.KvClient;
@@ -26,6 +28,14 @@ import java.util.stream.IntStream;
  * prints a table. A brief run needs {@code --rounds=1 --round-millis=100 --keys=10000}.
  */
 public final class CacheBenchmark {
+  private static final String USAGE =
+      """
+      options:
+        --rounds=9          how often each read is measured
+        --round-millis=500  for how long
+        --keys=100000       how many keys the cache has
+      """;
+
   private static final KeyRange RANGE = KeyRange.prefix("services/");
   private static final int OPS = 100; // per transaction
   private static final double GOAL = 0.5;
@@ -34,28 +44,18 @@ public final class CacheBenchmark {
   private Duration round = Duration.ofMillis(500);
   private int keys = 100_000;
 
-  private CacheBenchmark() {}
-
-  /** Runs the benchmark with {@code arguments} as options. */
-  public static void main(String[] arguments) throws Exception {
-    CacheBenchmark benchmark = new CacheBenchmark();
-    for (String argument : arguments) {
-      benchmark.set(argument);
-    }
-    benchmark.run();
+  private CacheBenchmark(List<String> options) {
+    new OptionParser(USAGE)
+        .on("--rounds", option -> rounds = option.number())
+        .on("--round-millis", option -> round = option.millis())
+        .on("--keys", option -> keys = option.number())
+        .parse(options);
   }
 
-  private void set(String option) {
-    String[] parts = option.split("=", 2);
-    String value = parts[parts.length - 1];
-    switch (parts[0]) {
-      case "--rounds" -> rounds = Integer.parseInt(value);
-      case "--round-millis" -> round = Duration.ofMillis(Long.parseLong(value));
-      case "--keys" -> keys = Integer.parseInt(value);
-      default ->
-          throw new IllegalArgumentException(
-              "options are --rounds, --round-millis and --keys, was " + option);
-    }
+  /** Runs the benchmark. See {@link BenchmarkLauncher#launch} for the arguments. */
+  public static void main(String[] arguments) throws Exception {
+    BenchmarkLauncher.launch(
+        arguments, USAGE, (folder, options) -> new CacheBenchmark(options).run());
   }
 
   private void run() throws Exception {

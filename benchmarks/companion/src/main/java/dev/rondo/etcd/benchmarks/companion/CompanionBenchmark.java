@@ -2,57 +2,63 @@ package dev.rondo.etcd.benchmarks.companion;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
+import dev.rondo.etcd.benchmarks.OptionParser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * Measures the companion and etcd in turn, and prints three tables: of the program's starts, of its
  * calls, and of the library. A brief run needs {@code --rounds=1 --round-millis=200 --keys=10000}.
  */
 public final class CompanionBenchmark {
+  private static final String USAGE =
+      """
+      options:
+        --rounds=7           how often each row is measured
+        --round-millis=2000  for how long calls are made
+        --keys=1000000       with how many keys the heap is measured
+        --tables=NAME,NAME   starts, calls, library; all by default
+      """;
+
+  private enum CompanionTable {
+    STARTS,
+    CALLS,
+    LIBRARY
+  }
+
   private int rounds = 7;
   private Duration round = Duration.ofSeconds(2);
   private int keys = 1_000_000;
-  private List<String> tables = List.of("starts", "calls", "library");
+  private Set<CompanionTable> tables = EnumSet.allOf(CompanionTable.class);
 
-  private CompanionBenchmark() {}
-
-  /** Runs the benchmark with {@code arguments} as options. */
-  public static void main(String[] arguments) throws Exception {
-    CompanionBenchmark benchmark = new CompanionBenchmark();
-    for (String argument : arguments) {
-      benchmark.set(argument);
-    }
-    benchmark.run();
+  private CompanionBenchmark(List<String> options) {
+    new OptionParser(USAGE)
+        .on("--rounds", option -> rounds = option.number())
+        .on("--round-millis", option -> round = option.millis())
+        .on("--keys", option -> keys = option.number())
+        .on("--tables", option -> tables = option.some(CompanionTable.class))
+        .parse(options);
   }
 
-  private void set(String option) {
-    String[] parts = option.split("=", 2);
-    String value = parts[parts.length - 1];
-    switch (parts[0]) {
-      case "--rounds" -> rounds = Integer.parseInt(value);
-      case "--round-millis" -> round = Duration.ofMillis(Long.parseLong(value));
-      case "--keys" -> keys = Integer.parseInt(value);
-      case "--tables" -> tables = List.of(value.split(",", -1));
-      default ->
-          throw new IllegalArgumentException(
-              "options are --rounds, --round-millis, --keys and --tables, was " + option);
-    }
+  /** Runs the benchmark. See {@link BenchmarkLauncher#launch} for the arguments. */
+  public static void main(String[] arguments) throws Exception {
+    BenchmarkLauncher.launch(
+        arguments, USAGE, (folder, options) -> new CompanionBenchmark(options).run());
   }
 
   private void run() throws Exception {
-    for (String table : tables) {
+    for (CompanionTable table : tables) {
       switch (table) {
-        case "starts" -> new ProgramBenchmark(rounds, round).starts();
-        case "calls" -> new ProgramBenchmark(rounds, round).calls();
-        case "library" -> library();
-        default ->
-            throw new IllegalArgumentException(
-                "tables are starts, calls and library, was " + table);
+        case STARTS -> new ProgramBenchmark(rounds, round).starts();
+        case CALLS -> new ProgramBenchmark(rounds, round).calls();
+        case LIBRARY -> library();
       }
       line("");
     }

@@ -1,15 +1,26 @@
 package dev.rondo.etcd.benchmarks.companion;
 
+import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
+import dev.rondo.etcd.benchmarks.OptionParser;
 import dev.rondo.etcd.benchmarks.companion.StubCallers.StubCall;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionClusterBuilder;
 import dev.rondo.etcd.testing.browser.Chromium;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Measures what the console costs, with the cluster, its callers and a browser on one machine. */
 public final class ConsoleBenchmark {
+  private static final String USAGE =
+      """
+      options:
+        --tables=NAME,NAME   cost, idle, memory; cost by default
+        --rounds=61          how often each is measured. A round of memory takes 30 s
+      """;
+
   private static final Duration WINDOW = Duration.ofSeconds(30);
   private static final Duration LEAD_IN = Duration.ofMillis(300);
   private static final Duration TURN = Duration.ofSeconds(1);
@@ -22,22 +33,44 @@ public final class ConsoleBenchmark {
         ({...frame, time: frame.time - full.at(-1).time + known.frames[0].time})))
       """;
 
-  private ConsoleBenchmark() {}
+  private enum ConsoleTable {
+    COST,
+    IDLE,
+    MEMORY
+  }
 
-  /** The arguments are {@code cost}, {@code idle} or {@code memory}, and the number of rounds. */
+  private Set<ConsoleTable> tables = Set.of(ConsoleTable.COST);
+  private int rounds = 61;
+
+  private ConsoleBenchmark(List<String> options) {
+    new OptionParser(USAGE)
+        .on("--rounds", option -> rounds = option.number())
+        .on("--tables", option -> tables = option.some(ConsoleTable.class))
+        .parse(options);
+  }
+
+  /** Runs the benchmark. See {@link BenchmarkLauncher#launch} for the arguments. */
   public static void main(String[] arguments) throws Exception {
-    int rounds = Integer.parseInt(arguments[1]);
+    BenchmarkLauncher.launch(
+        arguments, USAGE, (folder, options) -> new ConsoleBenchmark(options).run());
+  }
+
+  private void run() throws Exception {
+    for (ConsoleTable table : tables) {
+      measure(table);
+    }
+  }
+
+  private void measure(ConsoleTable table) throws Exception {
     try (var browser = Chromium.start();
         var cluster = builder().console(0, "benchmark").start();
         var callers = new StubCallers(cluster.endpoints())) {
       browser.screen(1100, 900, "light");
       browser.open(cluster.consoleUrl().orElseThrow());
-      switch (arguments[0]) {
-        case "cost" -> cost(browser, callers, rounds);
-        case "idle" -> idle(browser, callers, rounds);
-        case "memory" -> memory(browser, callers, rounds);
-        default ->
-            throw new IllegalArgumentException("say cost, idle or memory, not " + arguments[0]);
+      switch (table) {
+        case COST -> cost(browser, callers, rounds);
+        case IDLE -> idle(browser, callers, rounds);
+        case MEMORY -> memory(browser, callers, rounds);
       }
     }
   }

@@ -1,7 +1,9 @@
 package dev.rondo.etcd.benchmarks.failover;
 
+import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.Child;
 import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.OptionParser;
 import dev.rondo.etcd.benchmarks.faults.TimedCall;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,6 +17,8 @@ import java.util.Optional;
 
 /** Runs all clients in one drill of the companion's program, and prints its verdicts as a table. */
 public final class DrillBenchmark {
+  private static final String USAGE = "This benchmark has no options.\n";
+
   private static final int CALLERS = 2; // readers, and as many writers
   private static final Duration PAUSE = Duration.ofMillis(100);
 
@@ -29,9 +33,14 @@ public final class DrillBenchmark {
     this.drill = drill;
   }
 
-  /** Takes the directory of the benchmarks. */
-  public static void main(String[] arguments) throws IOException, InterruptedException {
-    Path folder = Path.of(arguments[0]);
+  /** Runs the benchmark. See {@link BenchmarkLauncher#launch} for the arguments. */
+  public static void main(String[] arguments) throws Exception {
+    BenchmarkLauncher.launch(arguments, USAGE, DrillBenchmark::runDrill);
+  }
+
+  private static void runDrill(Path folder, List<String> options)
+      throws IOException, InterruptedException {
+    new OptionParser(USAGE).parse(options);
     List<Contestant> contestants = contestants(folder);
     Contestant program =
         Contestant.java(

@@ -1,6 +1,8 @@
 package dev.rondo.etcd.benchmarks.failover;
 
 import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
+import dev.rondo.etcd.benchmarks.OptionParser;
 import dev.rondo.etcd.benchmarks.Spread;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
@@ -15,6 +17,13 @@ import java.util.stream.IntStream;
  * other load on the machine affects both alike.
  */
 public final class ExactlyOnceBenchmark {
+  private static final String USAGE =
+      """
+      options:
+        --rounds=10         how often each row is measured
+        --round-millis=500  how long each turn lasts
+      """;
+
   private static final List<Integer> MEMBERS = List.of(1, 3);
   private static final List<Integer> IN_FLIGHT = List.of(1, 8, 64);
   private static final String HEAD =
@@ -26,26 +35,22 @@ public final class ExactlyOnceBenchmark {
       |--:|--:|--:|--:|--:|--:|--:|
       """;
 
-  private final int rounds;
-  private final Duration turn;
+  private int rounds = 10;
+  private Duration turn = Duration.ofMillis(500);
 
-  ExactlyOnceBenchmark(int rounds, Duration turn) {
-    if (rounds < 1 || turn.toMillis() < 1) {
-      throw new IllegalArgumentException(
-          "rounds and milliseconds must be at least 1, were " + rounds + " and " + turn.toMillis());
-    }
-    this.rounds = rounds;
-    this.turn = turn;
+  ExactlyOnceBenchmark(List<String> options) {
+    new OptionParser(USAGE)
+        .on("--rounds", option -> rounds = option.number())
+        .on("--round-millis", option -> turn = option.millis())
+        .parse(options);
   }
 
-  /**
-   * Prints the table. The arguments are the number of rounds and the milliseconds of a turn; 10 and
-   * 500 by default.
-   */
+  /** Runs the benchmark. See {@link BenchmarkLauncher#launch} for the arguments. */
   public static void main(String[] arguments) {
-    int rounds = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 10;
-    int millis = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 500;
-    System.out.print(new ExactlyOnceBenchmark(rounds, Duration.ofMillis(millis)).run());
+    BenchmarkLauncher.launch(
+        arguments,
+        USAGE,
+        (folder, options) -> System.out.print(new ExactlyOnceBenchmark(options).run()));
   }
 
   /** Returns the table in Markdown. */

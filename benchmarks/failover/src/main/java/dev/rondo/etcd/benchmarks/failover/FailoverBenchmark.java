@@ -1,5 +1,6 @@
 package dev.rondo.etcd.benchmarks.failover;
 
+import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.Contestant;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import java.io.IOException;

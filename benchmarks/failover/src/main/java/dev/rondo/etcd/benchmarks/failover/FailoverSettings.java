@@ -1,6 +1,8 @@
 package dev.rondo.etcd.benchmarks.failover;
 
 import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.OptionParser;
+import dev.rondo.etcd.benchmarks.OptionValues;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;

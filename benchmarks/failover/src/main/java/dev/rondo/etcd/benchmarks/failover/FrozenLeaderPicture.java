@@ -1,6 +1,8 @@
 package dev.rondo.etcd.benchmarks.failover;
 
+import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.OptionParser;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
@@ -14,6 +16,8 @@ import java.util.Optional;
 
 /** Freezes the leader of three etcd processes while clients call, and draws their calls. */
 public final class FrozenLeaderPicture {
+  private static final String USAGE = "This benchmark has no options.\n";
+
   private static final int CALLERS = 2; // readers, and as many writers
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final Duration WARM_UP = Duration.ofSeconds(8);
@@ -21,11 +25,17 @@ public final class FrozenLeaderPicture {
 
   private FrozenLeaderPicture() {}
 
-  /** Takes the directory of the benchmarks, and the file to write. */
-  public static void main(String[] arguments) throws IOException, InterruptedException {
+  /** Runs the benchmark. See {@link BenchmarkLauncher#launch} for the arguments. */
+  public static void main(String[] arguments) throws Exception {
+    BenchmarkLauncher.launch(arguments, USAGE, FrozenLeaderPicture::draw);
+  }
+
+  private static void draw(Path folder, List<String> options)
+      throws IOException, InterruptedException {
+    new OptionParser(USAGE).parse(options);
     List<ClientProcess> clients = new ArrayList<>();
     try (EtcdCluster cluster = EtcdBackend.any().cluster().members(3).start()) {
-      for (Contestant contestant : contestants(Path.of(arguments[0]))) {
+      for (Contestant contestant : contestants(folder)) {
         ClientProcess client =
             ClientProcess.start(contestant, cluster.endpoints(), Optional.empty());
         clients.add(client);
@@ -33,7 +43,9 @@ public final class FrozenLeaderPicture {
         client.begin(CALLERS, CALLERS, PAUSE);
         client.awaitAnswer();
       }
-      Files.writeString(Path.of(arguments[1]), freeze(cluster.awaitLeader(), clients).toSvg());
+      Files.writeString(
+          folder.resolve("../docs/frozen-leader.svg"),
+          freeze(cluster.awaitLeader(), clients).toSvg());
     } finally {
       clients.forEach(ClientProcess::close);
     }

@@ -1,7 +1,9 @@
 package dev.rondo.etcd.benchmarks.failover;
 
+import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.Child;
 import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.OptionParser;
 import dev.rondo.etcd.benchmarks.Spread;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
@@ -15,29 +17,41 @@ import java.util.List;
  * of etcd. In each round, all clients have their turn.
  */
 public final class LockBenchmark {
+  private static final String USAGE =
+      """
+      options:
+        --rounds=7           how often each row is measured
+        --round-millis=2000  how long each turn lasts
+      """;
+
   private static final List<Integer> CONTENDERS = List.of(1, 10, 100);
 
-  private LockBenchmark() {}
+  private int rounds = 7;
+  private int millis = 2_000;
 
-  /**
-   * Prints the table. The first argument is the directory of the benchmarks. The second one is the
-   * number of rounds, and the third one how many milliseconds each takes; 7 and 2000 by default.
-   */
-  public static void main(String[] arguments) throws IOException {
-    Path folder = Path.of(arguments[0]);
-    int rounds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 7;
-    int millis = arguments.length > 2 ? Integer.parseInt(arguments[2]) : 2_000;
-    System.out.print(
-        run(
-            List.of(
-                Contestant.built(folder, Contestant.RONDO, "rondo-and-stub", "rondo.RondoLocks"),
-                Contestant.built(folder, Contestant.JETCD, "peers/jetcd", "jetcd.JetcdLocks")),
-            rounds,
-            millis));
+  LockBenchmark(List<String> options) {
+    new OptionParser(USAGE)
+        .on("--rounds", option -> rounds = option.number())
+        .on("--round-millis", option -> millis = option.number())
+        .parse(options);
+  }
+
+  /** Runs the benchmark. See {@link BenchmarkLauncher#launch} for the arguments. */
+  public static void main(String[] arguments) {
+    BenchmarkLauncher.launch(
+        arguments,
+        USAGE,
+        (folder, options) -> System.out.print(new LockBenchmark(options).run(contestants(folder))));
+  }
+
+  private static List<Contestant> contestants(Path folder) throws IOException {
+    return List.of(
+        Contestant.built(folder, Contestant.RONDO, "rondo-and-stub", "rondo.RondoLocks"),
+        Contestant.built(folder, Contestant.JETCD, "peers/jetcd", "jetcd.JetcdLocks"));
   }
 
   /** Returns the table in Markdown. */
-  static String run(List<Contestant> clients, int rounds, int millis) throws IOException {
+  String run(List<Contestant> clients) throws IOException {
     EtcdBackend backend = EtcdBackend.any();
     List<Child> children = new ArrayList<>();
     try (EtcdCluster cluster = backend.cluster().members(3).start()) {

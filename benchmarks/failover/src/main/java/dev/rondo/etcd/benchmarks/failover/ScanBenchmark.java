@@ -5,6 +5,8 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
+import dev.rondo.etcd.benchmarks.OptionParser;
 import dev.rondo.etcd.benchmarks.Spread;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
@@ -29,6 +31,13 @@ import java.util.concurrent.CompletableFuture;
 
 /** Measures how long it takes to read a large range from one member of etcd. */
 public final class ScanBenchmark {
+  private static final String USAGE =
+      """
+      options:
+        --rounds=7      how often each read is measured
+        --keys=400000   how many keys the range has
+      """;
+
   private static final String PREFIX = "scan/";
   private static final int OPS_IN_TXN = 100;
   private static final int WARM_UP = 2;
@@ -39,20 +48,24 @@ public final class ScanBenchmark {
     int keys();
   }
 
-  private ScanBenchmark() {}
+  private int rounds = 7;
+  private int keys = 400_000;
 
-  /**
-   * Prints the table. The arguments are the number of keys and the number of rounds; 400,000 and 7
-   * by default.
-   */
+  ScanBenchmark(List<String> options) {
+    new OptionParser(USAGE)
+        .on("--rounds", option -> rounds = option.number())
+        .on("--keys", option -> keys = option.number())
+        .parse(options);
+  }
+
+  /** Runs the benchmark. See {@link BenchmarkLauncher#launch} for the arguments. */
   public static void main(String[] arguments) {
-    int keys = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 400_000;
-    int rounds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 7;
-    System.out.print(run(keys, rounds));
+    BenchmarkLauncher.launch(
+        arguments, USAGE, (folder, options) -> System.out.print(new ScanBenchmark(options).run()));
   }
 
   /** Returns the table in Markdown. */
-  static String run(int keys, int rounds) {
+  String run() {
     EtcdBackend backend = EtcdBackend.any();
     try (EtcdCluster cluster = backend.cluster().members(1).start();
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {

@@ -1,8 +1,8 @@
 package dev.rondo.etcd.benchmarks.fleet;
 
+import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.Child;
 import dev.rondo.etcd.benchmarks.Contestant;
-import dev.rondo.etcd.benchmarks.failover.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.instances.FleetWorker;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import java.io.IOException;

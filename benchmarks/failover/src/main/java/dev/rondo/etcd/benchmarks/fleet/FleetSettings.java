@@ -2,8 +2,8 @@ package dev.rondo.etcd.benchmarks.fleet;
 
 import dev.rondo.etcd.benchmarks.Contestant;
 import dev.rondo.etcd.benchmarks.Lineup;
-import dev.rondo.etcd.benchmarks.failover.OptionParser;
-import dev.rondo.etcd.benchmarks.failover.OptionValues;
+import dev.rondo.etcd.benchmarks.OptionParser;
+import dev.rondo.etcd.benchmarks.OptionValues;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -53,7 +53,7 @@ final class FleetSettings {
         .on("--phase-seconds", option -> phaseSeconds = option.number())
         .on("--limit-seconds", option -> limitSeconds = option.number())
         .on("--bcrypt-cost", option -> bcryptCost = validCost(option.number()))
-        .on("--profiles", option -> lineup.set(option.name(), option.value()))
+        .on("--profiles", lineup::setProfiles)
         .parse(options);
   }
 

@@ -1,8 +1,8 @@
 package dev.rondo.etcd.benchmarks.front;
 
 import dev.rondo.etcd.benchmarks.Contestant;
-import dev.rondo.etcd.benchmarks.failover.OptionParser;
-import dev.rondo.etcd.benchmarks.failover.OptionValues;
+import dev.rondo.etcd.benchmarks.OptionParser;
+import dev.rondo.etcd.benchmarks.OptionValues;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -20,10 +20,11 @@ final class FrontSettings {
         --security=NAME,NAME    plaintext, tls-login
         --clients=NAME,NAME     Rondo, jetcd, Go
         --rounds=1              how often each cell of the faults is measured
-        --seconds=8             for how long a member is faulty
+        --fault-seconds=8       for how long a member is faulty
         --per-role=3            how many clients each contestant has for each front and role
         --start-seconds=5       for how long connections count as those of a client's start
         --idle-seconds=10       for how long connections are counted after that
+        --exactly-once          lets Rondo write exactly once
         --show-failures         prints the last failures of the calls to standard error
       """;
 
@@ -43,6 +44,7 @@ final class FrontSettings {
   private int clientsPerRole = 3;
   private Duration start = Duration.ofSeconds(5);
   private Duration idle = Duration.ofSeconds(10);
+  private boolean writesExactlyOnce;
   private boolean showsFailures;
 
   /**
@@ -59,10 +61,11 @@ final class FrontSettings {
         .on("--security", option -> securities = option.some(FrontSecurity.class))
         .on("--clients", option -> contestants = OptionValues.clients(option.list(), contestants))
         .on("--rounds", option -> rounds = option.number())
-        .on("--seconds", option -> length = option.seconds())
+        .on("--fault-seconds", option -> length = option.seconds())
         .on("--per-role", option -> clientsPerRole = option.number())
         .on("--start-seconds", option -> start = option.seconds())
         .on("--idle-seconds", option -> idle = option.seconds())
+        .on("--exactly-once", option -> writesExactlyOnce = true)
         .on("--show-failures", option -> showsFailures = true)
         .parse(options);
   }
@@ -84,7 +87,8 @@ final class FrontSettings {
   }
 
   List<Contestant> contestants() {
-    return contestants;
+    String flag = "-D" + Contestant.WRITES_EXACTLY_ONCE + "=" + writesExactlyOnce;
+    return contestants.stream().map(each -> each.isJvm() ? each.withFlag(flag) : each).toList();
   }
 
   int rounds() {

@@ -36,6 +36,10 @@ record GroupFigures(
     }
   }
 
+  long longestCallNanos() {
+    return reads.plus(writes).longestNanos();
+  }
+
   /** Returns the figures of two rounds: the longer times, and the sums of the counts. */
   GroupFigures plus(GroupFigures other) {
     return new GroupFigures(

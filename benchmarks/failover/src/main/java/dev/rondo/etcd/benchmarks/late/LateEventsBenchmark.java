@@ -1,9 +1,9 @@
 package dev.rondo.etcd.benchmarks.late;
 
+import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.Contestant;
-import dev.rondo.etcd.benchmarks.failover.BenchmarkLauncher;
-import dev.rondo.etcd.benchmarks.failover.OptionParser;
-import dev.rondo.etcd.benchmarks.failover.OptionValues;
+import dev.rondo.etcd.benchmarks.OptionParser;
+import dev.rondo.etcd.benchmarks.OptionValues;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.fault.QuietFault;
 import java.io.IOException;
@@ -26,7 +26,7 @@ public final class LateEventsBenchmark {
       """
       options:
         --rounds=3             how often each cell is measured
-        --seconds=6            for how long changes are written during a fault
+        --fault-seconds=6      for how long changes are written during a fault
         --faults=NAME,NAME     frozen, isolated, behind, hung-disk; all by default. All but frozen need root,
                                and hung-disk needs strace
         --clients=NAME,NAME    Rondo, jetcd, Go; all by default
@@ -43,7 +43,7 @@ public final class LateEventsBenchmark {
     this.clients = known;
     new OptionParser(USAGE)
         .on("--rounds", option -> rounds = option.number())
-        .on("--seconds", option -> length = option.seconds())
+        .on("--fault-seconds", option -> length = option.seconds())
         .on("--faults", option -> faults = option.some(QuietFault.class))
         .on("--clients", option -> clients = OptionValues.clients(option.list(), clients))
         .parse(options);

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.benchmarks.slow;
 
+import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.Contestant;
-import dev.rondo.etcd.benchmarks.failover.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.failover.ClientProcess;
 import dev.rondo.etcd.testing.Closing;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;

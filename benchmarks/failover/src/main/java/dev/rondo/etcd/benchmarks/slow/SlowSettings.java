@@ -2,8 +2,8 @@ package dev.rondo.etcd.benchmarks.slow;
 
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.benchmarks.Contestant;
-import dev.rondo.etcd.benchmarks.failover.OptionParser;
-import dev.rondo.etcd.benchmarks.failover.OptionValues;
+import dev.rondo.etcd.benchmarks.OptionParser;
+import dev.rondo.etcd.benchmarks.OptionValues;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.benchmarks.start;
 
-import dev.rondo.etcd.benchmarks.failover.OptionParser;
+import dev.rondo.etcd.benchmarks.OptionParser;
 import java.time.Duration;
 import java.util.List;
 

@@ -2,9 +2,9 @@ package dev.rondo.etcd.benchmarks.throughput;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.Child;
 import dev.rondo.etcd.benchmarks.Contestant;
-import dev.rondo.etcd.benchmarks.failover.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.load.LoadReport;
 import dev.rondo.etcd.benchmarks.load.LoadShape;
 import dev.rondo.etcd.benchmarks.load.LoadShape.LoadOperation;

@@ -56,7 +56,8 @@ enum ThroughputClient {
               .findFirst();
       case EXACTLY_ONCE ->
           Optional.of(
-              batching(rondo(folder)).variant("exactly once", "-Dbenchmark.exactlyOnce=true"));
+              batching(rondo(folder))
+                  .variant("exactly once", "-D" + Contestant.WRITES_EXACTLY_ONCE + "=true"));
       case JETCD_OVER_RONDO ->
           Optional.of(
               Contestant.jetcdOverRondo(folder, "jetcd.JetcdUnderLoad")

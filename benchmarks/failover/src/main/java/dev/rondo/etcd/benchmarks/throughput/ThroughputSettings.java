@@ -1,7 +1,7 @@
 package dev.rondo.etcd.benchmarks.throughput;
 
 import dev.rondo.etcd.benchmarks.Lineup;
-import dev.rondo.etcd.benchmarks.failover.OptionParser;
+import dev.rondo.etcd.benchmarks.OptionParser;
 import dev.rondo.etcd.benchmarks.load.LoadShape;
 import dev.rondo.etcd.benchmarks.load.LoadShape.LoadOperation;
 import java.util.EnumSet;
@@ -42,7 +42,7 @@ final class ThroughputSettings {
         .on("--operations", option -> operations = option.some(LoadOperation.class))
         .on("--clients", option -> clients = option.some(ThroughputClient.class))
         .on("--leader", option -> leaders = option.some(LeaderPlace.class))
-        .on("--profiles", option -> lineup.set(option.name(), option.value()))
+        .on("--profiles", lineup::setProfiles)
         .parse(options);
   }
 

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.benchmarks.throughput;
 
+import dev.rondo.etcd.benchmarks.MedianInterval;
 import dev.rondo.etcd.benchmarks.Spread;
 import dev.rondo.etcd.benchmarks.load.LoadShape;
 import java.util.ArrayList;
@@ -90,6 +91,7 @@ final class ThroughputTable {
         IntStream.range(0, turns.size())
             .mapToDouble(i -> turns.get(i).callsPerSecond() / base.get(i).callsPerSecond())
             .toArray();
-    return Spread.of(ratios).cell("%.2f", "");
+    return Spread.of(ratios).cell("%.2f", "")
+        + MedianInterval.of(ratios).map(interval -> " " + interval).orElse("");
   }
 }

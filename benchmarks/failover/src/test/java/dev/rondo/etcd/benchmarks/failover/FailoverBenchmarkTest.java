@@ -9,7 +9,6 @@ import dev.rondo.etcd.benchmarks.rondo.RondoUnderFaults;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.run.FullRun;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -60,29 +59,29 @@ class FailoverBenchmarkTest {
   @Test
   void measuresTheLocksOfAllClients() throws Exception {
     String table =
-        LockBenchmark.run(
-            List.of(
-                Contestant.java(
-                    Contestant.RONDO,
-                    RondoLocks.class.getName(),
-                    System.getProperty("java.class.path")),
-                Contestant.built(BENCHMARKS, Contestant.JETCD, "peers/jetcd", "jetcd.JetcdLocks")),
-            1,
-            100);
+        new LockBenchmark(List.of("--rounds=1", "--round-millis=100"))
+            .run(
+                List.of(
+                    Contestant.java(
+                        Contestant.RONDO,
+                        RondoLocks.class.getName(),
+                        System.getProperty("java.class.path")),
+                    Contestant.built(
+                        BENCHMARKS, Contestant.JETCD, "peers/jetcd", "jetcd.JetcdLocks")));
 
     assertThat(table).contains("| 10 | Rondo |").contains("| 10 | jetcd 0.8.7 |");
   }
 
   @Test
   void measuresAnExactlyOncePutBesideAPlainPut() {
-    assertThat(new ExactlyOnceBenchmark(1, Duration.ofMillis(20)).run())
+    assertThat(new ExactlyOnceBenchmark(List.of("--rounds=1", "--round-millis=20")).run())
         .contains("| 1 | 1 |", "| 3 | 64 |")
         .doesNotContain("| 0 |", "/ 0 ", "NaN");
   }
 
   @Test
   void measuresTheWaysToReadALargeRange() {
-    assertThat(ScanBenchmark.run(300, 1))
+    assertThat(new ScanBenchmark(List.of("--rounds=1", "--keys=300")).run())
         .contains("| Rondo, `scan` |", "| Rondo, `cache` |", "| stub, one `Range` |");
   }
 }

@@ -19,7 +19,11 @@ class OneAddressBenchmarkTest {
   @Test
   void measuresAFrozenFollowerBehindEachFront() throws Exception {
     String tables =
-        run("--tables=faults", "--faults=follower-frozen", "--security=tls-login", "--seconds=1");
+        run(
+            "--tables=faults",
+            "--faults=follower-frozen",
+            "--security=tls-login",
+            "--fault-seconds=1");
 
     assertThat(tables)
         .contains(

@@ -29,7 +29,7 @@ class LateEventsBenchmarkTest {
 
     assertThat(
             LateEventsBenchmark.run(
-                List.of("--rounds=1", "--seconds=1", "--faults=frozen"), List.of(rondo)))
+                List.of("--rounds=1", "--fault-seconds=1", "--faults=frozen"), List.of(rondo)))
         .contains("| the follower | Rondo |", "| is frozen | ")
         .doesNotContain("lost or doubled");
   }

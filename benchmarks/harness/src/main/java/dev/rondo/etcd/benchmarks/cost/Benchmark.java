@@ -1,11 +1,11 @@
 package dev.rondo.etcd.benchmarks.cost;
 
+import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.Child;
 import dev.rondo.etcd.benchmarks.Contestant;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 
@@ -17,22 +17,17 @@ import java.util.List;
 public final class Benchmark {
   private Benchmark() {}
 
-  /**
-   * Runs the benchmark. The first argument is the directory of the benchmarks, the others are
-   * options.
-   */
-  public static void main(String[] arguments) throws IOException {
-    Path folder = Path.of(arguments[0]);
-    List<String> options = Arrays.asList(arguments).subList(1, arguments.length);
-    if (options.contains("--help")) {
-      System.out.print(CostSettings.USAGE);
-      return;
-    }
-    System.out.print(
-        run(
-            options,
-            server(folder),
-            Contestant.withEarlierRondo("rondo.RondoTarget", clients(folder))));
+  /** Runs the benchmark. See {@link BenchmarkLauncher#launch} for the arguments. */
+  public static void main(String[] arguments) {
+    BenchmarkLauncher.launch(
+        arguments,
+        CostSettings.USAGE,
+        (folder, options) ->
+            System.out.print(
+                run(
+                    options,
+                    server(folder),
+                    Contestant.withEarlierRondo("rondo.RondoTarget", clients(folder)))));
   }
 
   private static Contestant server(Path folder) throws IOException {
@@ -63,7 +58,7 @@ public final class Benchmark {
    */
   public static String run(List<String> options, Contestant server, List<Contestant> clients)
       throws IOException {
-    CostSettings costSettings = CostSettings.parse(options);
+    CostSettings costSettings = new CostSettings(options);
     Scores scores =
         costSettings.lineup().play(server, clients, children -> measure(costSettings, children));
     return CostTable.of(scores, costSettings);

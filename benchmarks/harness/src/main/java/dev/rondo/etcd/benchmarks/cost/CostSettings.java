@@ -2,7 +2,6 @@ package dev.rondo.etcd.benchmarks.cost;
 
 import dev.rondo.etcd.benchmarks.Lineup;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The settings of a run, parsed from the command line. */
 final class CostSettings {
@@ -24,33 +23,15 @@ final class CostSettings {
   private List<String> wantedCells = List.of("");
   private final Lineup lineup = new Lineup();
 
-  private CostSettings() {}
-
-  static CostSettings parse(List<String> options) {
-    CostSettings costSettings = new CostSettings();
-    options.forEach(costSettings::set);
-    return costSettings;
-  }
-
-  private void set(String option) {
-    String[] nameAndValue = option.split("=", 2);
-    String value = nameAndValue[nameAndValue.length - 1];
-    switch (nameAndValue[0]) {
-      case "--rounds" -> rounds = Integer.parseInt(value);
-      case "--round-millis" -> roundMillis = Long.parseLong(value);
-      case "--warm-up-millis" -> warmUpMillis = Long.parseLong(value);
-      case "--in-flight" -> inFlight = list(value).map(Integer::valueOf).toList();
-      case "--cells" -> wantedCells = list(value).toList();
-      default -> {
-        if (!lineup.set(nameAndValue[0], value)) {
-          throw new IllegalArgumentException("unknown option " + option + "\n" + USAGE);
-        }
-      }
-    }
-  }
-
-  private static Stream<String> list(String value) {
-    return Stream.of(value.split(",", -1));
+  CostSettings(List<String> options) {
+    lineup
+        .parser(USAGE)
+        .on("--rounds", option -> rounds = option.number())
+        .on("--round-millis", option -> roundMillis = option.number())
+        .on("--warm-up-millis", option -> warmUpMillis = option.number())
+        .on("--in-flight", option -> inFlight = option.numbers())
+        .on("--cells", option -> wantedCells = option.list())
+        .parse(options);
   }
 
   int rounds() {

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.benchmarks.watches;
 
+import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.Child;
 import dev.rondo.etcd.benchmarks.Contestant;
 import java.io.IOException;
@@ -22,21 +23,17 @@ public final class WatchBenchmark {
 
   private WatchBenchmark() {}
 
-  /**
-   * Runs the benchmark. The first argument is the directory of the benchmarks, the others are
-   * options.
-   */
-  public static void main(String[] arguments) throws IOException {
-    Path folder = Path.of(arguments[0]);
-    List<String> options = Arrays.asList(arguments).subList(1, arguments.length);
-    if (options.contains("--help")) {
-      System.out.print(WatchBenchmarkSettings.USAGE);
-      return;
-    }
-    Contestant server =
-        Contestant.built(folder, "server", "rondo-and-stub", "rondo.CannedWatchServer");
-    System.out.print(
-        run(options, server, Contestant.withEarlierRondo("rondo.RondoWatches", clients(folder))));
+  /** Runs the benchmark. See {@link BenchmarkLauncher#launch} for the arguments. */
+  public static void main(String[] arguments) {
+    BenchmarkLauncher.launch(
+        arguments,
+        WatchBenchmarkSettings.USAGE,
+        (folder, options) ->
+            System.out.print(
+                run(
+                    options,
+                    Contestant.built(folder, "server", "rondo-and-stub", "rondo.CannedWatchServer"),
+                    Contestant.withEarlierRondo("rondo.RondoWatches", clients(folder)))));
   }
 
   private static List<Contestant> clients(Path folder) throws IOException {
@@ -60,7 +57,7 @@ public final class WatchBenchmark {
    */
   public static String run(List<String> options, Contestant server, List<Contestant> clients)
       throws IOException {
-    WatchBenchmarkSettings settings = WatchBenchmarkSettings.parse(options);
+    WatchBenchmarkSettings settings = new WatchBenchmarkSettings(options);
     WatchScores scores =
         settings.lineup().play(server, clients, children -> measure(settings, children));
     return WatchTable.of(scores, settings);

@@ -21,28 +21,14 @@ final class WatchBenchmarkSettings {
   private int watches = 10_000;
   private final Lineup lineup = new Lineup();
 
-  private WatchBenchmarkSettings() {}
-
-  static WatchBenchmarkSettings parse(List<String> options) {
-    WatchBenchmarkSettings settings = new WatchBenchmarkSettings();
-    options.forEach(settings::set);
-    return settings;
-  }
-
-  private void set(String option) {
-    String[] nameAndValue = option.split("=", 2);
-    String value = nameAndValue[nameAndValue.length - 1];
-    switch (nameAndValue[0]) {
-      case "--rounds" -> rounds = Integer.parseInt(value);
-      case "--round-millis" -> roundMillis = Long.parseLong(value);
-      case "--warm-up-millis" -> warmUpMillis = Long.parseLong(value);
-      case "--watches" -> watches = Integer.parseInt(value);
-      default -> {
-        if (!lineup.set(nameAndValue[0], value)) {
-          throw new IllegalArgumentException("unknown option " + option + "\n" + USAGE);
-        }
-      }
-    }
+  WatchBenchmarkSettings(List<String> options) {
+    lineup
+        .parser(USAGE)
+        .on("--rounds", option -> rounds = option.number())
+        .on("--round-millis", option -> roundMillis = option.number())
+        .on("--warm-up-millis", option -> warmUpMillis = option.number())
+        .on("--watches", option -> watches = option.number())
+        .parse(options);
   }
 
   int rounds() {

@@ -2,6 +2,7 @@ package dev.rondo.etcd.benchmarks.rondo;
 
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
+import dev.rondo.etcd.benchmarks.Contestant;
 import dev.rondo.etcd.benchmarks.faults.ClientAccess;
 import dev.rondo.etcd.benchmarks.faults.FaultTarget;
 import dev.rondo.etcd.benchmarks.faults.GroupClient;
@@ -12,12 +13,15 @@ import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
 import java.time.Duration;
 
-/** {@link RondoUnderFaults} with exactly-once writes, as one of many clients in a process. */
+/** {@link RondoUnderFaults} as one of many clients in a process. */
 public final class RondoInGroups implements GroupClient {
   private final RondoUnderFaults calls;
 
   private RondoInGroups(ClientAccess access) {
-    ConnectionBuilder<Connection> builder = Connection.builder().exactlyOnce();
+    ConnectionBuilder<Connection> builder = Connection.builder();
+    if (Boolean.getBoolean(Contestant.WRITES_EXACTLY_ONCE)) {
+      builder.exactlyOnce();
+    }
     access.dnsServer().ifPresent(builder::dnsServers);
     access.user().ifPresent(user -> builder.user(user, user));
     calls = new RondoUnderFaults(builder, access.endpoints(), access.ca());

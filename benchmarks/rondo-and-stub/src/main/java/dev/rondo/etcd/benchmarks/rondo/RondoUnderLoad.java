@@ -27,7 +27,7 @@ public final class RondoUnderLoad {
     if (Boolean.getBoolean("benchmark.batching")) {
       builder.batching();
     }
-    if (Boolean.getBoolean("benchmark.exactlyOnce")) {
+    if (Boolean.getBoolean(Contestant.WRITES_EXACTLY_ONCE)) {
       builder.exactlyOnce();
     }
     Optional.ofNullable(System.getProperty(Contestant.POLICY))

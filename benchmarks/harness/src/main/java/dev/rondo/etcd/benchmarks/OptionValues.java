@@ -1,6 +1,5 @@
-package dev.rondo.etcd.benchmarks.failover;
+package dev.rondo.etcd.benchmarks;
 
-import dev.rondo.etcd.benchmarks.Contestant;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -19,7 +18,7 @@ public record OptionValues(String name, String value) {
 
   /** Returns the positive number in a value of this option. */
   public static int number(String name, String value) {
-    if (!value.matches("[1-9][0-9]{0,5}")) {
+    if (!value.matches("[1-9][0-9]{0,8}")) {
       throw new IllegalArgumentException(name + " must be at least 1, was " + value);
     }
     return Integer.parseInt(value);
@@ -33,6 +32,11 @@ public record OptionValues(String name, String value) {
   /** Returns a positive number of seconds. */
   public Duration seconds() {
     return Duration.ofSeconds(number());
+  }
+
+  /** Returns a positive number of milliseconds. */
+  public Duration millis() {
+    return Duration.ofMillis(number());
   }
 
   /** Returns the words between the commas. */
@@ -61,7 +65,7 @@ public record OptionValues(String name, String value) {
     for (String word : list(value)) {
       chosen.add(
           choices.stream()
-              .filter(constant -> word(constant).equals(word))
+              .filter(constant -> word(constant).equalsIgnoreCase(word))
               .findAny()
               .orElseThrow(
                   () ->
@@ -79,10 +83,12 @@ public record OptionValues(String name, String value) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** Returns the clients in {@code known} whose names begin with one of {@code names}. */
+  /**
+   * Returns the clients in {@code known} whose names begin with one of {@code names}, in any case.
+   */
   public static List<Contestant> clients(List<String> names, List<Contestant> known) {
     for (String name : names) {
-      if (known.stream().noneMatch(client -> client.name().startsWith(name))) {
+      if (known.stream().noneMatch(client -> client.isNamed(name))) {
         throw new IllegalArgumentException(
             "--clients must be of "
                 + known.stream().map(Contestant::name).collect(Collectors.joining(", "))
@@ -90,8 +96,6 @@ public record OptionValues(String name, String value) {
                 + name);
       }
     }
-    return known.stream()
-        .filter(client -> names.stream().anyMatch(client.name()::startsWith))
-        .toList();
+    return known.stream().filter(client -> names.stream().anyMatch(client::isNamed)).toList();
   }
 }

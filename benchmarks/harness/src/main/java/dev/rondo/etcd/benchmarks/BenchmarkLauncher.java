@@ -1,6 +1,5 @@
-package dev.rondo.etcd.benchmarks.failover;
+package dev.rondo.etcd.benchmarks;
 
-import dev.rondo.etcd.testing.MissingPrerequisite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,10 +28,7 @@ public final class BenchmarkLauncher {
     }
     try {
       benchmark.run(Path.of(arguments[0]), options);
-    } catch (IOException
-        | IllegalArgumentException
-        | IllegalStateException
-        | MissingPrerequisite e) {
+    } catch (IOException | IllegalArgumentException | IllegalStateException e) {
       System.err.println(e.getMessage());
       System.exit(1);
     }

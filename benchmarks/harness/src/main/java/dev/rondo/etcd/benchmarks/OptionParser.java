@@ -1,4 +1,4 @@
-package dev.rondo.etcd.benchmarks.failover;
+package dev.rondo.etcd.benchmarks;
 
 import java.util.HashMap;
 import java.util.List;
