@@ -13,9 +13,9 @@
  *       {@code MistakesTest} prints.
  *   <li>Which members are connected behind an endpoint? Its {@code EndpointPool}.
  *   <li>Which cluster is used? {@code ClusterAdmission}, {@code ClusterVote}, {@code KnownCluster};
- *       see {@code docs/decisions/choosing-the-cluster.md}.
+ *       see {@code docs/decisions/connections.md}.
  *   <li>Which member leads? {@code LeaderTracker}, {@code LeaderMonitor}; see {@code
- *       docs/decisions/leader-first.md}.
+ *       docs/decisions/failover.md}.
  *   <li>A new setting of the connection goes from {@code ConnectionBuilder} into {@code
  *       ConnectionSettings}. {@code EndpointText}, {@code Endpoints} and {@code FileText} read
  *       settings as people write them.

@@ -5,7 +5,7 @@
  * <p>Start with {@link dev.rondo.etcd.balancer.credentials.CredentialBundle}.
  *
  * <p>{@code CertificateFile} and {@code IdentityFiles} read files as people write them; see {@code
- * docs/decisions/settings-as-written.md}.
+ * docs/decisions/credentials.md}.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.credentials;

@@ -7,8 +7,7 @@
  * whether it may have lost its quorum. {@code PendingWrite} decides about a write. All count the
  * ticks of a {@code TickClock}.
  *
- * <p>The reasons are in {@code liveness.md}, {@code partitioned-members.md} and {@code
- * lost-writes.md} in {@code docs/decisions}.
+ * <p>The reasons are in {@code failover.md} and {@code writes.md} in {@code docs/decisions}.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.health;

@@ -6,7 +6,7 @@
  * doubt, because their size is unknown. A {@code LatencyComparison} of equal probes decides. {@code
  * RecentReads} says when a read is late, and the {@code HedgeBudget} whether it may be sent twice.
  *
- * <p>The reasons are in {@code docs/decisions/slow-members.md}.
+ * <p>The reasons are in {@code docs/decisions/failover.md}.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.latency;

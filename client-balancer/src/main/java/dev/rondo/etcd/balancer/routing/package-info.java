@@ -7,7 +7,7 @@
  *
  * <ul>
  *   <li>Why does a call wait? No suitable endpoint is connected, or the server limits the streams;
- *       see {@code docs/decisions/stream-limits.md}.
+ *       see {@code docs/decisions/connections.md}.
  *   <li>A new {@code PickPolicy} needs {@code PickStrategy.of}, and {@code PickTargets.of}, which
  *       says which endpoints take part. Retries go to a random endpoint. Tests: {@code SpreadTest},
  *       {@code MemberIdentificationTest}.

@@ -5,7 +5,7 @@
  * of the {@code StreamPermits}. Its {@code AttemptStream} knows whether it was sent. {@code
  * FailureReason} reads gRPC's statuses of broken connections, and of servers that are not etcd.
  * {@code ProxyHandshake} opens a tunnel through an {@code HttpProxy}; see {@code
- * docs/decisions/http-proxy.md}.
+ * docs/decisions/connections.md}.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.transport;

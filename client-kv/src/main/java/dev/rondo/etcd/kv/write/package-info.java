@@ -5,9 +5,9 @@
  *
  * <ul>
  *   <li>How is a write guarded? {@code GuardedTxn} and {@code NestedOperations}; see {@code
- *       docs/decisions/guards.md}.
+ *       docs/decisions/writes.md}.
  *   <li>How is it applied exactly once? {@code ExactlyOnceWrite}, {@code WriteSlot} and {@code
- *       SlotHistory}; see {@code docs/decisions/exactly-once.md}.
+ *       SlotHistory}; see {@code docs/decisions/writes.md}.
  *   <li>How does a key get a time to live? {@code ExpiringWrite} and {@code TtlLeases}.
  * </ul>
  */

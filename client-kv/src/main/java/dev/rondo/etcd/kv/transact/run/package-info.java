@@ -7,7 +7,7 @@
  *   <li>Why does a call wait? {@code CommitTurns} and {@code RunQueue}.
  * </ul>
  *
- * <p>See {@code docs/decisions/transact.md}.
+ * <p>See {@code docs/decisions/writes.md}.
  */
 @NullMarked
 package dev.rondo.etcd.kv.transact.run;

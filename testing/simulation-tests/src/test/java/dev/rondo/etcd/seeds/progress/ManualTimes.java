@@ -62,7 +62,7 @@ final class ManualTimes {
   /** slow-members.md, Limits: etcd's own timeout, for a request that it has lost. */
   private static final long ETCD_TIMEOUT = 7_000;
 
-  /** decisions/lost-writes.md: a write is overdue, and then two probes are answered. */
+  /** decisions/writes.md: a write is overdue, and then two probes are answered. */
   private static final long LOST_WRITE = 1_000 + 600 + TICK;
 
   /** ARCHITECTURE.md, A watch event: the longest pause before a stream is opened again. */
@@ -80,7 +80,7 @@ final class ManualTimes {
    */
   private static final int REQUESTS = 4;
 
-  /** decisions/exactly-once.md: a write searches the history of a slot that was taken from it. */
+  /** decisions/writes.md: a write searches the history of a slot that was taken from it. */
   private static final int LOST_SLOT_REQUESTS = 10;
 
   /** endpoints-tls-login.md, Connections: a probe and an attempt to connect time out, alone. */
@@ -152,7 +152,7 @@ final class ManualTimes {
 
   /**
    * Returns what an election adds for a write that began just after it, at a follower that may
-   * still forward to the old leader. decisions/lost-writes.md: such a write does not count as lost,
+   * still forward to the old leader. decisions/writes.md: such a write does not count as lost,
    * because the leader has not changed meanwhile.
    */
   long ofEarlierElection(Promise promise, LoggedFault fault, long since) {
