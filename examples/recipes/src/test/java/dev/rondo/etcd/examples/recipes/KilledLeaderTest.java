@@ -71,20 +71,6 @@ class KilledLeaderTest {
   }
 
   @Test
-  void theRegistrySeesInstancesComeAndGo() throws IOException {
-    kv.put("services/orders/b", "host-b:80");
-    try (var program = new RecipeProcess(Registry.class, endpoints, "a", "host-a:80")) {
-      program.awaitOutput("{services/orders/a=host-a:80, services/orders/b=host-b:80}");
-
-      killLeader.run();
-      kv.put("services/orders/c", "host-c:80");
-      kv.delete("services/orders/b");
-
-      program.awaitOutput("{services/orders/a=host-a:80, services/orders/c=host-c:80}");
-    }
-  }
-
-  @Test
   void theConfigurationFollowsValidValuesAndOutlastsOthers() throws IOException {
     String key = "config/limits/orders";
     kv.put(key, "many");

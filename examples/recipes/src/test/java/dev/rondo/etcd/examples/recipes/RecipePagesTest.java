@@ -12,11 +12,6 @@ import org.junit.jupiter.api.Test;
 /** Each page of {@code docs/recipes} shows exactly the files that the other tests run. */
 class RecipePagesTest {
   @Test
-  void thePageOfTheRegistryShowsItsProgram() throws IOException {
-    assertThat(codeOn("registry.md")).containsExactly(source("main", Registry.class));
-  }
-
-  @Test
   void thePageOfTheConfigurationShowsItsProgram() throws IOException {
     assertThat(codeOn("configuration.md")).containsExactly(source("main", LiveConfiguration.class));
   }

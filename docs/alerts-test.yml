@@ -1,0 +1,157 @@
+# Tests of alerts.yml, with one sample every 30 s: promtool test rules docs/alerts-test.yml
+rule_files: [alerts.yml]
+evaluation_interval: 30s
+tests:
+  - name: a healthy client raises no alert
+    interval: 30s
+    input_series:
+      - { series: 'etcd_client_calls_seconds_count{operation="get", status="OK"}', values: 1+9x60 }
+      - { series: 'etcd_client_calls_seconds_count{operation="lock", status="DEADLINE_EXCEEDED"}', values: 1+1x60 }
+      - { series: 'etcd_client_watches_staleness_seconds', values: 1+0x60 }
+      - { series: 'etcd_client_caches_staleness_seconds', values: NaN NaN NaN NaN }
+      - { series: 'etcd_client_leases{state="ACTIVE"}', values: 2+0x60 }
+      - { series: 'etcd_client_leases{state="AT_RISK"}', values: 0+0x60 }
+      - { series: 'etcd_client_unhandled_ends_total{kind="watch"}', values: 0+0x60 }
+      - { series: 'etcd_client_unknown_outcomes_total', values: 0+0x60 }
+      - { series: 'etcd_client_endpoints{state="CONNECTED"}', values: 3+0x60 }
+      - { series: 'etcd_client_endpoints{state="DISCONNECTED"}', values: 0+0x60 }
+      - { series: 'etcd_client_endpoints_slow', values: 0+0x60 }
+    promql_expr_test:
+      - { expr: 'count_over_time(ALERTS{alertstate="firing"}[30m])', eval_time: 30m, exp_samples: [] }
+
+  - name: a short failover raises no alert
+    interval: 30s
+    input_series:
+      - { series: 'etcd_client_calls_seconds_count{operation="get", status="NO_LEADER"}', values: 1 1 5+0x58 }
+      - { series: 'etcd_client_watches_staleness_seconds', values: 1 1 4 1+0x57 }
+      - { series: 'etcd_client_leases{state="AT_RISK"}', values: 0 0 1 0+0x57 }
+      - { series: 'etcd_client_endpoints{state="DISCONNECTED"}', values: 0 0 1 1 1 0+0x55 }
+      - { series: 'etcd_client_endpoints_slow', values: 0+0x4 1 1 0+0x53 }
+    promql_expr_test:
+      - { expr: 'count_over_time(ALERTS{alertstate="firing"}[30m])', eval_time: 30m, exp_samples: [] }
+
+  - name: the health check keeps failing
+    interval: 30s
+    input_series:
+      - { series: 'etcd_client_calls_seconds_count{operation="check quorum", status="NO_LEADER"}', values: 1+3x10 31+0x10 }
+    alert_rule_test:
+      - alertname: RondoCallsFail
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: "Calls to etcd keep failing." }
+      - { alertname: RondoCallsFail, eval_time: 8m, exp_alerts: [] }
+
+  - name: the first failure counts, and so does a later one
+    interval: 30s
+    input_series:
+      - { series: 'etcd_client_calls_seconds_count{operation="put", status="NO_SPACE"}', values: _ _ 1+0x20 2+0x10 }
+    alert_rule_test:
+      - alertname: RondoNeedsOperator
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { severity: critical, status: NO_SPACE }
+            exp_annotations: { summary: "Calls to etcd fail, and retries will not help." }
+      - { alertname: RondoNeedsOperator, eval_time: 9m, exp_alerts: [] }
+      - alertname: RondoNeedsOperator
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: { severity: critical, status: NO_SPACE }
+            exp_annotations: { summary: "Calls to etcd fail, and retries will not help." }
+
+  - name: the first refusal counts, and so does a later one
+    interval: 30s
+    input_series:
+      - { series: 'etcd_client_calls_seconds_count{operation="get", status="PERMISSION_DENIED"}', values: _ _ 1+0x20 2+0x10 }
+    alert_rule_test:
+      - alertname: RondoAccessDenied
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { severity: critical, status: PERMISSION_DENIED }
+            exp_annotations: { summary: "etcd refuses the login or a permission." }
+      - { alertname: RondoAccessDenied, eval_time: 9m, exp_alerts: [] }
+      - alertname: RondoAccessDenied
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: { severity: critical, status: PERMISSION_DENIED }
+            exp_annotations: { summary: "etcd refuses the login or a permission." }
+
+  - name: a watch is stale, and later a cache
+    interval: 30s
+    input_series:
+      - { series: 'etcd_client_watches_staleness_seconds', values: 1+30x6 1+0x20 }
+      - { series: 'etcd_client_caches_staleness_seconds', values: 1+0x12 31+30x10 }
+    alert_rule_test:
+      - alertname: RondoDataStale
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: "A watch or a cache has old data." }
+      - { alertname: RondoDataStale, eval_time: 5m, exp_alerts: [] }
+      - alertname: RondoDataStale
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: "A watch or a cache has old data." }
+
+  - name: a lease passes from one bad state to the next
+    interval: 30s
+    input_series:
+      - { series: 'etcd_client_leases{state="AT_RISK"}', values: 0 1 0 0 0 }
+      - { series: 'etcd_client_leases{state="EXPIRED_UNCONFIRMED"}', values: 0 0 1 0 0 }
+    alert_rule_test:
+      - alertname: RondoLeasesAtRisk
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations: { summary: "Leases are not being renewed." }
+      - { alertname: RondoLeasesAtRisk, eval_time: 2m, exp_alerts: [] }
+
+  - name: a watch ends
+    interval: 30s
+    input_series:
+      - { series: 'etcd_client_unhandled_ends_total{kind="watch"}', values: 0 0 1+0x40 }
+    alert_rule_test:
+      - alertname: RondoUnhandledEnd
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { severity: critical, kind: watch }
+            exp_annotations: { summary: "The program has lost a watch, cache, lease, lock or campaign without handling that." }
+      - { alertname: RondoUnhandledEnd, eval_time: 20m, exp_alerts: [] }
+
+  - name: a write has an unknown outcome
+    interval: 30s
+    input_series:
+      - { series: 'etcd_client_unknown_outcomes_total', values: 0 0 1+0x40 }
+    alert_rule_test:
+      - alertname: RondoUnknownOutcomes
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations: { summary: "Writes have failed, but may have been applied." }
+      - { alertname: RondoUnknownOutcomes, eval_time: 20m, exp_alerts: [] }
+
+  - name: an endpoint stays down while the client tries to connect
+    interval: 30s
+    input_series:
+      - { series: 'etcd_client_endpoints{state="DISCONNECTED"}', values: 1+0x5 0 1+0x6 0+0x6 }
+      - { series: 'etcd_client_endpoints{state="CONNECTING"}', values: 0+0x5 1 0+0x13 }
+    alert_rule_test:
+      - alertname: RondoEndpointDown
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations: { summary: "An endpoint of etcd cannot be reached." }
+      - { alertname: RondoEndpointDown, eval_time: 9m, exp_alerts: [] }
+
+  - name: a member stays slow
+    interval: 30s
+    input_series:
+      - { series: 'etcd_client_endpoints_slow', values: 1+0x34 0+0x6 }
+    alert_rule_test:
+      - alertname: RondoEndpointSlow
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations: { summary: "Reads avoid a slow member of etcd." }
+      - { alertname: RondoEndpointSlow, eval_time: 20m, exp_alerts: [] }
