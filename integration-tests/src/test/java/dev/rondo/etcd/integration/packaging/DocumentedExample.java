@@ -9,13 +9,13 @@ import java.util.regex.Pattern;
  */
 record DocumentedExample(String name, String code) {
   /**
-   * Examples that need TLS, a proxy or other libraries, change members, use authentication, or
-   * start servers of their own.
+   * Examples that need TLS, a proxy, real etcd or other libraries, change members, use
+   * authentication, or start servers of their own.
    */
   private static final Pattern OWN_SETUP =
       Pattern.compile(
           "https://|Tls|httpProxy|MemberSync|GrpcTuning|ClusterClient|cluster\\.|addLearner"
-              + "|AuthClient|\\.auth\\(\\)|\\.user\\(|Companion");
+              + "|AuthClient|\\.auth\\(\\)|\\.user\\(|Companion|\\bSnapshot\\b");
 
   private static final Pattern METHOD = Pattern.compile("^[A-Z]\\S* \\w+\\(.*\\) \\{$");
   private static final Pattern STRING_OR_COMMENT = Pattern.compile("\"(\\\\.|[^\"\\\\])*\"|//.*");

@@ -14,14 +14,15 @@ import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Tls;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
-import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.endpoint.ReachedMember;
 import dev.rondo.etcd.balancer.observer.CallObserver;
 import dev.rondo.etcd.cluster.ClusterClient;
 import dev.rondo.etcd.cluster.Member;
 import dev.rondo.etcd.cluster.MemberAdded;
 import dev.rondo.etcd.cluster.MembershipEvent.Removed;
+import dev.rondo.etcd.cluster.maintenance.Snapshot;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionExtension;
 import dev.rondo.etcd.companion.CompanionFront;
@@ -45,6 +46,8 @@ import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.testing.CertificateFiles;
 import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.ManualPage;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -107,6 +110,16 @@ class GuideTest {
   }
 
   @Test
+  void keys() {
+    etcd.kv().put("drafts/17", "new");
+    etcd.kv().get("drafts/17").ifPresent(found -> show(found.value().utf8()));
+    etcd.kv().delete("drafts/17");
+
+    assertThat(shown).containsExactly("new");
+    assertThat(etcd.kv().get("drafts/17")).isEmpty();
+  }
+
+  @Test
   void callsAndRetries() {
     KvClient kv = etcd.kv().with(call -> call.timeout(Duration.ofSeconds(3)));
     try {
@@ -155,19 +168,18 @@ class GuideTest {
     try (Certificates certificates = Certificates.create()) {
       Path ca = certificates.ca();
       CertificateFiles member = certificates.member(0);
-      CertificateFiles client = certificates.client();
       CompanionTls tls =
-          CompanionTls.builder().identity(member.certificate(), member.key()).clientCa(ca).build();
-      try (CompanionCluster secure = CompanionCluster.builder().tls(tls).start()) {
-        connect(secure.endpoints(), ca, client.certificate(), client.key());
+          CompanionTls.builder().identity(member.certificate(), member.key()).build();
+      try (CompanionCluster secure =
+          CompanionCluster.builder().tls(tls).user("shop", "secret", "orders/").start()) {
+        connect(secure.endpoints(), ca, "secret".toCharArray());
       }
     }
   }
 
-  private static void connect(List<String> endpoints, Path ca, Path certificate, Path privateKey) {
-    Tls tls = Tls.builder().trust(ca).identity(certificate, privateKey).build();
-    try (Etcd etcd =
-        Etcd.builder().endpoints(endpoints).tls(tls).policy(PickPolicy.LEADER_FIRST).build()) {
+  private static void connect(List<String> endpoints, Path ca, char[] password) {
+    Tls tls = Tls.builder().trust(ca).build();
+    try (Etcd etcd = Etcd.builder().endpoints(endpoints).tls(tls).user("shop", password).build()) {
       etcd.awaitReady(Duration.ofSeconds(10)); // optional: calls wait for a connection
       etcd.kv().put("orders/17", "paid");
     }
@@ -431,7 +443,7 @@ class GuideTest {
   }
 
   @Test
-  void slowMembers() {
+  void whenAMemberFails() {
     for (EndpointStatus status : etcd.connection().endpoints()) {
       show(status.endpoint() + " is " + status.verdict() + ": " + status.reason());
     }
@@ -439,6 +451,33 @@ class GuideTest {
     assertThat(shown)
         .hasSameSizeAs(endpoints)
         .anyMatch(line -> line.toString().endsWith(" is HEALTHY: nothing speaks against it"));
+  }
+
+  @Test
+  void proxies() {
+    etcd.kv().delete("orders/17");
+
+    try (Etcd etcd = Etcd.builder().endpoints(endpoints).exactlyOnce().build()) {
+      etcd.kv().put("orders/17", "paid"); // applied once, however often the proxy sends it
+    }
+
+    assertThat(etcd.kv().get("orders/17")).isPresent();
+  }
+
+  @Test
+  void backupAndRestore(@TempDir Path directory) {
+    try (EtcdCluster real = EtcdBackend.real().get(0).cluster().members(1).start();
+        Etcd etcd = Etcd.builder().endpoints(real.endpoints()).build()) {
+      List<String> endpoints = real.endpoints();
+      Revision written = etcd.kv().put("orders/17", "paid").header().revision();
+
+      Endpoint member = Endpoint.parse(endpoints.get(0));
+      Snapshot backup = etcd.maintenance().snapshot(member, directory.resolve("backup.db"));
+      show(backup.revision());
+
+      assertThat(shown).containsExactly(written);
+      assertThat(directory.resolve("backup.db")).isNotEmptyFile();
+    }
   }
 
   @Test
