@@ -19,8 +19,8 @@ import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.SharedDeadline;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
+import dev.rondo.etcd.lease.single.SingleRenewal;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
-import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseLeasesRequest;
 import dev.rondo.etcd.wire.LeaseRevokeRequest;
 import dev.rondo.etcd.wire.LeaseTimeToLiveRequest;
@@ -47,6 +47,7 @@ public class AsyncLeaseClient {
   private static final String GRANT = "lease grant";
   private static final String REVOKE = "lease revoke";
   private static final String KEEP = "lease keep";
+  private static final String KEEP_ALIVE = Rpcs.Lease.KEEP_ALIVE.operation();
 
   private final Calls calls;
   private final Namespace namespace;
@@ -240,9 +241,14 @@ public class AsyncLeaseClient {
   /** See {@link LeaseClient#keepAliveOnce}. */
   public CompletableFuture<LeaseGrant> keepAliveOnce(LeaseId id) {
     requireNonNull(id, "id");
-    return calls.call(
-        Rpcs.Lease.KEEP_ALIVE,
-        LeaseKeepAliveRequest.newBuilder().setID(checked(id)).build(),
+    checked(id);
+    return observe(KEEP_ALIVE, steps -> steps.renew(id));
+  }
+
+  private CompletableFuture<LeaseGrant> renew(LeaseId id) {
+    return Operations.map(
+        KEEP_ALIVE,
+        SingleRenewal.send(calls, id.value()),
         answer -> {
           if (answer.getTTL() <= 0) {
             throw notFound();
@@ -256,7 +262,7 @@ public class AsyncLeaseClient {
     return EtcdException.of(
         Code.LEASE_NOT_FOUND,
         WriteOutcome.NOT_APPLIED,
-        Rpcs.Lease.KEEP_ALIVE.operation(),
+        KEEP_ALIVE,
         "requested lease not found",
         null);
   }
@@ -360,7 +366,12 @@ public class AsyncLeaseClient {
     KeptLeaseHandle lease = KeptLeaseHandle.existing(renewer, id, calls.executor());
     OperationFuture<KeptLease> kept =
         new OperationFuture<>(KEEP, WriteOutcome.UNKNOWN, calls.scheduler(), calls.completion());
-    kept.onAbandoned(lease::release);
+    CompletableFuture<KeptLease> secondTry = new CompletableFuture<>();
+    kept.onAbandoned(
+        () -> {
+          lease.release();
+          var unused = secondTry.thenAccept(KeptLease::release);
+        });
     var unused =
         lease
             .confirmation()
@@ -369,12 +380,24 @@ public class AsyncLeaseClient {
                   if (failure != null) {
                     lease.release();
                   }
-                  kept.end(lease, failure);
+                  if (hasCode(failure, Code.LEASE_NOT_FOUND)) {
+                    keepIfFoundAfterAll(id, kept, secondTry::complete);
+                  } else {
+                    kept.end(lease, failure);
+                  }
                 });
     Duration timeout = calls.settings().timeout();
     renewer.tasks().execute(() -> startDeadline(kept, lease, timeout)); // before the wait can end
     lease.start();
     return kept;
+  }
+
+  /** The stream may be at a deposed leader, which only a {@link SingleRenewal} finds out. */
+  private void keepIfFoundAfterAll(
+      LeaseId id, OperationFuture<KeptLease> kept, Consumer<KeptLease> onFound) {
+    CompletableFuture<KeptLease> found = kept.step(keepWithoutRevoking(() -> renew(id)));
+    var unused = found.thenAccept(onFound);
+    var unusedEnd = found.whenComplete(kept::end);
   }
 
   /** Giving up would let the lease expire, so the wait goes on while it makes progress. */
@@ -394,12 +417,11 @@ public class AsyncLeaseClient {
   }
 
   private EtcdException unconfirmed(KeptLease lease, Duration timeout) {
-    String operation = Rpcs.Lease.KEEP_ALIVE.operation();
     String detail = "no response within " + timeout;
     EtcdException last = lease.status().reason().orElse(null);
     return calls
-        .outage(operation, timeout)
-        .orElseGet(() -> calls.timedOut(operation, WriteOutcome.UNKNOWN, detail, last));
+        .outage(KEEP_ALIVE, timeout)
+        .orElseGet(() -> calls.timedOut(KEEP_ALIVE, WriteOutcome.UNKNOWN, detail, last));
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.lease;
 
+import static dev.rondo.etcd.testing.MissingPrerequisite.assumeVersion;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -45,11 +46,13 @@ class LeaseFaultTest {
   private static final Duration TTL = ofSeconds(21);
 
   private final EtcdCluster cluster;
+  private final boolean hasLinearizableMemberList;
   private final List<Connection> connections = new ArrayList<>();
   private final List<EtcdMember> isolated = new ArrayList<>();
 
   LeaseFaultTest(SharedCluster shared) {
     this.cluster = shared.cluster();
+    this.hasLinearizableMemberList = shared.backend().version().isAtLeast(3, 5);
   }
 
   @AfterEach
@@ -71,6 +74,26 @@ class LeaseFaultTest {
 
   private Connection connect() {
     return connect(cluster.members().toArray(EtcdMember[]::new));
+  }
+
+  @Test
+  void aLeaseIsKeptThroughALeaderThatHasMissedItsGrant() {
+    assumeVersion(hasLinearizableMemberList, "3.5 or newer");
+    var deposed = cluster.awaitLeader();
+    var atDeposed = LeaseClient.over(connect(deposed)).with(call -> call.timeout(PATIENCE));
+    var atOthers = LeaseClient.over(connect(cluster.followers().toArray(EtcdMember[]::new)));
+    connections.forEach(connection -> connection.awaitReady(PATIENCE));
+    isolated.add(deposed);
+    deposed.isolate();
+    var id = atOthers.with(call -> call.timeout(PATIENCE)).grant(TTL).id();
+
+    var kept = atDeposed.async().keep(id);
+    var renewed = atDeposed.async().keepAliveOnce(id);
+    deposed.heal();
+    isolated.clear();
+
+    assertThat(kept).succeedsWithin(PATIENCE);
+    assertThat(renewed).succeedsWithin(PATIENCE);
   }
 
   @Test

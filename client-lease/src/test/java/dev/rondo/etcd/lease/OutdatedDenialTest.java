@@ -1,0 +1,108 @@
+package dev.rondo.etcd.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.testing.ScriptedServer;
+import dev.rondo.etcd.wire.ClusterGrpc;
+import dev.rondo.etcd.wire.LeaseGrpc;
+import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
+import dev.rondo.etcd.wire.MemberListResponse;
+import dev.rondo.etcd.wire.ResponseHeader;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests renewals at a member that denies a lease in a term that may be over. */
+class OutdatedDenialTest {
+  private static final LeaseId LEASE = LeaseId.of(7);
+  private static final long CURRENT_TERM = 5;
+
+  private final ScriptedServer server = ScriptedServer.start();
+  private final Connection connection = Connection.builder().endpoints(server.endpoint()).build();
+  private final LeaseClient leases = LeaseClient.over(connection);
+  private final AtomicInteger renewals = new AtomicInteger();
+
+  OutdatedDenialTest() {
+    server.on(
+        ClusterGrpc.getMemberListMethod(),
+        (request, call) ->
+            call.reply(MemberListResponse.newBuilder().setHeader(header(CURRENT_TERM)).build()));
+  }
+
+  @AfterEach
+  void close() {
+    connection.close();
+    server.close();
+  }
+
+  @Test
+  void aRenewalOutlastsADeposedLeader() {
+    deny(3, CURRENT_TERM - 1);
+
+    assertThat(leases.keepAliveOnce(LEASE).ttl()).hasMinutes(1);
+  }
+
+  @Test
+  void aLeaseIsKeptAlthoughADeposedLeaderDeniesIt() {
+    deny(3, CURRENT_TERM - 1);
+
+    assertThat(leases.keep(LEASE).status().state()).isEqualTo(LeaseState.ACTIVE);
+    assertThat(leases.keptLeases()).hasSize(1);
+  }
+
+  @Test
+  void aDenialOfTheCurrentTermCountsAtOnce() {
+    deny(1, CURRENT_TERM);
+
+    assertThatThrownBy(() -> leases.keepAliveOnce(LEASE))
+        .extracting("code")
+        .isEqualTo(Code.LEASE_NOT_FOUND);
+  }
+
+  @Test
+  void aDenialCountsIfTheTermCannotBeChecked() {
+    deny(1, CURRENT_TERM - 1);
+    server.on(
+        ClusterGrpc.getMemberListMethod(), (request, call) -> call.fail(Status.PERMISSION_DENIED));
+
+    assertThatThrownBy(() -> leases.keepAliveOnce(LEASE))
+        .extracting("code")
+        .isEqualTo(Code.LEASE_NOT_FOUND);
+  }
+
+  @Test
+  void outdatedDenialsEndInATimeout() {
+    deny(Integer.MAX_VALUE, CURRENT_TERM - 1);
+    connection.awaitReady(Duration.ofMinutes(1));
+    LeaseClient hasty = leases.with(call -> call.timeout(Duration.ofMillis(300)));
+
+    assertThatThrownBy(() -> hasty.keepAliveOnce(LEASE))
+        .extracting("code")
+        .isEqualTo(Code.DEADLINE_EXCEEDED);
+  }
+
+  /** Denies the first renewals in this term, and confirms the others. */
+  private void deny(int count, long term) {
+    server.on(
+        LeaseGrpc.getLeaseKeepAliveMethod(),
+        (request, call) -> {
+          boolean isDenied = renewals.incrementAndGet() <= count;
+          call.send(
+              LeaseKeepAliveResponse.newBuilder()
+                  .setHeader(header(isDenied ? term : CURRENT_TERM))
+                  .setID(request.getID())
+                  .setTTL(isDenied ? 0 : 60)
+                  .build());
+        });
+  }
+
+  private static ResponseHeader header(long term) {
+    return ResponseHeader.newBuilder().setRaftTerm(term).build();
+  }
+}
