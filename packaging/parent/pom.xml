@@ -34,6 +34,7 @@
 
     <!-- Of the companion server only. -->
     <ratis.version>3.3.0</ratis.version>
+    <jbcrypt.version>0.4</jbcrypt.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml.version>2.6</snakeyaml.version>
 
@@ -223,6 +224,11 @@
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
         <version>${gson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mindrot</groupId>
+        <artifactId>jbcrypt</artifactId>
+        <version>${jbcrypt.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

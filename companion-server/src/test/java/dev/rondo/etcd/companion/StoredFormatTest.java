@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Opens a directory of each format, as the first version with that format left it when it was
@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>The same changes were made under {@code snapshot/} before a snapshot, and under {@code
  * journal/} after it: puts, a delete, a transaction, a compaction, leases, members and alarms in
- * format 1, and users, roles and leased keys in format 2.
+ * format 1, and users, roles and leased keys in format 2. The sample of format 3 is that of format
+ * 2, in which the passwords of these two users were set again.
  */
 @Timeout(60)
 @Slow
@@ -41,9 +42,9 @@ class StoredFormatTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"snapshot", "journal"})
-  void opensFormat2(String name) throws IOException {
-    copy("format-2", directory);
+  @CsvSource({"format-2, snapshot", "format-2, journal", "format-3, snapshot", "format-3, journal"})
+  void opensUsersAndRoles(String format, String name) throws IOException {
+    copy(format, directory);
 
     try (var cluster = CompanionCluster.builder().members(3).dataDir(directory).start();
         var client = CompanionClient.of(cluster.member(2))) {
@@ -59,6 +60,7 @@ class StoredFormatTest {
       assertThat(root.auth().userList(AuthUserListRequest.getDefaultInstance()).getUsersList())
           .containsExactly("journal", "root", "snapshot");
     }
+    assertThat(directory.resolve("companion.properties")).content().contains("format=3");
   }
 
   @Test

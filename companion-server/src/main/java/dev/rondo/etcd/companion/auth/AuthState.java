@@ -60,7 +60,7 @@ public final class AuthState {
     return new AccessRights(accounts, requester, leases);
   }
 
-  /** Checks a password, which takes some milliseconds. Throws etcd's refusal. */
+  /** Checks a password, which takes about 0.1 s. Throws etcd's refusal. */
   public CheckedLogin checkPassword(String name, String password) {
     var user = userToLogIn(name);
     if (user.getNoPassword()) {

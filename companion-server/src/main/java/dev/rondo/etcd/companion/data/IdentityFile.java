@@ -19,7 +19,8 @@ import java.util.zip.CRC32C;
 record IdentityFile(List<Long> founders, long entries) {
   static final String NAME = "companion.properties";
   private static final String FIRST_FORMAT = "1";
-  private static final String FORMAT = "2";
+  private static final String FORMAT = "3";
+  private static final List<String> READABLE_FORMATS = List.of(FIRST_FORMAT, "2", FORMAT);
 
   void write(Disk disk) throws IOException {
     var ids = founders.stream().map(Long::toHexString).collect(Collectors.joining(","));
@@ -42,9 +43,12 @@ record IdentityFile(List<Long> founders, long entries) {
     }
     var format = properties.getProperty("format");
     boolean isFirstFormat = FIRST_FORMAT.equals(format);
-    if (format != null && !isFirstFormat && !format.equals(FORMAT)) {
+    if (format != null && !READABLE_FORMATS.contains(format)) {
       throw new IOException(
-          "it has format " + format + ", and this version of the companion reads formats 1 and 2");
+          "it has format "
+              + format
+              + ", and this version of the companion reads formats 1 to "
+              + FORMAT);
     }
     var ids = properties.getProperty("founders", "");
     var entries = properties.getProperty("entries", "");

@@ -147,8 +147,8 @@ final class DamagedFilesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "format=2, format=3, 'it has format 3, and this version of the companion reads formats 1 and 2'",
-    "format=2, format=1, companion.properties is damaged",
+    "format=3, format=4, 'it has format 4, and this version of the companion reads formats 1 to 3'",
+    "format=3, format=1, companion.properties is damaged",
     "founders=1, founders=2, companion.properties is damaged",
     "entries=5, entries=4, companion.properties is damaged"
   })

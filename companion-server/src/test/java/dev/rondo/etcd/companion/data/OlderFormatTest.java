@@ -13,7 +13,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Tests the step from format 1 to format 2, which differ in the identity file. */
+/** Tests the step from format 1 to the newest, which differ in the identity file. */
 @ExtendWith(CapturedLog.class)
 final class OlderFormatTest {
   private static final String JOURNAL = JournalSegment.FIRST.name();
@@ -28,7 +28,7 @@ final class OlderFormatTest {
       member.commit(1);
     }
 
-    assertThat(identity(disk)).contains("format=2");
+    assertThat(identity(disk)).contains("format=3");
     for (var cut : cuts) {
       int most = identity(cut).contains("format=1") ? 3 : 4;
       assertThat(JournaledLedger.restoredEntries(cut)).isBetween(3, most);
