@@ -129,6 +129,9 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
    * Undoes one lock of this thread. The last unlock releases the lock in etcd, and waits as {@link
    * HeldLock#close} does.
    *
+   * <p>In a {@code finally} block, the exception for a lost lock replaces that of the task. To get
+   * both, write {@code try (AutoCloseable unlock = lock::unlock)}.
+   *
    * @throws IllegalMonitorStateException if this thread has not locked it
    * @throws EtcdException with code {@code GUARD_FAILED} if the lock was lost; the unlock still
    *     counts

@@ -30,7 +30,8 @@ import org.springframework.util.unit.DataSize;
  * @param slotPrefix Prefix of the helper keys of exactly-once writes. By default, "_rondo/slots/".
  * @param userAgent Name of the application in the user agent of calls.
  * @param maxTxnOps The servers' limit of operations in a transaction. By default, 128.
- * @param maxResponseSize Size of the largest response to accept. By default, just under 2GB.
+ * @param maxResponseSize Size of the largest response to accept. By default, half of the heap, and
+ *     less than 2GB.
  * @param policy How calls are distributed over the endpoints. By default, "quickest".
  * @param maxConnectionsPerEndpoint Most connections for an endpoint that stands for several
  *     members. By default, 7.

@@ -4,15 +4,24 @@ import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.FencedLock;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.integration.util.CheckedCallable;
+import org.springframework.integration.util.CheckedRunnable;
 
 /**
  * Spring Integration's locks, in etcd. A lock that nobody holds or refers to is garbage collected,
  * so there is nothing to expire. Safe for use by many threads.
+ *
+ * <p>{@code executeLocked} throws {@code GUARD_FAILED} if the lock was lost during the task. If the
+ * task has failed too, its exception is thrown, with the loss as a suppressed one.
  */
 public final class EtcdLockRegistry implements LockRegistry<FencedLock> {
   private final CoordinationClient coordination;
@@ -53,6 +62,63 @@ public final class EtcdLockRegistry implements LockRegistry<FencedLock> {
       }
       return lock;
     }
+  }
+
+  @Override
+  public <E extends Throwable> void executeLocked(Object lockKey, CheckedRunnable<E> task)
+      throws E, InterruptedException {
+    try (Unlock unused = lock(lockKey)) {
+      task.run();
+    }
+  }
+
+  @Override
+  public <T extends @Nullable Object, E extends Throwable> T executeLocked(
+      Object lockKey, CheckedCallable<T, E> task) throws E, InterruptedException {
+    try (Unlock unused = lock(lockKey)) {
+      return task.call();
+    }
+  }
+
+  @Override
+  public <E extends Throwable> void executeLocked(
+      Object lockKey, Duration wait, CheckedRunnable<E> task)
+      throws E, InterruptedException, TimeoutException {
+    try (Unlock unused = lock(lockKey, wait)) {
+      task.run();
+    }
+  }
+
+  @Override
+  public <T extends @Nullable Object, E extends Throwable> T executeLocked(
+      Object lockKey, Duration wait, CheckedCallable<T, E> task)
+      throws E, InterruptedException, TimeoutException {
+    try (Unlock unused = lock(lockKey, wait)) {
+      return task.call();
+    }
+  }
+
+  /**
+   * Spring's methods unlock in a {@code finally} block, where a lost lock would hide the task's
+   * exception.
+   */
+  private interface Unlock extends AutoCloseable {
+    @Override
+    void close();
+  }
+
+  private Unlock lock(Object lockKey) throws InterruptedException {
+    FencedLock lock = obtain(lockKey);
+    lock.lockInterruptibly();
+    return lock::unlock;
+  }
+
+  private Unlock lock(Object lockKey, Duration wait) throws InterruptedException, TimeoutException {
+    FencedLock lock = obtain(lockKey);
+    if (!lock.tryLock(TimeUnit.NANOSECONDS.convert(wait), TimeUnit.NANOSECONDS)) {
+      throw new TimeoutException("the lock " + lockKey + " was not free within " + wait);
+    }
+    return lock::unlock;
   }
 
   private static String name(Object key) {

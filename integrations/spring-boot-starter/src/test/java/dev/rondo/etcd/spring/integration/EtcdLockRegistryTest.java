@@ -8,10 +8,13 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.coordination.FencedLock;
 import dev.rondo.etcd.testing.Slow;
+import java.io.IOException;
 import java.lang.ref.WeakReference;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -22,6 +25,8 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.integration.support.locks.DefaultLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.integration.util.CheckedCallable;
+import org.springframework.integration.util.CheckedRunnable;
 
 @Slow
 @SuppressWarnings("LockNotBeforeTry") // locks are left held on purpose
@@ -46,6 +51,49 @@ class EtcdLockRegistryTest {
     assertThatThrownBy(() -> locks.obtain(new Object()))
         .hasMessageEndingWith("was a java.lang.Object");
     assertThatThrownBy(() -> locks.obtain("")).hasMessageEndingWith("was empty");
+  }
+
+  @Test
+  void aLostLockDoesNotHideTheExceptionOfItsTask() {
+    IOException failure = new IOException("the task has failed");
+    CheckedCallable<String, IOException> callable =
+        () -> {
+          lose("failing");
+          throw failure;
+        };
+    CheckedRunnable<IOException> runnable = callable::call;
+    Duration wait = Duration.ofMinutes(1);
+
+    assertThatThrownBy(() -> locks.executeLocked("failing", callable)).isSameAs(failure);
+    assertThatThrownBy(() -> locks.executeLocked("failing", runnable)).isSameAs(failure);
+    assertThatThrownBy(() -> locks.executeLocked("failing", wait, callable)).isSameAs(failure);
+    assertThatThrownBy(() -> locks.executeLocked("failing", wait, runnable)).isSameAs(failure);
+
+    assertThat(failure.getSuppressed())
+        .hasSize(4)
+        .extracting("code")
+        .containsOnly(Code.GUARD_FAILED);
+  }
+
+  @Test
+  void aTaskThatHasLostItsLockFails() {
+    assertThatThrownBy(() -> locks.executeLocked("lost", () -> lose("lost")))
+        .extracting("code")
+        .isEqualTo(Code.GUARD_FAILED);
+  }
+
+  @Test
+  void aTaskDoesNotRunWithoutItsLock() {
+    others.obtain("taken").lock();
+
+    assertThatThrownBy(() -> locks.executeLocked("taken", Duration.ZERO, () -> "has run"))
+        .isInstanceOf(TimeoutException.class);
+  }
+
+  private void lose(String key) {
+    var held = locks.obtain(key).held();
+    store.operator.kv().delete(store.keys(key + "/").get(0).key());
+    await().until(() -> !held.isHeld());
   }
 
   @Test
