@@ -19,6 +19,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
+import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MemberKey;
@@ -35,11 +36,17 @@ import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.StatusResponse;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -485,6 +492,32 @@ class MemberIdentificationTest {
     assertThat(put(calls)).succeedsWithin(Timed.limit(Duration.ofSeconds(5)));
     assertThat(puts().subList(1, 3)).containsExactly(1, 0);
     assertThat(connection.endpoints().get(1).isLeader()).isTrue();
+  }
+
+  @Test
+  void aCallThatHadNoTimeToLeaveDoesNotBlameTheLeader() {
+    ClientInterceptor noTimeForPuts =
+        new ClientInterceptor() {
+          @Override
+          public <Q, R> ClientCall<Q, R> interceptCall(
+              MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            boolean isPut = "Put".equals(method.getBareMethodName());
+            return next.newCall(
+                method, isPut ? options.withDeadlineAfter(0, TimeUnit.SECONDS) : options);
+          }
+        };
+    connection =
+        Connection.builder()
+            .endpoints(servers.get(0).endpoint())
+            .grpc(GrpcTuning.builder().interceptor(noTimeForPuts).build())
+            .build();
+    awaitAllInUse(connection);
+    Calls calls = Calls.over(connection);
+
+    assertThatThrownBy(() -> Blocking.await(put(calls)))
+        .isInstanceOfSatisfying(
+            EtcdException.class, e -> assertThat(e.code()).isEqualTo(Code.DEADLINE_EXCEEDED))
+        .hasMessageContaining("the request could not be sent within");
   }
 
   @Test

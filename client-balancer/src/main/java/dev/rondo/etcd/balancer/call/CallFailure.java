@@ -95,7 +95,7 @@ record CallFailure(
       if (pin != null && pin.endpoint() == null) {
         return memberNotReached(MemberId.of(pin.memberId()), timeout);
       }
-      return failures.retried().isEmpty() ? noLeader() : timedOutAfterFailure();
+      return failures.retried().isEmpty() ? notSent(timeout) : timedOutAfterFailure();
     }
     return failures.tookMostTime() && failures.outcome() != WriteOutcome.UNKNOWN
         ? timedOutAfterFailure()
@@ -140,9 +140,13 @@ record CallFailure(
     return exception(failures.last(), Code.UNAVAILABLE, detail, null);
   }
 
-  /** Endpoints were connected, but none could be picked: the policy waited for a leader. */
-  private EtcdException noLeader() {
-    String detail = "no member named a leader within " + calls.settings().timeout();
+  /** Endpoints are connected, but too late, or the policy has waited for a leader. */
+  private EtcdException notSent(String within) {
+    if (!calls.context().channel().awaitsLeader()) {
+      String detail = calls.withReason("the request could not be sent" + within, null);
+      return exception(failures.last(), Code.DEADLINE_EXCEEDED, detail, null);
+    }
+    String detail = "no member named a leader" + within;
     return exception(failures.last(), Code.NO_LEADER, Advice.addTo(detail, Code.NO_LEADER), null);
   }
 

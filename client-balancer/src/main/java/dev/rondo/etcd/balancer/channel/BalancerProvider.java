@@ -161,6 +161,11 @@ final class BalancerProvider extends LoadBalancerProvider {
     return made != null && made.isLeaderless();
   }
 
+  boolean awaitsLeader() {
+    EndpointBalancer made = balancer;
+    return made != null && made.awaitsLeader();
+  }
+
   /**
    * Waits for a moment, and then ends the calls that gRPC has left behind. It cannot use a timer:
    * those of a closed connection never fire, and the JDK's own timer thread would keep the class

@@ -302,6 +302,11 @@ final class EndpointBalancer extends LoadBalancer {
     return publisher.leader();
   }
 
+  /** See {@link PickerPublisher#awaitsLeader}. Called on any thread. */
+  boolean awaitsLeader() {
+    return publisher.awaitsLeader();
+  }
+
   /** Returns whether no connected member sees a leader. Called on any thread. */
   boolean isLeaderless() {
     return members().allMatch(member -> member.connection().health().isLeaderless());

@@ -168,6 +168,11 @@ public final class EndpointChannel extends Channel {
     return keeper.current().balancer().isLeaderless();
   }
 
+  /** Returns whether members take calls, but those for the leader have to wait. */
+  public boolean awaitsLeader() {
+    return keeper.current().balancer().awaitsLeader();
+  }
+
   /** Handles the Raft term of a response. */
   public void observeTerm(long seen) {
     if (cluster.leader().isNewTerm(seen)) {

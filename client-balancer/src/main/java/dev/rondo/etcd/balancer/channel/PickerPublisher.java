@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives gRPC a new picker whenever attempts have to go elsewhere, or fail for another reason. Runs
- * in gRPC's synchronization context, except for {@link #leader}.
+ * in gRPC's synchronization context, except for {@link #leader} and {@link #awaitsLeader}.
  */
 final class PickerPublisher {
   private final Helper helper;
@@ -129,6 +129,12 @@ final class PickerPublisher {
   /** Returns the connections that new attempts get. */
   PickTargets targets() {
     return published == null ? PickTargets.NONE : published;
+  }
+
+  /** Returns whether members take calls, but those for the leader have to wait. */
+  boolean awaitsLeader() {
+    PickTargets targets = inEffect;
+    return targets != null && targets.leader().isEmpty() && !targets.voters().isEmpty();
   }
 
   /** Returns the member that gets all writes, although there are others. */
