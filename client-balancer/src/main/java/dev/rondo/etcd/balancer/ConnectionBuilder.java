@@ -374,7 +374,8 @@ public final class ConnectionBuilder<T> {
    * down. By default, this happens on a pool of the connection, which grows as needed.
    *
    * <p>If {@code executor} rejects a task, or runs it on the submitting thread, the pool runs the
-   * task instead. The executor must not drop tasks silently, because a future would then never
+   * task instead. So it does with the tasks that still wait in an {@code ExecutorService} which was
+   * shut down. The executor must not drop tasks in any other way, because a future would then never
    * complete. Blocking calls and deadlines do not depend on the executor. A callback that waits for
    * a future of this client needs another thread of the executor.
    */

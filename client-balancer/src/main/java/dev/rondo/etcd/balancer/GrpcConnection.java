@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.call.CallbackExecutor;
 import dev.rondo.etcd.balancer.call.FailsafeRetry;
 import dev.rondo.etcd.balancer.call.GrpcCalls;
 import dev.rondo.etcd.balancer.call.InFlightCalls;
+import dev.rondo.etcd.balancer.call.QueuedCallbacks;
 import dev.rondo.etcd.balancer.call.RetryBudget;
 import dev.rondo.etcd.balancer.channel.ChannelContext;
 import dev.rondo.etcd.balancer.channel.ChannelListener;
@@ -99,8 +100,11 @@ final class GrpcConnection
     this.settings = settings;
     this.scheduler = scheduler;
     Executor threads = scheduler.callbacks();
+    QueuedCallbacks queued = new QueuedCallbacks(scheduler);
     Executor callbacks =
-        settings.executor() == null ? threads : new CallbackExecutor(settings.executor(), threads);
+        settings.executor() == null
+            ? threads
+            : new CallbackExecutor(settings.executor(), threads, queued);
     this.events = new EventDispatcher(callbacks);
     events.add(listener);
     this.observers = new CallObservers(scheduler);
@@ -140,6 +144,7 @@ final class GrpcConnection
             shared,
             scheduler,
             callbacks,
+            queued,
             events::dispatch,
             observers);
     UserCredentials user = settings.user();

@@ -25,6 +25,7 @@ import java.util.function.Consumer;
  * @param shared objects of which the connection has one each, by type
  * @param scheduler has the clock, the timers and the connection's own threads
  * @param callbacks runs the application's code
+ * @param queuedCallbacks those that wait in an executor of the application
  * @param events is notified of what happens to calls
  * @param observers are notified of each call
  */
@@ -38,6 +39,7 @@ public record CallContext(
     Map<Class<?>, Object> shared,
     Scheduler scheduler,
     Executor callbacks,
+    QueuedCallbacks queuedCallbacks,
     Consumer<ConnectionEvent> events,
     CallObservers observers) {
   /**

@@ -2,12 +2,14 @@ package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs callbacks on the application's executor. Falls back to the connection's own threads if that
- * executor rejects a task, or would run it on the submitting thread.
+ * executor rejects a task, would run it on the submitting thread, or is shut down before it has run
+ * it.
  *
  * <p>A thread of the connection submits the tasks, because {@code execute} of a full executor may
  * block.
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class CallbackExecutor implements Executor {
   private final Executor application;
   private final Executor fallback;
+  private final QueuedCallbacks queued;
   private final SerialExecutor submitter;
 
   /**
@@ -23,7 +26,8 @@ public final class CallbackExecutor implements Executor {
    * @param application runs the tasks if it can
    * @param fallback the connection's own threads
    */
-  public CallbackExecutor(Executor application, Executor fallback) {
+  public CallbackExecutor(Executor application, Executor fallback, QueuedCallbacks queued) {
+    this.queued = queued;
     this.application = application;
     this.fallback = fallback;
     this.submitter = new SerialExecutor(fallback);
@@ -48,6 +52,9 @@ public final class CallbackExecutor implements Executor {
     void start() {
       submittingThread = Thread.currentThread();
       try {
+        if (application instanceof ExecutorService service) {
+          queued.add(this, service);
+        }
         application.execute(this);
       } catch (Throwable e) { // full, shut down or broken
         fallback.execute(this::runOnce);
@@ -67,6 +74,7 @@ public final class CallbackExecutor implements Executor {
 
     private void runOnce() {
       if (compareAndSet(false, true)) {
+        queued.remove(this);
         task.run();
       }
     }

@@ -280,10 +280,11 @@ public record GrpcCalls(
   public Executor executor() {
     return completionMode == CompletionMode.BACKGROUND
         ? scheduler().callbacks()
-        : settings
-            .executor()
-            .<Executor>map(own -> new CallbackExecutor(own, scheduler().callbacks()))
-            .orElse(context.callbacks());
+        : settings.executor().map(this::guarded).orElse(context.callbacks());
+  }
+
+  private Executor guarded(Executor application) {
+    return new CallbackExecutor(application, scheduler().callbacks(), context.queuedCallbacks());
   }
 
   @Override

@@ -42,6 +42,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -55,6 +56,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that failures in application code, such as callbacks and interceptors, break neither their
@@ -175,6 +177,28 @@ class ApplicationCodeTest {
 
     assertAllClientsWork();
     client.kv().put(prefix + "b", "1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void futuresCompleteAlthoughTheExecutorHasDroppedThem(boolean closesClientFirst) {
+    var one = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
+    executor(one).execute(this::block);
+    Etcd client = client(Runnable::run);
+    var put = client.kv().with(call -> call.executor(one)).async().put(prefix + "a", "1");
+    await().until(() -> !one.getQueue().isEmpty());
+    Etcd other = client(one);
+    var get = other.kv().async().get(prefix + "a");
+    await().until(() -> one.getQueue().size() >= 2);
+
+    if (closesClientFirst) {
+      client.close();
+      other.close();
+    }
+    assertThat(one.shutdownNow()).hasSizeGreaterThanOrEqualTo(2);
+
+    assertThat(put).succeedsWithin(PATIENCE);
+    await().until(get::isDone);
   }
 
   @Test
