@@ -8,14 +8,13 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.DeleteResult;
 import dev.rondo.etcd.kv.RangeResult;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -136,7 +135,7 @@ final class QueueKey {
    */
   void remove() {
     Duration timeout =
-        Collections.max(List.of(recipes.kv().settings().timeout(), CallSettings.DEFAULT.timeout()));
+        Durations.max(recipes.kv().settings().timeout(), CallSettings.DEFAULT.timeout());
     var unused = delete(recipes.background().with(settings -> settings.timeout(timeout)));
   }
 

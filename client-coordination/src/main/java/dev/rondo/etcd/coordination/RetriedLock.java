@@ -2,9 +2,8 @@ package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -82,7 +81,7 @@ final class RetriedLock {
 
   private Duration nextWait(Duration wait, long start) {
     Duration left = wait.minus(recipes.scheduler().since(start));
-    return left.isNegative() ? Duration.ZERO : Collections.min(List.of(left, Contender.LONGEST));
+    return Durations.clamp(left, Duration.ZERO, Contender.LONGEST);
   }
 
   /** Leaves an interrupt to the next attempt. One that came earlier does not shorten the pause. */

@@ -18,6 +18,7 @@ import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.SharedDeadline;
 import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.lease.single.SingleRenewal;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
@@ -471,9 +472,7 @@ public class AsyncLeaseClient {
   /** Revokes the lease of a closed handle. Gives up when the lease has expired by itself. */
   CompletableFuture<Void> revokeClosed(LeaseId id, Duration ttl) {
     Duration timeout = calls.settings().timeout();
-    return background()
-        .with(call -> call.timeout(ttl.compareTo(timeout) < 0 ? ttl : timeout))
-        .revoke(id);
+    return background().with(call -> call.timeout(Durations.min(ttl, timeout))).revoke(id);
   }
 
   /** Returns a client for calls that handles make in the background. */

@@ -2,10 +2,9 @@ package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.OutageWait;
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -72,7 +71,7 @@ final class PendingRevocation {
 
   private void awaitInterrupted(Duration left) {
     try {
-      scheduler.await(call, Collections.min(List.of(left, AFTER_INTERRUPT)));
+      scheduler.await(call, Durations.min(left, AFTER_INTERRUPT));
     } catch (InterruptedException again) {
       // ends the wait
     }

@@ -4,10 +4,9 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -76,7 +75,7 @@ final class RetrySequence<R> implements FailsafeRetry.RetryableOperation<R> {
     visited = Set.of();
     isFirstLap = false;
     Duration left = Duration.ofNanos(Math.max(0, sender.nanosLeft()));
-    return Collections.min(List.of(backoff.next(), left));
+    return Durations.min(backoff.next(), left);
   }
 
   /** The first lap is free; later attempts count against the connection's budget. */

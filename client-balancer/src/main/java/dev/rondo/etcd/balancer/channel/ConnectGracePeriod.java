@@ -2,11 +2,10 @@ package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.health.ContextTimers;
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,11 +58,11 @@ final class ConnectGracePeriod {
     Duration wait = atLeast;
     for (EndpointConnector connector : connectors) {
       if (connector.isConnected()) {
-        wait = Collections.max(List.of(wait, connector.pool().connectTime()));
+        wait = Durations.max(wait, connector.pool().connectTime());
       }
     }
     enter(Phase.WAITING_FOR_OTHERS);
-    timer = timers.schedule(this::timedOut, Collections.min(List.of(wait, MAX_WAIT)));
+    timer = timers.schedule(this::timedOut, Durations.min(wait, MAX_WAIT));
   }
 
   /** Returns whether calls should wait for further endpoints. */

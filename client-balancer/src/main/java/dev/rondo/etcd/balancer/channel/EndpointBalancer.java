@@ -9,6 +9,7 @@ import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.MonitoredContext;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.MemberKey;
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.monitor.HealthMonitor;
 import dev.rondo.etcd.balancer.monitor.MonitorListener;
 import dev.rondo.etcd.balancer.probe.ProbeSender;
@@ -70,7 +71,7 @@ final class EndpointBalancer extends LoadBalancer {
     ConnectionSettings settings = channel.settings();
     DropInSettings dropIn = settings.dropIn();
     Duration usual = HealthMonitor.KEEP_WARM_INTERVAL;
-    Duration keepWarm = dropIn == null ? usual : Collections.min(List.of(usual, dropIn.keepWarm()));
+    Duration keepWarm = dropIn == null ? usual : Durations.min(usual, dropIn.keepWarm());
     monitor = new HealthMonitor(timers, settings.liveness(), keepWarm, new VerdictListener());
     publisher = new PickerPublisher(helper, timers, settings.policy(), () -> leaders().callHeld());
     leaders =

@@ -1,8 +1,7 @@
 package dev.rondo.etcd.balancer.health;
 
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 
 /**
  * Defines when a connection is unresponsive.
@@ -34,7 +33,7 @@ public record LivenessSettings(Duration quietThreshold, Duration probeTimeout, D
 
   /** Creates settings with the usual heartbeat, which is no more frequent than the other probes. */
   public LivenessSettings(Duration quietThreshold, Duration probeTimeout) {
-    this(quietThreshold, probeTimeout, Collections.max(List.of(quietThreshold, USUAL_HEARTBEAT)));
+    this(quietThreshold, probeTimeout, Durations.max(quietThreshold, USUAL_HEARTBEAT));
   }
 
   /** Returns these settings with another heartbeat. */

@@ -1,9 +1,8 @@
 package dev.rondo.etcd.balancer.internal;
 
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -26,7 +25,7 @@ public final class SharedDeadline {
   /** Returns calls with the time that is left, rounded up to what reads well in a message. */
   public Calls calls() {
     Duration left = Duration.ofMillis(TimeUnit.NANOSECONDS.toMillis(nanosLeft()) + 1);
-    return calls.within(Collections.min(List.of(left, calls.settings().timeout())));
+    return calls.within(Durations.min(left, calls.settings().timeout()));
   }
 
   /**

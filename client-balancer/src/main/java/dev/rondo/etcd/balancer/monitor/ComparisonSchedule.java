@@ -1,11 +1,11 @@
 package dev.rondo.etcd.balancer.monitor;
 
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.latency.HedgeBudget;
 import dev.rondo.etcd.balancer.latency.MemberLatency;
 import dev.rondo.etcd.balancer.latency.RecentReads;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 
 /**
@@ -73,7 +73,7 @@ final class ComparisonSchedule {
     if (isFalseAlarm) {
       budget.spend(probes);
       overdrawnRest =
-          clamp(REST_PER_PROBE.multipliedBy(probes), OVERDRAWN_REST, MAX_OVERDRAWN_REST);
+          Durations.clamp(REST_PER_PROBE.multipliedBy(probes), OVERDRAWN_REST, MAX_OVERDRAWN_REST);
     }
     if (hasReturn || areSlow.isEmpty()) {
       probes = 0;
@@ -107,7 +107,7 @@ final class ComparisonSchedule {
   Duration recheckPause() {
     return budget.isOverdrawn()
         ? RECHECK
-        : clamp(scheduler.since(changedAt), FIRST_RECHECK, RECHECK);
+        : Durations.clamp(scheduler.since(changedAt), FIRST_RECHECK, RECHECK);
   }
 
   boolean isRecheckDue() {
@@ -117,11 +117,7 @@ final class ComparisonSchedule {
 
   /** Returns the pause of a client with few reads: the age of the verdicts at their last check. */
   Duration idlePause() {
-    return clamp(
+    return Durations.clamp(
         Duration.ofNanos(comparedAt - changedAt), Duration.ZERO, HealthMonitor.KEEP_WARM_INTERVAL);
-  }
-
-  private static Duration clamp(Duration time, Duration min, Duration max) {
-    return Collections.max(List.of(min, Collections.min(List.of(time, max))));
   }
 }

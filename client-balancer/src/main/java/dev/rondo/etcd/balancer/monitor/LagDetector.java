@@ -3,11 +3,11 @@ package dev.rondo.etcd.balancer.monitor;
 import dev.rondo.etcd.balancer.health.Freshness;
 import dev.rondo.etcd.balancer.health.HealthContext;
 import dev.rondo.etcd.balancer.health.LivenessSettings;
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -84,11 +84,9 @@ final class LagDetector {
   private Duration usual(List<MonitoredConnection> voters) {
     Duration quickest = MAX_USUAL;
     for (MonitoredConnection member : voters) {
-      quickest = Collections.min(List.of(quickest, member.freshness().took()));
+      quickest = Durations.min(quickest, member.freshness().took());
     }
-    Duration atLeast =
-        Collections.max(List.of(quickest.plus(quickest), context.limits().quietThreshold()));
-    return Collections.min(List.of(atLeast, MAX_USUAL));
+    return Durations.clamp(quickest.plus(quickest), context.limits().quietThreshold(), MAX_USUAL);
   }
 
   /** Returns the ticks after which a confirmation by this member is late. */

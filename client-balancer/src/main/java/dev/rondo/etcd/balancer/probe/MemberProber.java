@@ -8,6 +8,7 @@ import dev.rondo.etcd.balancer.internal.ReadableKey;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.latency.TimedProbe;
@@ -29,8 +30,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -375,8 +374,8 @@ public final class MemberProber {
 
   /** The next probe gets twice the time that this one took, because etcd may only be slow. */
   private void quorumEnded(long start, ProbeResponse<RangeResponse> response) {
-    Duration twice = Collections.min(List.of(response.took().multipliedBy(2), MAX_QUORUM_TIMEOUT));
-    quorumTimeout = Collections.max(List.of(twice, MIN_QUORUM_TIMEOUT));
+    quorumTimeout =
+        Durations.clamp(response.took().multipliedBy(2), MIN_QUORUM_TIMEOUT, MAX_QUORUM_TIMEOUT);
     health.quorumProbeCompleted(response.result());
     RangeResponse range = response.message();
     BalancedRequests balanced = health.balanced();

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.search;
 
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
 import java.util.Collections;
@@ -89,14 +90,13 @@ final class SearchPace {
    * @param usual the time that a try should get. It grows when many clients start at once
    */
   Duration untilQuickTry(boolean isTryInFlight, Duration usual) {
-    return until(
-        isTryInFlight ? Collections.max(List.of(QUICK_PAUSE, usual.multipliedBy(2))) : usual);
+    return until(isTryInFlight ? Durations.max(QUICK_PAUSE, usual.multipliedBy(2)) : usual);
   }
 
   /** Returns the time until the next try, if that is a slow one. */
   Duration untilSlowTry(Duration maxPause) {
     Duration doubled = FIRST_SLOW_PAUSE.multipliedBy(1L << Math.min(tries - quickTries, 16));
-    long nanos = Collections.min(List.of(doubled, maxPause)).toNanos();
+    long nanos = Durations.min(doubled, maxPause).toNanos();
     return until(Duration.ofNanos((long) (nanos * jitter)));
   }
 

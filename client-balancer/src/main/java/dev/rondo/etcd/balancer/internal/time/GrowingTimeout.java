@@ -1,8 +1,6 @@
 package dev.rondo.etcd.balancer.internal.time;
 
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 
 /**
  * A timeout that doubles each time that it expires, up to a limit. With a fixed one, a server that
@@ -27,6 +25,6 @@ public final class GrowingTimeout {
   /** Records the end of a request. After one that ended in time, the timeout is the initial one. */
   public void requestEnded(boolean hasExpired) {
     Duration twice = current.multipliedBy(2);
-    current = hasExpired ? Collections.min(List.of(twice, max)) : initial;
+    current = hasExpired ? Durations.min(twice, max) : initial;
   }
 }

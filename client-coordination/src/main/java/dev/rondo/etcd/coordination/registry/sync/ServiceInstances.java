@@ -1,12 +1,12 @@
 package dev.rondo.etcd.coordination.registry.sync;
 
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -101,9 +101,7 @@ final class ServiceInstances<T> {
     vanished.forEach((id, gone) -> kept.put(id, gone.instance()));
     vanished.clear();
     Timer.stop(graceEnd);
-    graceEnd =
-        tasks.after(
-            isSingle ? Collections.min(List.of(grace, SINGLE_GRACE)) : grace, this::endGrace);
+    graceEnd = tasks.after(isSingle ? Durations.min(grace, SINGLE_GRACE) : grace, this::endGrace);
   }
 
   private void endGrace() {
