@@ -56,7 +56,7 @@ class ClusterClientTest {
   }
 
   @Test
-  void listsMembersByTheWordOfTheQuorum() {
+  void listsMembersLinearizably() {
     calls.reply(
         ClusterGrpc.getMemberListMethod(),
         MemberListResponse.newBuilder().addMembers(STARTED).addMembers(ADDED).build());

@@ -135,48 +135,48 @@ final class AttemptFailure extends RuntimeException {
     if (FailureReason.isIncompatibleLibrary(status)) {
       return Code.INCOMPATIBLE_LIBRARY;
     }
-    String said = status.getDescription();
-    Code code = Code.of(status.getCode().value(), said);
-    if (said == null || code.text() != null) {
+    String description = status.getDescription();
+    Code code = Code.of(status.getCode().value(), description);
+    if (description == null || code.text() != null) {
       return code;
     }
     return switch (code) {
-      case CANCELLED -> cancelledCode(said);
-      case RESOURCE_EXHAUSTED -> exhaustedCode(said);
-      case UNKNOWN -> unknownCode(status, said);
+      case CANCELLED -> cancelledCode(description);
+      case RESOURCE_EXHAUSTED -> exhaustedCode(description);
+      case UNKNOWN -> unknownCode(status, description);
       case UNAVAILABLE -> code; // also a proxy's 502, 503, 504 or 429
-      default -> FailureReason.isForeignAnswer(said) ? Code.NOT_ETCD : code;
+      default -> FailureReason.isForeignAnswer(description) ? Code.NOT_ETCD : code;
     };
   }
 
   /** An error from the server has no cause. If there is one, the connection broke. */
-  private static Code unknownCode(Status status, String said) {
-    if (status.getCause() instanceof IOException || FailureReason.isDisconnect(said)) {
+  private static Code unknownCode(Status status, String description) {
+    if (status.getCause() instanceof IOException || FailureReason.isDisconnect(description)) {
       return Code.UNAVAILABLE;
     }
-    if (said.startsWith("HTTP status code 413")) {
+    if (description.startsWith("HTTP status code 413")) {
       return Code.REQUEST_TOO_LARGE; // for a proxy
     }
-    return FailureReason.isForeignAnswer(said) ? Code.NOT_ETCD : Code.UNKNOWN;
+    return FailureReason.isForeignAnswer(description) ? Code.NOT_ETCD : Code.UNKNOWN;
   }
 
   /** Servers refuse very large requests before etcd sees them, with the messages of Go's gRPC. */
-  private static Code exhaustedCode(String said) {
-    if (said.startsWith("grpc: received message larger than max")) {
+  private static Code exhaustedCode(String description) {
+    if (description.startsWith("grpc: received message larger than max")) {
       return Code.REQUEST_TOO_LARGE;
     }
-    if (said.contains("exceeds maximum size")) {
+    if (description.contains("exceeds maximum size")) {
       return Code.RESPONSE_TOO_LARGE;
     }
-    return said.contains("GOAWAY") ? Code.UNAVAILABLE : Code.RESOURCE_EXHAUSTED;
+    return description.contains("GOAWAY") ? Code.UNAVAILABLE : Code.RESOURCE_EXHAUSTED;
   }
 
   /** If this client did not cancel the call, the server or a proxy did. */
-  private static Code cancelledCode(String said) {
-    if (said.equals(GuardedCall.UNREADABLE)) {
+  private static Code cancelledCode(String description) {
+    if (description.equals(GuardedCall.UNREADABLE)) {
       return Code.MALFORMED_RESPONSE;
     }
-    return said.startsWith("RST_STREAM") ? Code.UNAVAILABLE : Code.CANCELLED;
+    return description.startsWith("RST_STREAM") ? Code.UNAVAILABLE : Code.CANCELLED;
   }
 
   /** Returns this refusal as that of a token which is still worth trying. */

@@ -154,22 +154,24 @@ final class AddressAttempt {
       phase = Phase.IDENTIFYING;
       timeout.serverResponded();
       long start = context.scheduler().nanoTime();
-      monitored.prober().identify(limit, (said, status) -> memberIdentified(said, status, start));
+      monitored
+          .prober()
+          .identify(limit, (report, status) -> memberIdentified(report, status, start));
     }
   }
 
-  private void memberIdentified(@Nullable MemberReport said, Status status, long start) {
+  private void memberIdentified(@Nullable MemberReport report, Status status, long start) {
     if (isOver()) {
       return;
     }
     Duration took = context.scheduler().since(start);
-    if (said != null) {
+    if (report != null) {
       timeout.cancel(); // the member has responded, but may have to wait for others
       owner.admit(
-          said,
+          report,
           mismatch -> {
             if (mismatch == null) {
-              succeed(said, took);
+              succeed(report, took);
             } else {
               fail(ConnectFailure.of(mismatch.toStatus()));
             }
@@ -183,13 +185,13 @@ final class AddressAttempt {
     }
   }
 
-  private void succeed(@Nullable MemberReport said, Duration probeTime) {
+  private void succeed(@Nullable MemberReport report, Duration probeTime) {
     if (!isOver()) {
       end(Phase.IN_PLACE);
       connector.connectTimeout().requestEnded(/* hasExpired= */ false);
       connector.pool().setConnectTime(context.scheduler().since(startedAt));
-      connection.becomeReady(said == null ? 0 : said.memberId(), probeTime);
-      owner.connected(this, said);
+      connection.becomeReady(report == null ? 0 : report.memberId(), probeTime);
+      owner.connected(this, report);
     }
   }
 

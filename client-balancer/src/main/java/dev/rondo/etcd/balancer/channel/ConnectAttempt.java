@@ -57,10 +57,10 @@ final class ConnectAttempt {
     List<SocketAddress> select(List<SocketAddress> found);
 
     /** Decides whether a member may be used; see {@link ClusterAdmission#check}. */
-    void admit(MemberReport said, Consumer<@Nullable ClusterIdMismatchException> verdict);
+    void admit(MemberReport report, Consumer<@Nullable ClusterIdMismatchException> verdict);
 
-    /** Takes the connection. {@code said} is null if the server does not report its identity. */
-    void connected(MonitoredConnection made, @Nullable MemberReport said, SocketAddress address);
+    /** Takes the connection. {@code report} is null if the server does not report its identity. */
+    void connected(MonitoredConnection made, @Nullable MemberReport report, SocketAddress address);
 
     void failed(ConnectFailure why);
   }
@@ -176,15 +176,15 @@ final class ConnectAttempt {
     }
   }
 
-  void admit(MemberReport said, Consumer<@Nullable ClusterIdMismatchException> verdict) {
-    owner.admit(said, verdict);
+  void admit(MemberReport report, Consumer<@Nullable ClusterIdMismatchException> verdict) {
+    owner.admit(report, verdict);
   }
 
   /** Uses the connection to the first address with a usable member. */
-  void connected(AddressAttempt attempt, @Nullable MemberReport said) {
+  void connected(AddressAttempt attempt, @Nullable MemberReport report) {
     tried.remove(attempt);
     cancel(NOT_NEEDED);
-    owner.connected(attempt.connection(), said, attempt.address());
+    owner.connected(attempt.connection(), report, attempt.address());
   }
 
   /** Handles a failed attempt at one address. */

@@ -65,30 +65,30 @@ final class ConnectedMember implements MemberProber.Listener {
   }
 
   boolean hasLeaderInfo() {
-    MemberReport said = report;
-    return said != null && said.hasLeaderInfo();
+    MemberReport latest = report;
+    return latest != null && latest.hasLeaderInfo();
   }
 
   /** Returns whether the member is a voter; true if that is unknown. */
   boolean isVoter() {
-    MemberReport said = report;
-    return said == null || !said.isLearner();
+    MemberReport latest = report;
+    return latest == null || !latest.isLearner();
   }
 
   /**
    * Returns what users see of the member, while this ID leads; empty if it has not named itself.
    */
   Optional<ReachedMember> status(long leader) {
-    MemberReport said = report;
-    if (said == null || said.memberId() == 0) {
+    MemberReport latest = report;
+    if (latest == null || latest.memberId() == 0) {
       return Optional.empty();
     }
     MemberVerdict verdict = connection.health().verdict();
     return Optional.of(
         new ReachedMember(
-            MemberId.of(said.memberId()),
-            said.isLearner(),
-            said.memberId() == leader,
+            MemberId.of(latest.memberId()),
+            latest.isLearner(),
+            latest.memberId() == leader,
             connection.inFlight(),
             verdict,
             connection.health().reason(verdict)));
@@ -97,9 +97,9 @@ final class ConnectedMember implements MemberProber.Listener {
   /** Records that the connection leads to a balancer of requests, and so to no single member. */
   void becomeBalancer() {
     BalancedRequests balanced = connection.becomeBalancer();
-    MemberReport said = report;
-    if (said != null) {
-      accept(said.ofAnyMember());
+    MemberReport latest = report;
+    if (latest != null) {
+      accept(latest.ofAnyMember());
     }
     prober.roster(roster -> balanced.setProxy(roster.isOfProxy()));
   }
@@ -108,11 +108,11 @@ final class ConnectedMember implements MemberProber.Listener {
    * Behind a balancer of requests, one member that sees no leader says nothing about the others.
    */
   @Override
-  public void onReport(MemberReport said) {
+  public void onReport(MemberReport latest) {
     if (connection.health().balanced() == null) {
-      onReport.accept(this, said);
-    } else if (said.leaderId() != 0 || !said.hasLeaderInfo()) {
-      onReport.accept(this, said.ofAnyMember());
+      onReport.accept(this, latest);
+    } else if (latest.leaderId() != 0 || !latest.hasLeaderInfo()) {
+      onReport.accept(this, latest.ofAnyMember());
     }
   }
 
@@ -127,16 +127,16 @@ final class ConnectedMember implements MemberProber.Listener {
   }
 
   /** Takes a report. A learner is probed again after a delay, because it may be promoted. */
-  void accept(MemberReport said) {
-    report = said;
-    prober.setLearner(said.isLearner());
-    if (!said.version().isEmpty()) {
-      connection.health().freshness().setMayRenewWhenDeposed(said.mayRenewWhenDeposed());
+  void accept(MemberReport latest) {
+    report = latest;
+    prober.setLearner(latest.isLearner());
+    if (!latest.version().isEmpty()) {
+      connection.health().freshness().setMayRenewWhenDeposed(latest.mayRenewWhenDeposed());
     }
-    if (said.hasLeaderInfo()) {
-      connection.health().setLeaderless(said.leaderId() == 0);
+    if (latest.hasLeaderInfo()) {
+      connection.health().setLeaderless(latest.leaderId() == 0);
     }
-    if (said.isLearner() && promotionProbe == null) {
+    if (latest.isLearner() && promotionProbe == null) {
       promotionProbe = context.timers().schedule(this::probeLearner, LEARNER_PROBE_INTERVAL);
     }
   }
@@ -155,9 +155,9 @@ final class ConnectedMember implements MemberProber.Listener {
   /** Probes with the user's current token if the member does not report its leader without one. */
   void probeWithToken() {
     prober.tokenChanged();
-    MemberReport said = report;
-    if (said != null && !said.hasLeaderInfo()) {
-      prober.complete(said);
+    MemberReport latest = report;
+    if (latest != null && !latest.hasLeaderInfo()) {
+      prober.complete(latest);
     }
   }
 
@@ -171,16 +171,16 @@ final class ConnectedMember implements MemberProber.Listener {
     if (code == Code.NO_LEADER) {
       connection.health().setLeaderless(true);
     }
-    MemberReport said = report;
-    if (said != null && connection.health().balanced() == null && contradicts(code, said)) {
+    MemberReport latest = report;
+    if (latest != null && connection.health().balanced() == null && contradicts(code, latest)) {
       prober.status();
     }
   }
 
-  private static boolean contradicts(Code code, MemberReport said) {
+  private static boolean contradicts(Code code, MemberReport latest) {
     return switch (code) {
-      case NOT_SUPPORTED_FOR_LEARNER -> !said.isLearner();
-      case NO_LEADER -> said.leaderId() != 0;
+      case NOT_SUPPORTED_FOR_LEARNER -> !latest.isLearner();
+      case NO_LEADER -> latest.leaderId() != 0;
       default -> false;
     };
   }

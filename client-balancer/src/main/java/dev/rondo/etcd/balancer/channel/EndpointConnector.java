@@ -208,13 +208,13 @@ final class EndpointConnector implements ConnectAttempt.Owner {
   }
 
   @Override
-  public void admit(MemberReport said, Consumer<@Nullable ClusterIdMismatchException> verdict) {
-    context.admission().check(endpoint, said, verdict);
+  public void admit(MemberReport report, Consumer<@Nullable ClusterIdMismatchException> verdict) {
+    context.admission().check(endpoint, report, verdict);
   }
 
   @Override
   public void connected(
-      MonitoredConnection made, @Nullable MemberReport said, SocketAddress address) {
+      MonitoredConnection made, @Nullable MemberReport report, SocketAddress address) {
     List<ConnectedMember> before = members();
     pool.stopLooking(REPLACED);
     pool.remove(before);
@@ -222,10 +222,10 @@ final class EndpointConnector implements ConnectAttempt.Owner {
     context.admission().attemptEnded(endpoint);
     lastFailure = null;
     backoff.reset();
-    ConnectedMember member = add(made, said);
+    ConnectedMember member = add(made, report);
     enter(new Connected());
-    if (said != null) {
-      context.leaders().reportReceived(said);
+    if (report != null) {
+      context.leaders().reportReceived(report);
     }
     if (before.isEmpty()) {
       context.channel().listener().onEvent(new ConnectionEvent.Connected(endpoint));
@@ -236,21 +236,22 @@ final class EndpointConnector implements ConnectAttempt.Owner {
   }
 
   /** Uses a further connection, which leads to another member. */
-  void join(MonitoredConnection made, MemberReport said) {
-    ConnectedMember member = add(made, said);
+  void join(MonitoredConnection made, MemberReport report) {
+    ConnectedMember member = add(made, report);
     publishStatus();
-    context.leaders().reportReceived(said);
+    context.leaders().reportReceived(report);
     balancer.changed();
     member.greet();
   }
 
-  private ConnectedMember add(MonitoredConnection made, @Nullable MemberReport said) {
+  private ConnectedMember add(MonitoredConnection made, @Nullable MemberReport report) {
     ConnectedMember member = new ConnectedMember(made, context, this::reportReceived);
     context
         .cluster()
-        .reached(made.connection().member(), said == null ? "" : said.version(), !isConnected());
-    if (said != null) {
-      member.accept(said);
+        .reached(
+            made.connection().member(), report == null ? "" : report.version(), !isConnected());
+    if (report != null) {
+      member.accept(report);
     }
     pool.add(member);
     return member;
@@ -368,7 +369,7 @@ final class EndpointConnector implements ConnectAttempt.Owner {
   }
 
   /** Goes on with the attempt of a replacement, or starts one. */
-  private void reconnect(@Nullable MemberReport said, ConnectFailure why) {
+  private void reconnect(@Nullable MemberReport report, ConnectFailure why) {
     pool.stopLooking(why.status());
     ConnectAttempt started = phase.attempt();
     ConnectAttempt attempt = started == null ? newAttempt() : started;
@@ -376,7 +377,7 @@ final class EndpointConnector implements ConnectAttempt.Owner {
     connectedUntil = context.scheduler().nanoTime();
     disconnected(why, true);
     enter(new Connecting(attempt));
-    context.leaders().memberDisconnected(said);
+    context.leaders().memberDisconnected(report);
     balancer.changed(); // before attempts are evicted: their retries must find the other endpoints
     if (started == null) {
       attempt.start();
@@ -401,16 +402,18 @@ final class EndpointConnector implements ConnectAttempt.Owner {
     }
   }
 
-  private void reportReceived(ConnectedMember member, MemberReport said) {
+  private void reportReceived(ConnectedMember member, MemberReport report) {
     if (members().equals(List.of(member))) {
-      context.admission().check(endpoint, said, mismatch -> checked(member, said, mismatch));
+      context.admission().check(endpoint, report, mismatch -> checked(member, report, mismatch));
     } else if (members().contains(member)) {
-      context.admission().checkFurther(endpoint, said, mismatch -> checked(member, said, mismatch));
+      context
+          .admission()
+          .checkFurther(endpoint, report, mismatch -> checked(member, report, mismatch));
     }
   }
 
   private void checked(
-      ConnectedMember member, MemberReport said, @Nullable ClusterIdMismatchException mismatch) {
+      ConnectedMember member, MemberReport report, @Nullable ClusterIdMismatchException mismatch) {
     if (!members().contains(member)) {
       return;
     }
@@ -419,19 +422,19 @@ final class EndpointConnector implements ConnectAttempt.Owner {
       member.connection().drain(ConnectFailure.CONNECTION_LOST.status());
       return;
     }
-    boolean isNews = !said.equals(member.report());
+    boolean isNews = !report.equals(member.report());
     if (isNews) {
       // it may have needed a token
       context
           .cluster()
-          .reached(member.connection().member(), said.version(), members().size() == 1);
+          .reached(member.connection().member(), report.version(), members().size() == 1);
     }
-    if (said.hasGoneBackFrom(member.report())) {
+    if (report.hasGoneBackFrom(member.report())) {
       context.leaders().memberRestored();
     }
-    member.accept(said);
+    member.accept(report);
     publishStatus();
-    context.leaders().reportReceived(said);
+    context.leaders().reportReceived(report);
     context.leaders().forgetUnlessReported();
     if (isNews) {
       balancer.changed();

@@ -137,17 +137,17 @@ final class EndpointPool implements SearchedEndpoint {
     }
 
     @Override
-    public void admit(MemberReport said, Consumer<@Nullable ClusterIdMismatchException> verdict) {
-      context.admission().checkFurther(endpoint(), said, verdict);
+    public void admit(MemberReport report, Consumer<@Nullable ClusterIdMismatchException> verdict) {
+      context.admission().checkFurther(endpoint(), report, verdict);
     }
 
     @Override
     public void connected(
-        MonitoredConnection made, @Nullable MemberReport said, SocketAddress address) {
+        MonitoredConnection made, @Nullable MemberReport report, SocketAddress address) {
       ended();
-      if (said != null && isWanted(said.memberId())) {
-        log.debug("found member {} behind {}", Long.toHexString(said.memberId()), endpoint());
-        connector.join(made, said);
+      if (report != null && isWanted(report.memberId())) {
+        log.debug("found member {} behind {}", Long.toHexString(report.memberId()), endpoint());
+        connector.join(made, report);
       } else {
         made.connection().discard(NOT_NEEDED);
       }

@@ -119,7 +119,7 @@ final class LeaderMonitor {
       lostAt = timers.scheduler().nanoTime();
     }
     tracker.memberDisconnected(member);
-    if (reports().noneMatch(said -> said.term() >= tracker.term())) {
+    if (reports().noneMatch(report -> report.term() >= tracker.term())) {
       tracker.termUnconfirmed();
     }
     probeAll(); // the other members notice first if this one is down
@@ -238,8 +238,8 @@ final class LeaderMonitor {
 
   /** Calls wait until the leader names itself, so none of them would notice that it is silent. */
   private void monitorIfLeader(ConnectedMember member) {
-    MemberReport said = member.report();
-    if (said != null && tracker.isLeader(said)) {
+    MemberReport report = member.report();
+    if (report != null && tracker.isLeader(report)) {
       member.connection().health().expectResponse();
     }
   }

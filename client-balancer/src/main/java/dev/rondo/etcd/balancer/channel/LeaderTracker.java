@@ -134,12 +134,12 @@ final class LeaderTracker {
    */
   List<ConnectedMember> leaderTargets(List<ConnectedMember> connectedVoters) {
     for (ConnectedMember voter : connectedVoters) {
-      MemberReport said = voter.report();
-      if (said != null && isLeader(said)) {
+      MemberReport report = voter.report();
+      if (report != null && isLeader(report)) {
         // it may have restarted, or may not know yet that it won the election
         boolean leads =
-            said.hasLeaderInfo()
-                ? said.leaderId() == leaderId && said.term() == term
+            report.hasLeaderInfo()
+                ? report.leaderId() == leaderId && report.term() == term
                 : !isMissing(); // then rely on the reports of the others
         return leads ? List.of(voter) : List.of();
       }

@@ -227,10 +227,10 @@ public final class MemberHealth {
 
   /** Returns whether the member has lately said that it sees no leader, and not shown one since. */
   public boolean isLeaderless() {
-    Long said = leaderlessAt;
-    return said != null
-        && context.clock().nanoTime() - said < LEADERLESS.toNanos()
-        && !freshness.isCurrentAt(said);
+    Long seenAt = leaderlessAt;
+    return seenAt != null
+        && context.clock().nanoTime() - seenAt < LEADERLESS.toNanos()
+        && !freshness.isCurrentAt(seenAt);
   }
 
   /** Records that data has arrived. Called for every response, so it avoids volatile writes. */

@@ -128,7 +128,7 @@ public final class MemberProber {
    */
   public void identify(Duration limit, BiConsumer<@Nullable MemberReport, Status> then) {
     BiConsumer<@Nullable MemberReport, Status> inContext =
-        (said, status) -> inContext(() -> then.accept(said, status));
+        (report, status) -> inContext(() -> then.accept(report, status));
     Token token = statusToken();
     if (token == null && needsTokenForStatus()) {
       requestIdentity(limit, inContext);
@@ -167,11 +167,11 @@ public final class MemberProber {
     long start = scheduler.nanoTime();
     identify(
         health.context().limits().maxProbeTimeout(),
-        (said, status) -> {
+        (report, status) -> {
           isStatusInFlight = false;
-          if (said != null) {
+          if (report != null) {
             health.liveness().observeRoundTrip(scheduler.since(start));
-            complete(said);
+            complete(report);
           }
         });
   }
@@ -189,21 +189,22 @@ public final class MemberProber {
   }
 
   /**
-   * Reports the whole status if the user's token gets it, and otherwise only {@code said}. A member
-   * that lags behind responds only once it has received the token, so a timeout proves nothing.
+   * Reports the whole status if the user's token gets it, and otherwise only {@code report}. A
+   * member that lags behind responds only once it has received the token, so a timeout proves
+   * nothing.
    */
-  public void complete(MemberReport said) {
-    if (said.hasLeaderInfo()) {
-      listener.onReport(said);
+  public void complete(MemberReport report) {
+    if (report.hasLeaderInfo()) {
+      listener.onReport(report);
     } else if (!isStatusWithTokenInFlight && !connection.isEnded()) {
-      identity = said;
+      identity = report;
       isStatusWithTokenInFlight = true;
       requestStatusWithToken(
           whole ->
               inContext(
                   () -> {
                     isStatusWithTokenInFlight = false;
-                    listener.onReport(whole == null ? said : whole);
+                    listener.onReport(whole == null ? report : whole);
                   }));
     }
   }

@@ -34,8 +34,8 @@ record ProbeResponse<R>(@Nullable R message, Status status, Duration took) {
 
   /** Returns the ID of the member that has answered; 0 if the response has none. */
   long memberId() {
-    if (message instanceof StatusResponse said) {
-      return said.getHeader().getMemberId();
+    if (message instanceof StatusResponse reply) {
+      return reply.getHeader().getMemberId();
     } else if (message instanceof RangeResponse range) {
       return range.getHeader().getMemberId();
     } else if (message instanceof TxnResponse txn) {
@@ -54,9 +54,9 @@ record ProbeResponse<R>(@Nullable R message, Status status, Duration took) {
    * wait is a timeout, unless it has news of the leader.
    */
   ProbeResult result() {
-    if (message instanceof StatusResponse said
-        && said.getRaftTerm() != 0
-        && said.getLeader() == 0) {
+    if (message instanceof StatusResponse reply
+        && reply.getRaftTerm() != 0
+        && reply.getLeader() == 0) {
       return ProbeResult.REFUSED; // its data gets older and older
     }
     if (message != null || isAuthRefusal()) {

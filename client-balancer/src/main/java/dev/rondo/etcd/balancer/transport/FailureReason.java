@@ -30,15 +30,15 @@ public final class FailureReason {
     if (incompatible != null) {
       return LibraryAdvice.of(incompatible);
     }
-    String said = description(status);
+    String description = description(status);
     String cause = cause(status);
     if (cause == null) {
-      return said == null ? status.getCode().name() : said;
+      return description == null ? status.getCode().name() : description;
     }
     // gRPC describes most broken connections only as "io exception"
-    return said == null || said.equals("io exception") || said.equals(cause)
+    return description == null || description.equals("io exception") || description.equals(cause)
         ? cause
-        : said + " (" + cause + ")";
+        : description + " (" + cause + ")";
   }
 
   /** Returns whether something failed because a library is missing or incompatible. */
@@ -57,8 +57,8 @@ public final class FailureReason {
 
   /** Describes the end of a call whose channel gRPC has given up ("panic mode"). */
   public static Status withoutPanic(Status status) {
-    String said = status.getDescription();
-    return said != null && said.startsWith("Panic!") && status.getCause() != null
+    String description = status.getDescription();
+    return description != null && description.startsWith("Panic!") && status.getCause() != null
         ? Status.UNAVAILABLE
             .withDescription("gRPC gave up its channel")
             .withCause(status.getCause())
@@ -66,11 +66,11 @@ public final class FailureReason {
   }
 
   private static @Nullable String description(Status status) {
-    String said = status.getDescription();
-    if (said == null) {
+    String description = status.getDescription();
+    if (description == null) {
       return null;
     }
-    return oneLine(PIPELINE.matcher(said).replaceAll(""));
+    return oneLine(PIPELINE.matcher(description).replaceAll(""));
   }
 
   private static @Nullable String cause(Status status) {
@@ -150,30 +150,32 @@ public final class FailureReason {
    * @param status of a stream on which the server has sent nothing, so the text is gRPC's own
    */
   static boolean isRefusedStream(Status status) {
-    String said = status.getDescription();
-    return said != null
-        && (said.startsWith("RST_STREAM closed stream. HTTP/2 error code: REFUSED_STREAM")
-            || said.startsWith("Abrupt GOAWAY closed sent stream. HTTP/2 error code: NO_ERROR"));
+    String description = status.getDescription();
+    return description != null
+        && (description.startsWith("RST_STREAM closed stream. HTTP/2 error code: REFUSED_STREAM")
+            || description.startsWith(
+                "Abrupt GOAWAY closed sent stream. HTTP/2 error code: NO_ERROR"));
   }
 
   /**
    * Returns whether the server ended the call without a gRPC status. Go's HTTP server, which etcd
    * uses for TLS, ends open calls like that when it stops.
    */
-  public static boolean isDisconnect(String said) {
-    return said.startsWith("HTTP status code 200") && said.contains("missing content-type");
+  public static boolean isDisconnect(String description) {
+    return description.startsWith("HTTP status code 200")
+        && description.contains("missing content-type");
   }
 
   /** Returns whether the server responded to a call with HTTP/2, but not with gRPC. */
-  public static boolean isForeignAnswer(String said) {
-    return said.contains("invalid content-type")
-        || (said.startsWith("HTTP status code") && !isDisconnect(said));
+  public static boolean isForeignAnswer(String description) {
+    return description.contains("invalid content-type")
+        || (description.startsWith("HTTP status code") && !isDisconnect(description));
   }
 
   /** Returns whether the server responded, but without the expected gRPC, HTTP/2 or TLS. */
   public static boolean isForeign(Status status) {
-    String said = status.getDescription();
-    return (said != null && isForeignAnswer(said))
+    String description = status.getDescription();
+    return (description != null && isForeignAnswer(description))
         || Causes.ofType(Exception.class, status.getCause())
             .anyMatch(
                 cause -> cause instanceof Http2Exception || cause instanceof NotSslRecordException);

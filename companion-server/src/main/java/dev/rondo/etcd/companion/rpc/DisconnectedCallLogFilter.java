@@ -19,7 +19,7 @@ final class DisconnectedCallLogFilter implements Filter {
     this.before = before;
   }
 
-  static synchronized void leaveOut() {
+  static synchronized void install() {
     if (!(GRPC.getFilter() instanceof DisconnectedCallLogFilter)) {
       GRPC.setFilter(new DisconnectedCallLogFilter(GRPC.getFilter()));
     }

@@ -186,7 +186,7 @@ public final class MemberServer implements AutoCloseable {
   }
 
   private NettyServerBuilder builder(MemberPort port, FaultGate gate, HttpApi http) {
-    DisconnectedCallLogFilter.leaveOut();
+    DisconnectedCallLogFilter.install();
     return NettyServerBuilder.forAddress(port.address())
         .channelFactory(() -> gate.listener(pipeline -> prepare(pipeline, port, http)))
         .bossEventLoopGroup(loops)

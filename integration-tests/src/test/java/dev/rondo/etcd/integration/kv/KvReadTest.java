@@ -67,7 +67,7 @@ class KvReadTest {
   }
 
   @Test
-  void aKeyComesWithItsHistoryInNumbers() {
+  void aKeyHasItsRevisionsAndItsVersion() {
     Revision created = put("a", "1");
     Revision changed = put("a", "2");
 

@@ -123,11 +123,11 @@ final class KeyRemovals {
     CompletableFuture<?> unused = stop.thenRun(() -> change.cancel(true));
     unused =
         change
-            .thenCompose(none -> createRevision(context.patientKv(), key))
+            .thenCompose(none -> createRevision(context.kvWithoutTimeout(), key))
             .thenAccept(
                 created -> {
                   if (!stop.isDone()) {
-                    var unusedRemoval = remove(context.patientKv(), key, created);
+                    var unusedRemoval = remove(context.kvWithoutTimeout(), key, created);
                   }
                 });
   }

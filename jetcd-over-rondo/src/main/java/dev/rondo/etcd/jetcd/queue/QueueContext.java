@@ -35,13 +35,13 @@ record QueueContext(AsyncKvClient kv, Executor tasks, JetcdCalls calls) {
   }
 
   /** Returns a client with the limits that the program has for its calls. */
-  AsyncKvClient programsKv() {
+  AsyncKvClient kvWithTimeout() {
     CallSettings given = calls.direct().settings();
     return kv.with(call -> call.timeout(given.timeout()).dropIn(given.isDropIn()));
   }
 
   /** Returns a client whose calls outlast any outage. */
-  AsyncKvClient patientKv() {
+  AsyncKvClient kvWithoutTimeout() {
     return kv.with(call -> call.timeout(JetcdCalls.NO_TIMEOUT).waitForReady(true).idempotent(true));
   }
 
@@ -71,7 +71,7 @@ record QueueContext(AsyncKvClient kv, Executor tasks, JetcdCalls calls) {
           }
         };
     CompletableFuture<Watch> watch =
-        patientKv()
+        kvWithoutTimeout()
             .watch(KeyRange.key(key), options -> options.startRevision(revision.next()), listener);
     CompletableFuture<?> unused =
         watch.exceptionally(

@@ -145,7 +145,7 @@ final class QueueWait {
             .then(newest(Revision.NONE), put, Op.get(key))
             .orElse(Op.get(key));
     // If callers are told of a timeout, it must be their own.
-    AsyncKvClient kv = context.isWaitForReady() ? context.kv() : context.programsKv();
+    AsyncKvClient kv = context.isWaitForReady() ? context.kv() : context.kvWithTimeout();
     send(kv, txn, this::joined, this::notJoined);
   }
 
@@ -171,7 +171,7 @@ final class QueueWait {
       hasNewCaller = false;
       if (mayHavePut || known.outcome() == WriteOutcome.UNKNOWN) {
         send(
-            context.patientKv(),
+            context.kvWithoutTimeout(),
             Txn.of(Op.get(key)),
             this::foundLeftover,
             unread -> endUnlessWanted());
@@ -221,7 +221,7 @@ final class QueueWait {
 
   private void check() {
     send(
-        context.patientKv(),
+        context.kvWithoutTimeout(),
         Txn.of(Op.get(key), newest(Revision.of(created.value() - 1))),
         this::checked,
         this::fail);
@@ -252,7 +252,7 @@ final class QueueWait {
     } else if (hasNewCaller) {
       start();
     } else if (value != null && !value.equals(own.kv().value())) {
-      send(context.patientKv(), update(key, created, value), updated -> check(), this::fail);
+      send(context.kvWithoutTimeout(), update(key, created, value), updated -> check(), this::fail);
     } else if (older.isEmpty()) {
       hold(own);
     } else {
@@ -290,7 +290,7 @@ final class QueueWait {
   /** Ends the wait, and deletes a key that nobody needs. */
   private void end() {
     if (isRemovable) {
-      var unused = removals.remove(context.patientKv(), key, created);
+      var unused = removals.remove(context.kvWithoutTimeout(), key, created);
     }
     ended.complete(null);
   }

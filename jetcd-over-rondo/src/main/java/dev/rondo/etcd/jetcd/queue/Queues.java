@@ -139,7 +139,7 @@ public final class Queues {
    */
   public CompletableFuture<ResponseHeader> leave(Bytes key, @Nullable Revision created) {
     // It is safe to retry, so it need not wait for a member that has stalled.
-    AsyncKvClient kv = context.programsKv().with(call -> call.dropIn(false));
+    AsyncKvClient kv = context.kvWithTimeout().with(call -> call.dropIn(false));
     return key.isEmpty() ? emptyKey() : inTask(() -> removals.remove(kv, key, created));
   }
 
@@ -147,7 +147,7 @@ public final class Queues {
   public CompletableFuture<TxnResult> update(Bytes key, Revision created, Bytes value) {
     return key.isEmpty()
         ? emptyKey()
-        : context.programsKv().txn(QueueWait.update(key, created, value));
+        : context.kvWithTimeout().txn(QueueWait.update(key, created, value));
   }
 
   private static <T> CompletableFuture<T> emptyKey() {
@@ -160,7 +160,7 @@ public final class Queues {
     return Operations.map(
         "leader",
         context
-            .programsKv()
+            .kvWithTimeout()
             .get(keys(name), get -> get.sort(SortTarget.CREATE, SortOrder.ASCEND).limit(1)),
         found -> found.kvs().stream().findAny().map(kv -> new QueueHead(found.header(), kv)));
   }
