@@ -1,5 +1,8 @@
 package dev.rondo.etcd.benchmarks.jetcd;
 
+import java.util.concurrent.atomic.AtomicLong;
+import io.etcd.jetcd.watch.WatchEvent;
+import io.etcd.jetcd.watch.WatchResponse;
 import dev.rondo.etcd.benchmarks.faults.FaultTarget;
 import dev.rondo.etcd.benchmarks.faults.FaultWorker;
 import io.etcd.jetcd.ByteSequence;
@@ -69,25 +72,32 @@ public final class JetcdUnderFaults implements FaultTarget {
     return within(kv.put(bytes(key), bytes(value))).getHeader().getMemberId();
   }
 
-  /** Asks for a leader, or the watch would stay at an isolated member for good. */
   @Override
   public void watch(String key, Consumer<String> values) {
-    var unused =
-        client
-            .getWatchClient()
-            .watch(
-                bytes(key),
-                WatchOption.builder().withRequireLeader(true).build(),
-                response ->
-                    response
-                        .getEvents()
-                        .forEach(
-                            event ->
-                                values.accept(
-                                    event
-                                        .getKeyValue()
-                                        .getValue()
-                                        .toString(StandardCharsets.UTF_8))));
+    watchFrom(0, key, values);
+  }
+
+  /**
+   * Asks for a leader, or the watch would stay at an isolated member for good. If it ends for the
+   * lack of one, starts it again where it was.
+   */
+  private void watchFrom(long revision, String key, Consumer<String> values) {
+    AtomicLong next = new AtomicLong(revision);
+    Consumer<WatchResponse> deliver =
+        response -> {
+          for (WatchEvent event : response.getEvents()) {
+            next.set(event.getKeyValue().getModRevision() + 1);
+            values.accept(event.getKeyValue().getValue().toString(StandardCharsets.UTF_8));
+          }
+        };
+    Consumer<Throwable> restart =
+        failure -> {
+          if (String.valueOf(failure.getMessage()).contains("no leader")) {
+            CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS).execute(() -> watchFrom(next.get(), key, values));
+          }
+        };
+    WatchOption options = WatchOption.builder().withRequireLeader(true).withRevision(revision).build();
+    var unused = client.getWatchClient().watch(bytes(key), options, deliver, restart);
   }
 
   static ByteSequence bytes(String text) {
