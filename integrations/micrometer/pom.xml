@@ -56,7 +56,6 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
-      <version>${micrometer.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -28,21 +28,21 @@ final class ManualTimes {
    */
   private static final long DISCONNECT = 100 + PROBE + TICK;
 
-  /** watches.md, When a member fails: the longest pause between two heartbeats. */
+  /** when-a-member-fails.md, Watches and caches: the longest pause between two heartbeats. */
   private static final long HEARTBEAT = 1_100 + TICK;
 
   /**
-   * slow-members.md, A member that is behind: a request is late, and two rounds of probes follow.
+   * when-a-member-fails.md, A member that is behind: a request is late, and two rounds of probes follow.
    */
   private static final long OVERTAKEN = 250 + TICK;
 
-  /** watches.md, When a member fails: a watch that cannot resume stays for this long. */
+  /** when-a-member-fails.md, Watches and caches: a watch that cannot resume stays for this long. */
   private static final long CANNOT_RESUME = 10_000;
 
   /** endpoints-tls-login.md, Connections: the longest pause between two attempts to connect. */
   static final long RECONNECT = 500;
 
-  /** endpoints-tls-login.md, Login: a login leaves a silent member. */
+  /** when-a-member-fails.md, Logins: a login leaves a silent member. */
   private static final long SILENT_LOGIN = 4_000;
 
   /** endpoints-tls-login.md, Login: the shortest and the longest pause after a timeout. */
@@ -59,7 +59,7 @@ final class ManualTimes {
   /** calls-and-retries.md, When they are retried: a stuck read moves to another member. */
   private static final long STUCK_READ = 1_000 + TICK;
 
-  /** slow-members.md, Limits: etcd's own timeout, for a request that it has lost. */
+  /** when-a-member-fails.md, etcd's timeout of 7 s: for a request that it has lost. */
   private static final long ETCD_TIMEOUT = 7_000;
 
   /** decisions/writes.md: a write is overdue, and then two probes are answered. */
@@ -128,8 +128,7 @@ final class ManualTimes {
   }
 
   /**
-   * Returns how much longer a watch may stay at a member that has failed. watches.md, When a member
-   * fails: it waits twice as long after each stall, and longer if it cannot resume.
+   * Returns how much longer a watch may stay at a member that has failed. when-a-member-fails.md, Watches and caches: it waits twice as long after each stall, and longer if it cannot resume.
    */
   long ofPatience(Promise promise, List<LoggedFault> met) {
     if (promise != Promise.EVENT || met.stream().noneMatch(ManualTimes::mayCauseMoves)) {
