@@ -1,5 +1,7 @@
 package dev.rondo.etcd.integration.cluster;
 
+import java.time.Duration;
+import static dev.rondo.etcd.testing.MissingPrerequisite.assumeVersion;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -30,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests a cluster that is restored from a backup and keeps its ids. The only sign of the restore is
- * that revisions are lower than before.
+ * that revisions are lower than before, or compacted.
  */
 @ParameterizedClass(name = "{0}, {1}")
 @MethodSource("clusters")
@@ -38,12 +40,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RestoreTest {
   private static final KeyRange RANGE = KeyRange.prefix("k");
 
+  private final EtcdBackend backend;
   private final EtcdCluster cluster;
   private final Etcd client;
   private final RecordedEvents heard = new RecordedEvents();
   @TempDir Path folder;
 
   RestoreTest(EtcdBackend backend, int members) {
+    this.backend = backend;
     cluster = backend.cluster().members(members).proxied().start();
     client = Etcd.builder().endpoints(cluster.endpoints()).build();
   }
@@ -139,6 +143,26 @@ class RestoreTest {
     cluster.restore(backup);
 
     requireAsStored(cache);
+  }
+
+  @Test
+  void aProgramNeedsNoRestartAfterTheRestoreThatTheGuideRecommends() {
+    assumeVersion(backend.version().isAtLeast(3, 6), "3.6 or newer");
+    Path backup = backup();
+    KeyCache cache = client.kv().cache(RANGE);
+    client.kv().watch(RANGE, options -> options.resyncWhenCompacted(), heard);
+    RecordedEvents plain = new RecordedEvents();
+    client.kv().watch(RANGE, options -> {}, plain);
+    client.leases().selfHealing(Duration.ofSeconds(10)).bind("bound", "again");
+    cache.awaitRevision(changeAll());
+
+    cluster.restore(backup, "--bump-revision=1000000000", "--mark-compacted");
+
+    requireAsStored(cache);
+    await().until(() -> !resynced().isEmpty());
+    plain.awaitEnd();
+    assertThat(plain.ends).singleElement().isInstanceOfAny(WatchEnd.Compacted.class, WatchEnd.StoreReplaced.class);
+    await().until(() -> client.kv().get("bound").isPresent());
   }
 
   @Test

@@ -318,25 +318,24 @@ public final class EtcdCluster implements AutoCloseable {
    * starts them with the same addresses. The IDs of the cluster and of its members stay the same,
    * and revisions go back.
    */
-  public void restore(Path snapshot) {
-    restore(snapshot, folder.path().getFileName().toString());
+  public void restore(Path snapshot, String... moreFlags) {
+    restore(snapshot, folder.path().getFileName().toString(), List.of(moreFlags));
   }
 
   /** As {@link #restore}, but with new IDs for the cluster and its members. */
   public void restoreWithNewIds(Path snapshot) {
-    restore(snapshot, "restored");
+    restore(snapshot, "restored", List.of());
   }
 
   /** Restores all members. etcd derives the IDs from {@code token} and the peer URLs. */
-  private void restore(Path snapshot, String token) {
+  private void restore(Path snapshot, String token, List<String> moreFlags) {
     members.forEach(EtcdMember::kill);
     for (var member : members) {
-      var flags =
-          List.of(
-              "--name=" + member.name(),
-              "--initial-cluster=" + initialCluster(),
-              "--initial-cluster-token=" + token,
-              "--initial-advertise-peer-urls=" + member.peerUrl());
+      var flags = new ArrayList<>(moreFlags);
+      flags.add("--name=" + member.name());
+      flags.add("--initial-cluster=" + initialCluster());
+      flags.add("--initial-cluster-token=" + token);
+      flags.add("--initial-advertise-peer-urls=" + member.peerUrl());
       settings.launcher().restore(folder.path(), member.name(), snapshot, flags);
     }
     members.forEach(EtcdMember::start);
