@@ -166,16 +166,12 @@ final class ChannelKeeper {
 
   /** Replaces a channel that is over, or that may be connecting on an event loop that has ended. */
   private void check() {
-    try {
-      Generation now = working();
-      now.start(); // in case memory ran out while it replaced another one
-      // If gRPC fails to handle a failure, the tasks behind it wait until another one is added.
-      now.balancer().run(balancer -> {});
-      if (now.ownLoops() == null && transport.hasEndedEventLoop() && !isFullyConnected(now)) {
-        replace(now, true);
-      }
-    } catch (OutOfMemoryError e) {
-      // the next check tries again
+    Generation now = working();
+    now.start(); // in case memory ran out while it replaced another one
+    // If gRPC fails to handle a failure, the tasks behind it wait until another one is added.
+    now.balancer().run(balancer -> {});
+    if (now.ownLoops() == null && transport.hasEndedEventLoop() && !isFullyConnected(now)) {
+      replace(now, true);
     }
   }
 

@@ -39,7 +39,16 @@ public final class Timer {
     try {
       handOver();
     } catch (RuntimeException | Error e) { // nobody looks at the alarm
-      log.warn("a timer failed", e);
+      report(e);
+    }
+  }
+
+  /** Never throws, because that would end a periodic timer. */
+  private static void report(Throwable failure) {
+    try {
+      log.warn("a timer failed", failure);
+    } catch (RuntimeException | Error e) {
+      // with a full heap, logging fails too
     }
   }
 

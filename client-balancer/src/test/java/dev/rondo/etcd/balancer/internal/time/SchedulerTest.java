@@ -1,9 +1,13 @@
 package dev.rondo.etcd.balancer.internal.time;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.FakeTime;
 import io.grpc.Deadline;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 class SchedulerTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
@@ -65,6 +70,32 @@ class SchedulerTest {
     waiting.forEach(Runnable::run);
 
     assertThat(done).containsExactly("timer");
+  }
+
+  @Test
+  @ExtendWith(CapturedLog.class) // which restores System.err
+  void aPeriodicTimerGoesOnIfThereIsNoMemoryToLogItsFailure() {
+    System.setErr(
+        new PrintStream(
+            new OutputStream() {
+              @Override
+              public void write(int next) {
+                throw new OutOfMemoryError("thrown by the log");
+              }
+            },
+            true,
+            UTF_8));
+    scheduler.every(
+        SECOND,
+        Runnable::run,
+        () -> {
+          done.add("timer");
+          throw new OutOfMemoryError("thrown by the task");
+        });
+
+    time.advance(SECOND.multipliedBy(3));
+
+    assertThat(done).hasSize(3);
   }
 
   @Test
