@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
@@ -227,7 +228,10 @@ public final class BoundKeyWatcher implements AutoCloseable {
         && known.code() == Code.PERMISSION_DENIED
         && !watched.isDenialLogged) {
       watched.isDenialLogged = true;
-      log.warn("the user may not read a key that is bound to a lease, so it cannot be put again");
+      log.warn(
+          "a key that is bound to a lease cannot be put again: the user needs the permission"
+              + " readwrite for {}",
+          KeyRange.key(key));
     }
     readLater(key, watched);
   }
