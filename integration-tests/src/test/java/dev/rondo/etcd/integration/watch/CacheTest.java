@@ -39,7 +39,6 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -108,12 +107,6 @@ class CacheTest {
     return past.kv().scan(range(), scan -> scan.revision(snapshot.revision())).stream().toList();
   }
 
-  private static Duration time(Supplier<?> work) {
-    long start = System.nanoTime();
-    var unused = work.get();
-    return Duration.ofNanos(System.nanoTime() - start);
-  }
-
   @Test
   void readsItsOwnWritesWhoeverWrites() throws InterruptedException {
     var failures = new CopyOnWriteArrayList<Throwable>();
@@ -154,7 +147,7 @@ class CacheTest {
       List<Duration> measured = new ArrayList<>();
       for (int i = 0; i < 5; i++) {
         Revision elsewhere = past.kv().put("elsewhere", "x").header().revision();
-        measured.add(time(() -> cache.awaitRevision(elsewhere)));
+        measured.add(Timed.timeOf(() -> cache.awaitRevision(elsewhere)));
 
         assertThat(cache.revision()).isGreaterThanOrEqualTo(elsewhere);
       }
@@ -183,7 +176,7 @@ class CacheTest {
     writes.forEach(CompletableFuture::join);
 
     List<KeyCache> caches = new ArrayList<>();
-    Duration load = time(() -> caches.add(client.kv().cache(range())));
+    Duration load = Timed.timeOf(() -> caches.add(client.kv().cache(range())));
     try (KeyCache cache = caches.get(0)) {
       Revision last = put("%06d".formatted(KEYS / 2), "changed");
 
@@ -349,12 +342,7 @@ class CacheTest {
     cutOff();
     await().until(() -> cache.state() == CacheState.DISCONNECTED);
 
-    Duration closing =
-        time(
-            () -> {
-              cache.close();
-              return cache;
-            });
+    Duration closing = Timed.timeOf(cache::close);
 
     Timed.check(() -> assertThat(closing).isLessThan(ofSeconds(1)));
     assertThat(waiting).failsWithin(PATIENCE);
