@@ -23,6 +23,7 @@ import org.springframework.integration.util.CheckedRunnable;
  * <p>{@code executeLocked} throws {@code GUARD_FAILED} if the lock was lost during the task. If the
  * task has failed too, its exception is thrown, with the loss as a suppressed one.
  */
+@SuppressWarnings("try") // the tasks do not refer to their Unlock
 public final class EtcdLockRegistry implements LockRegistry<FencedLock> {
   private final CoordinationClient coordination;
   private final String prefix;
