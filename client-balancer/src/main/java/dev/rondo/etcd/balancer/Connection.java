@@ -17,8 +17,9 @@ import java.util.function.Function;
  * A connection to all members of one cluster. All clients are created over a connection. Safe for
  * use by many threads.
  *
- * <p>The connection keeps all endpoints connected. By default, it sends writes to the leader, reads to the quick members in turn, and a retry to another endpoint at random. When an endpoint
- * is disconnected, calls immediately go to the others; the endpoint is used again as soon as it is
+ * <p>The connection keeps all endpoints connected. By default, it sends writes to the leader, reads
+ * to the quick members in turn, and a retry to another endpoint at random. When an endpoint is
+ * disconnected, calls immediately go to the others; the endpoint is used again as soon as it is
  * reconnected. Calls and watches also leave a member that is silent or behind; {@link #endpoints}
  * has the verdict about each.
  *

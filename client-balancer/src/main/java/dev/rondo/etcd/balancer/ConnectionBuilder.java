@@ -229,9 +229,10 @@ public final class ConnectionBuilder<T> {
    * Logs in as {@link #user(String, char[])} does, but asks {@code supplier} for each login, so
    * that name and password may change while the connection is open.
    *
-   * <p>If the server refuses them, or the supplier throws or returns null, it is asked again after a pause that grows from 0.5 to 8 s. Calls wait meanwhile, and after their timeout fail with {@link Code#AUTH_FAILED} or
-   * {@link Code#UNAUTHENTICATED}. The message of the supplier's exception is never shown, because
-   * it may quote a secret.
+   * <p>If the server refuses them, or the supplier throws or returns null, it is asked again after
+   * a pause that grows from 0.5 to 8 s. Calls wait meanwhile, and after their timeout fail with
+   * {@link Code#AUTH_FAILED} or {@link Code#UNAUTHENTICATED}. The message of the supplier's
+   * exception is never shown, because it may quote a secret.
    *
    * @param supplier called by one thread of the connection at a time. It may block, and is
    *     interrupted after 30 s or when the connection is closed. It must not use this connection.
@@ -421,7 +422,8 @@ public final class ConnectionBuilder<T> {
    * responds, writes keep waiting there.
    *
    * <p>An endpoint gets more time if it is distant or transfers large messages, if no other
-   * endpoint responds either, and while this process gets no CPU time. The guide to endpoints has more under "Liveness".
+   * endpoint responds either, and while this process gets no CPU time. The guide to endpoints has
+   * more under "Liveness".
    *
    * <p>Shorter times disconnect a frozen member sooner, but also a healthy one that has no CPU time
    * or network for that long. On a network that loses packets, a {@code probe} of 3 s lets writes

@@ -4,8 +4,7 @@
  *
  * <p>Start with {@link dev.rondo.etcd.balancer.discovery.Discovery}.
  *
- * <p>It asks {@code SrvLookup} and {@code MemberLookup}; see {@code
- * docs/decisions/connections.md}.
+ * <p>It asks {@code SrvLookup} and {@code MemberLookup}; see {@code docs/decisions/connections.md}.
  */
 @NullMarked
 package dev.rondo.etcd.balancer.discovery;

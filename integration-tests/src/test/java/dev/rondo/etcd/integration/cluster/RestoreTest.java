@@ -1,6 +1,5 @@
 package dev.rondo.etcd.integration.cluster;
 
-import java.time.Duration;
 import static dev.rondo.etcd.testing.MissingPrerequisite.assumeVersion;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,6 +20,7 @@ import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -161,7 +161,9 @@ class RestoreTest {
     requireAsStored(cache);
     await().until(() -> !resynced().isEmpty());
     plain.awaitEnd();
-    assertThat(plain.ends).singleElement().isInstanceOfAny(WatchEnd.Compacted.class, WatchEnd.StoreReplaced.class);
+    assertThat(plain.ends)
+        .singleElement()
+        .isInstanceOfAny(WatchEnd.Compacted.class, WatchEnd.StoreReplaced.class);
     await().until(() -> client.kv().get("bound").isPresent());
   }
 

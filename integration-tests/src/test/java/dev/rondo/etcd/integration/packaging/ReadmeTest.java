@@ -88,7 +88,8 @@ class ReadmeTest {
   }
 
   private static String property(String name) throws IOException {
-    return find(Files.readString(Path.of("../packaging/parent/pom.xml")), "<" + name + ">(.*?)<").get(0);
+    return find(Files.readString(Path.of("../packaging/parent/pom.xml")), "<" + name + ">(.*?)<")
+        .get(0);
   }
 
   private static List<String> find(String text, String regex) {

@@ -32,7 +32,8 @@ final class ManualTimes {
   private static final long HEARTBEAT = 1_100 + TICK;
 
   /**
-   * when-a-member-fails.md, A member that is behind: a request is late, and two rounds of probes follow.
+   * when-a-member-fails.md, A member that is behind: a request is late, and two rounds of probes
+   * follow.
    */
   private static final long OVERTAKEN = 250 + TICK;
 
@@ -128,7 +129,8 @@ final class ManualTimes {
   }
 
   /**
-   * Returns how much longer a watch may stay at a member that has failed. when-a-member-fails.md, Watches and caches: it waits twice as long after each stall, and longer if it cannot resume.
+   * Returns how much longer a watch may stay at a member that has failed. when-a-member-fails.md,
+   * Watches and caches: it waits twice as long after each stall, and longer if it cannot resume.
    */
   long ofPatience(Promise promise, List<LoggedFault> met) {
     if (promise != Promise.EVENT || met.stream().noneMatch(ManualTimes::mayCauseMoves)) {

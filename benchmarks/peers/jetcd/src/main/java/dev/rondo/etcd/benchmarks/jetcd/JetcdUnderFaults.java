@@ -1,8 +1,5 @@
 package dev.rondo.etcd.benchmarks.jetcd;
 
-import java.util.concurrent.atomic.AtomicLong;
-import io.etcd.jetcd.watch.WatchEvent;
-import io.etcd.jetcd.watch.WatchResponse;
 import dev.rondo.etcd.benchmarks.faults.FaultTarget;
 import dev.rondo.etcd.benchmarks.faults.FaultWorker;
 import io.etcd.jetcd.ByteSequence;
@@ -11,6 +8,8 @@ import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.WatchOption;
+import io.etcd.jetcd.watch.WatchEvent;
+import io.etcd.jetcd.watch.WatchResponse;
 import io.grpc.netty.GrpcSslContexts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -20,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 
@@ -93,10 +93,12 @@ public final class JetcdUnderFaults implements FaultTarget {
     Consumer<Throwable> restart =
         failure -> {
           if (String.valueOf(failure.getMessage()).contains("no leader")) {
-            CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS).execute(() -> watchFrom(next.get(), key, values));
+            CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS)
+                .execute(() -> watchFrom(next.get(), key, values));
           }
         };
-    WatchOption options = WatchOption.builder().withRequireLeader(true).withRevision(revision).build();
+    WatchOption options =
+        WatchOption.builder().withRequireLeader(true).withRevision(revision).build();
     var unused = client.getWatchClient().watch(bytes(key), options, deliver, restart);
   }
 
