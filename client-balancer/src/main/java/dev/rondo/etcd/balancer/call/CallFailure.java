@@ -10,6 +10,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.transport.Pin;
+import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -95,7 +96,7 @@ record CallFailure(
       if (pin != null && pin.endpoint() == null) {
         return memberNotReached(MemberId.of(pin.memberId()), timeout);
       }
-      return failures.retried().isEmpty() ? notSent(timeout) : timedOutAfterFailure();
+      return failures.retried().isEmpty() ? notSent() : timedOutAfterFailure();
     }
     return failures.tookMostTime() && failures.outcome() != WriteOutcome.UNKNOWN
         ? timedOutAfterFailure()
@@ -141,12 +142,13 @@ record CallFailure(
   }
 
   /** Endpoints are connected, but too late, or the policy has waited for a leader. */
-  private EtcdException notSent(String within) {
+  private EtcdException notSent() {
+    Duration timeout = calls.settings().timeout();
     if (!calls.context().channel().awaitsLeader()) {
-      String detail = calls.withReason("the request could not be sent" + within, null);
+      String detail = calls.withReason("the request could not be sent within " + timeout, null);
       return exception(failures.last(), Code.DEADLINE_EXCEEDED, detail, null);
     }
-    String detail = "no member named a leader" + within;
+    String detail = "no member named a leader within " + timeout;
     return exception(failures.last(), Code.NO_LEADER, Advice.addTo(detail, Code.NO_LEADER), null);
   }
 
