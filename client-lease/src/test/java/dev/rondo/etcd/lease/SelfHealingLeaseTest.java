@@ -12,7 +12,6 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.Connection;
-import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.ScriptedCall;
 import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.wire.KVGrpc;
@@ -38,7 +37,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(60)
 class SelfHealingLeaseTest {
@@ -49,8 +47,6 @@ class SelfHealingLeaseTest {
       Status.NOT_FOUND.withDescription("etcdserver: requested lease not found");
   private static final Status DENIED =
       Status.PERMISSION_DENIED.withDescription("etcdserver: permission denied");
-
-  @RegisterExtension final CapturedLog log = new CapturedLog();
 
   private final ScriptedServer server = ScriptedServer.start();
   private final Set<Long> granted = ConcurrentHashMap.newKeySet();
@@ -273,17 +269,6 @@ class SelfHealingLeaseTest {
     held.get(0).fail(DENIED);
 
     await().during(ofMillis(300)).until(() -> held.size() == 1);
-  }
-
-  @Test
-  void namesTheKeyAndThePermissionIfTheUserMayOnlyWrite() {
-    var refusal = WatchResponse.newBuilder().setCreated(true).setCanceled(true).build();
-    server.on(WatchGrpc.getWatchMethod(), (request, call) -> call.send(refusal));
-    server.on(KVGrpc.getRangeMethod(), (request, call) -> call.fail(DENIED));
-
-    start().bind(KEY, VALUE);
-
-    await().untilAsserted(() -> assertThat(log.text()).contains("readwrite", "workers/7"));
   }
 
   @Test

@@ -4,7 +4,6 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
@@ -229,9 +228,8 @@ public final class BoundKeyWatcher implements AutoCloseable {
         && !watched.isDenialLogged) {
       watched.isDenialLogged = true;
       log.warn(
-          "a key that is bound to a lease cannot be put again: the user needs the permission"
-              + " readwrite for {}",
-          KeyRange.key(key));
+          "the user may not read a key that is bound to a lease, so it cannot be put again;"
+              + " it needs the permission readwrite");
     }
     readLater(key, watched);
   }
