@@ -2,6 +2,7 @@ package dev.rondo.etcd.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.LeaseId;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.Test;
 class OutdatedDenialTest {
   private static final LeaseId LEASE = LeaseId.of(7);
   private static final long CURRENT_TERM = 5;
+  private static final MemberListResponse MEMBERS =
+      MemberListResponse.newBuilder().setHeader(header(CURRENT_TERM)).build();
 
   private final ScriptedServer server = ScriptedServer.start();
   private final Connection connection = Connection.builder().endpoints(server.endpoint()).build();
@@ -30,10 +33,7 @@ class OutdatedDenialTest {
   private final AtomicInteger renewals = new AtomicInteger();
 
   OutdatedDenialTest() {
-    server.on(
-        ClusterGrpc.getMemberListMethod(),
-        (request, call) ->
-            call.reply(MemberListResponse.newBuilder().setHeader(header(CURRENT_TERM)).build()));
+    server.on(ClusterGrpc.getMemberListMethod(), (request, call) -> call.reply(MEMBERS));
   }
 
   @AfterEach
@@ -62,22 +62,44 @@ class OutdatedDenialTest {
     deny(1, CURRENT_TERM);
 
     assertThatThrownBy(() -> leases.keepAliveOnce(LEASE))
-        .extracting("code")
-        .isEqualTo(Code.LEASE_NOT_FOUND);
+        .extracting("code", "outcome")
+        .containsExactly(Code.LEASE_NOT_FOUND, WriteOutcome.NOT_APPLIED);
   }
 
   @Test
   void aDenialAfterALostAttemptHasAnUnknownOutcome() {
+    loseAnAttemptAndDeny(CURRENT_TERM);
+
+    assertThatThrownBy(() -> leases.keepAliveOnce(LEASE))
+        .extracting("code", "outcome")
+        .containsExactly(Code.LEASE_NOT_FOUND, WriteOutcome.UNKNOWN);
+  }
+
+  @Test
+  void anOutdatedDenialLeavesTheOutcomeUnknown() {
+    loseAnAttemptAndDeny(CURRENT_TERM - 1);
     server.on(
-        LeaseGrpc.getLeaseKeepAliveMethod(),
+        ClusterGrpc.getMemberListMethod(),
         (request, call) -> {
-          deny(1, CURRENT_TERM);
-          call.fail(Status.UNAVAILABLE);
+          deny(Integer.MAX_VALUE, CURRENT_TERM);
+          call.reply(MEMBERS);
         });
 
     assertThatThrownBy(() -> leases.keepAliveOnce(LEASE))
         .extracting("code", "outcome")
         .containsExactly(Code.LEASE_NOT_FOUND, WriteOutcome.UNKNOWN);
+  }
+
+  @Test
+  void anInterruptedCheckOfTheTermLeavesTheOutcomeUnknown() {
+    loseAnAttemptAndDeny(CURRENT_TERM);
+    Thread caller = Thread.currentThread();
+    server.on(ClusterGrpc.getMemberListMethod(), (request, call) -> caller.interrupt());
+
+    Throwable failure = catchThrowable(() -> leases.keepAliveOnce(LEASE));
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(failure).extracting("outcome").isEqualTo(WriteOutcome.UNKNOWN);
   }
 
   @Test
@@ -100,6 +122,15 @@ class OutdatedDenialTest {
     assertThatThrownBy(() -> hasty.keepAliveOnce(LEASE))
         .extracting("code")
         .isEqualTo(Code.DEADLINE_EXCEEDED);
+  }
+
+  private void loseAnAttemptAndDeny(long term) {
+    server.on(
+        LeaseGrpc.getLeaseKeepAliveMethod(),
+        (request, call) -> {
+          deny(1, term);
+          call.fail(Status.UNAVAILABLE);
+        });
   }
 
   /** Denies the first renewals in this term, and confirms the others. */

@@ -14,6 +14,7 @@ import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Renews a lease once, and believes that it does not exist only if a member of the current term
@@ -22,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>A leader answers renewals without asking a quorum. So one that was deposed, and does not know
  * it yet, denies the leases that its successor has granted.
  */
-public final class SingleRenewal {
+public final class SingleRenewal extends OperationFuture<LeaseKeepAliveResponse> {
   private static final String OPERATION = Rpcs.Lease.KEEP_ALIVE.operation();
   private static final Duration MAX_BACKOFF = Duration.ofMillis(250);
 
@@ -30,8 +31,10 @@ public final class SingleRenewal {
   private final LeaseKeepAliveRequest request;
   private final SharedDeadline deadline;
   private final Backoff backoff;
+  private volatile boolean mayHaveRenewed;
 
   private SingleRenewal(Calls calls, long id) {
+    super(OPERATION, WriteOutcome.UNKNOWN, calls.scheduler(), Runnable::run);
     this.calls = calls;
     this.request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
     this.deadline = new SharedDeadline(calls);
@@ -40,7 +43,9 @@ public final class SingleRenewal {
 
   /** Returns the confirmation, or fails with {@link #notFound} if the lease does not exist. */
   public static CompletableFuture<LeaseKeepAliveResponse> send(Calls calls, long id) {
-    return new SingleRenewal(calls, id).renew(calls);
+    var renewal = new SingleRenewal(calls, id);
+    var unused = renewal.step(renewal.renew(calls)).whenComplete(renewal::finish);
+    return renewal;
   }
 
   /** Returns the failure of a renewal to which a server has answered that there is no lease. */
@@ -51,6 +56,24 @@ public final class SingleRenewal {
         OPERATION,
         "requested lease not found",
         null);
+  }
+
+  private void finish(@Nullable LeaseKeepAliveResponse response, @Nullable Throwable failure) {
+    end(response, failure instanceof EtcdException last ? withEarlierOutcome(last) : failure);
+  }
+
+  @Override
+  protected EtcdException abandonment(Code code, String detail, Throwable cause) {
+    return withEarlierOutcome(super.abandonment(code, detail, cause));
+  }
+
+  /** The last call knows only its own attempts, but an earlier call may have lost one. */
+  private EtcdException withEarlierOutcome(EtcdException last) {
+    if (!mayHaveRenewed || last.outcome() == WriteOutcome.UNKNOWN) {
+      return last;
+    }
+    String detail = "failed, but an earlier attempt may have been applied: " + last.reason();
+    return EtcdException.of(last.code(), WriteOutcome.UNKNOWN, OPERATION, detail, last);
   }
 
   private CompletableFuture<LeaseKeepAliveResponse> renew(Calls withinDeadline) {
@@ -69,8 +92,12 @@ public final class SingleRenewal {
     return Operations.chain(
         OPERATION,
         renewal,
-        (response, failure) ->
-            deniedInTerm.get() > 0 ? checkTerm(renewal, deniedInTerm.get()) : renewal);
+        (response, failure) -> {
+          if (failure instanceof EtcdException known && known.outcome() == WriteOutcome.UNKNOWN) {
+            mayHaveRenewed = true;
+          }
+          return deniedInTerm.get() > 0 ? checkTerm(renewal, deniedInTerm.get()) : renewal;
+        });
   }
 
   /** Unlike a read of keys, the member list tells the term to a user without permissions. */
