@@ -87,10 +87,11 @@ record ProgramStep(int member, String user, MethodDescriptor<?, ?> method, Messa
 
   /**
    * Returns whether etcd may renew a lease because of this step. Its lock and election services
-   * start renewals and stop them at once, so that one in many thousands is sent.
+   * start renewals and stop them at once, so that one in many thousands is sent. A question for the
+   * leader of an election does so for the lease -1.
    */
   boolean mayRenewByChance() {
-    return LockGrpc.SERVICE_NAME.equals(method.getServiceName())
+    return is(LockGrpc.getLockMethod())
         || ElectionGrpc.SERVICE_NAME.equals(method.getServiceName());
   }
 
