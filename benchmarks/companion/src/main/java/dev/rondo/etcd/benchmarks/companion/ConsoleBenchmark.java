@@ -2,6 +2,7 @@ package dev.rondo.etcd.benchmarks.companion;
 
 import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.OptionParser;
+import dev.rondo.etcd.benchmarks.Spread;
 import dev.rondo.etcd.benchmarks.companion.StubCallers.StubCall;
 import dev.rondo.etcd.companion.CompanionCluster;
 import dev.rondo.etcd.companion.CompanionClusterBuilder;
@@ -136,13 +137,12 @@ public final class ConsoleBenchmark {
     }
   }
 
-  private static void printRatio(String name, double[] rates, double[] base) {
-    int rounds = rates.length;
+  private void printRatio(String name, double[] rates, double[] base) {
     double[] ratios =
         IntStream.range(0, rounds).mapToDouble(i -> rates[i] / base[i]).sorted().toArray();
     System.out.printf(
         "%s: median %.3f, quartiles %.3f to %.3f%n",
-        name, ratios[rounds / 2], ratios[rounds / 4], ratios[3 * rounds / 4]);
+        name, Spread.of(ratios).median(), ratios[rounds / 4], ratios[3 * rounds / 4]);
   }
 
   private void memory(Chromium browser, StubCallers callers) throws Exception {
