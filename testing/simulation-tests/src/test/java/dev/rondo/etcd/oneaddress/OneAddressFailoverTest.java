@@ -23,6 +23,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OneAddressFailoverTest {
   private static final Duration MARGIN = ofMillis(300);
 
+  /** Within this time, a late read of a range is copied six times. */
+  private static final Duration SIX_COPIES = ofMillis(1_500);
+
   @ParameterizedTest(name = "{0}, of the leader: {1}, with a login: {2}")
   @CsvSource({
     "KILLED, false, false",
@@ -70,14 +73,22 @@ class OneAddressFailoverTest {
   void aFaultyFollowerBehindABalancerOfRequestsCostsLittle(Fault fault, boolean hasLogin) {
     try (var faulty = new FaultyCluster(1, hasLogin)) {
       List<IdleApplication> all = faulty.start(Addressing.REQUESTS, 6);
-      all.subList(0, 3).forEach(each -> each.processes.forEach(own -> own.front().goRound()));
+      List<IdleApplication> roundRobin = all.subList(0, 3);
+      List<IdleApplication> random = all.subList(3, 6);
+      roundRobin.forEach(each -> each.processes.forEach(own -> own.front().goRound()));
       faulty.settle();
 
       faulty.strike(fault, faulty.cluster.followers().get(0));
 
       faulty.assertNothingLost(all);
       assertThat(longest(all, Role.GET)).isLessThan(ofSeconds(1));
-      assertThat(longest(all, Role.LIST)).isLessThan(ofMillis(1_500));
+      assertThat(longest(roundRobin, Role.LIST)).isLessThan(SIX_COPIES);
+      // Chance sends one read in 3^7 to the faulty member with all six copies. That hits one
+      // application in a hundred, and which one depends on the version of gRPC.
+      assertThat(random)
+          .extracting(each -> each.longest(Role.LIST))
+          .filteredOn(took -> took.compareTo(SIX_COPIES) >= 0)
+          .hasSizeLessThan(2);
       assertThat(longest(all, Role.WATCH)).isLessThan(ofSeconds(5));
     }
   }
