@@ -4,6 +4,7 @@ import static dev.rondo.etcd.balancer.ConnectionTest.GET;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.internal.Blocking;
@@ -151,6 +152,7 @@ class HostNameTest {
     try (DnsServer dns = DnsServer.start(new DnsRecords());
         ScriptedServer server = answering();
         Connection connection = connect(dns, HOST, server.port())) {
+      await().until(() -> connection.endpoints().get(0).lastFailure().isPresent());
       assertThatThrownBy(() -> connection.awaitReady(Duration.ofSeconds(1)))
           .isInstanceOf(EtcdException.class)
           .hasMessageContaining(HOST + ":" + server.port() + ": cannot resolve host " + HOST);

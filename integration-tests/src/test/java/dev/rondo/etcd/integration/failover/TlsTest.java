@@ -120,8 +120,18 @@ class TlsTest {
     return cluster.members().stream().map(TlsTest::id).toArray(MemberId[]::new);
   }
 
+  /** Waits until each endpoint has failed. On a busy machine, a handshake outlasts a brief call. */
+  private static void awaitFailures(Etcd client) {
+    await()
+        .until(
+            () ->
+                client.connection().endpoints().stream()
+                    .allMatch(status -> status.lastFailure().isPresent()));
+  }
+
   /** Returns why the client can use no endpoint. It must report this when its timeout ends. */
   private static EtcdException refusal(Etcd client) {
+    awaitFailures(client);
     long start = System.nanoTime();
     EtcdException refusal =
         catchThrowableOfType(EtcdException.class, () -> client.awaitReady(BRIEF));
@@ -134,6 +144,7 @@ class TlsTest {
 
   /** Returns the failure of a call when the client can use no endpoint. */
   private static EtcdException refusedCall(Etcd client) {
+    awaitFailures(client);
     KvClient kv = client.kv().with(call -> call.timeout(BRIEF));
     long start = System.nanoTime();
     EtcdException refusal = catchThrowableOfType(EtcdException.class, () -> kv.put("a", "b"));
