@@ -157,12 +157,14 @@ public final class ConnectionBuilder<T> {
   }
 
   /**
-   * Allows a connection with a single endpoint to accept another cluster id. The id changes when
-   * etcd is restored from a backup as a new cluster.
+   * Accepts another cluster id once most endpoints report it, or the only one does, and no member
+   * with the old id is connected. The id changes when etcd is restored from a backup as a new
+   * cluster.
    *
-   * <p>By default, such a change is refused with {@link Code#CLUSTER_ID_MISMATCH}, because the
-   * address may now belong to a different cluster. Connections with several endpoints do not need
-   * this setting: they accept a new id once all endpoints report it.
+   * <p>By default, all endpoints have to report the new id, and they must be at least two. Until
+   * then it is refused with {@link Code#CLUSTER_ID_MISMATCH}, because an address may now belong to
+   * a different cluster. With {@link #followMembers}, only the endpoints of the latest member list
+   * count.
    *
    * @param allow false by default
    */

@@ -55,6 +55,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a connection uses the status of members: their cluster, learners, and the leader. */
 @Timeout(60)
@@ -195,15 +196,16 @@ class MemberIdentificationTest {
     assertThat(puts().get(0)).isZero();
   }
 
-  @Test
-  void aServerThatReportsAnotherClusterOnlyLaterIsDisconnected() {
+  @ParameterizedTest
+  @ValueSource(strings = {"etcdserver: request timed out", "no healthy upstream"})
+  void aServerThatReportsAnotherClusterOnlyLaterIsDisconnected(String firstRefusal) {
     servers
         .get(2)
         .on(
             MaintenanceGrpc.getStatusMethod(),
             (request, call) -> {
               member(2, 0xabcd, 7, 3, false);
-              call.fail(io.grpc.Status.UNAVAILABLE);
+              call.fail(io.grpc.Status.UNAVAILABLE.withDescription(firstRefusal));
             });
     Calls calls = startToConnect(PickPolicy.ROUND_ROBIN);
 

@@ -181,6 +181,7 @@ final class AttemptSender<Q, R> {
         report == null
             ? callback
             : report.reporting(attempt, /* isCopy= */ attempt != currentAttempt, callback);
+    attempt.setToken(token);
     call.start(
         new ResponseListener(attempt, token, ended, isStream ? call::halfClose : null),
         GrpcCalls.headers(rpc, token));
@@ -274,11 +275,9 @@ final class AttemptSender<Q, R> {
     return attempt == null || attempt.withdraw();
   }
 
-  /** Reports refusals that show a change of the member: it is a learner, or has no leader. */
+  /** Reports a refusal, which may show a change of the member. */
   private void refused(MemberKey member, Code code) {
-    if (code == Code.NOT_SUPPORTED_FOR_LEARNER || code == Code.NO_LEADER) {
-      calls.context().channel().refused(member, code);
-    }
+    calls.context().channel().refused(member, code);
     if (code == Code.NOT_SUPPORTED_FOR_LEARNER
         && calls.context().reachability().isConnectedBeyond(Set.of(member))) {
       int counted = attempts;

@@ -133,6 +133,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
 
   private void open(@Nullable Token found) {
     token = found == null ? null : new SentToken(calls, found);
+    attempt.setToken(found);
     CallOptions options = attempt.addTo(calls.options(rpc).withExecutor(executor));
     ClientCall<Q, R> opened = calls.context().channel().newCall(rpc.method(), options);
     call = opened; // before the listener can be called
@@ -338,7 +339,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
       tokenRefused(failure.code());
     }
     MemberKey member = failure.member();
-    if (member != null && failure.code() == Code.NO_LEADER) {
+    if (member != null) {
       calls.context().channel().refused(member, failure.code());
     }
     var failed = CallFailure.ofStream(calls, rpc.operation(), failure.isLoginFailure() ? 0 : 1);

@@ -176,9 +176,9 @@ final class AddressAttempt {
               fail(ConnectFailure.of(mismatch.toStatus()));
             }
           });
-    } else if (FailureReason.isForeign(status)) {
+    } else if (FailureReason.isForeign(status) || FailureReason.isProxyError(status)) {
       fail(ConnectFailure.of(status));
-    } else if (took.compareTo(limit) >= 0) {
+    } else if (took.compareTo(limit) >= 0 || status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
       timedOut(); // the probe's own deadline, which counts all time, came first
     } else {
       succeed(null, took); // a gRPC server that does not report its identity, such as a proxy

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * @param blockingExecutor runs tasks that block, such as host lookups
  * @param scheduler sends probes to members and runs timers
  * @param probeCredentials the user's token, for probes
- * @param allowsNewCluster whether a single endpoint may change to another cluster
+ * @param allowsNewCluster see {@link ClusterAdmission}
  */
 public record ChannelContext(
     ConnectionSettings settings,

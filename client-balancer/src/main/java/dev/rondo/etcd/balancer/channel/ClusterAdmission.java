@@ -18,7 +18,9 @@ import org.slf4j.Logger;
 /**
  * Admits only the members of one cluster. At first that is the cluster with the most members among
  * the endpoints. Later it changes only if all endpoints report another one, as after a restore from
- * a backup, because a single address may have been taken over by another cluster.
+ * a backup, because a single address may have been taken over by another cluster. If the connection
+ * follows the member list, the endpoints in that list are enough: the others may have been retired
+ * long ago.
  *
  * <p>Runs in gRPC's synchronization context.
  */
@@ -50,7 +52,8 @@ final class ClusterAdmission {
   /**
    * Creates an admission without endpoints.
    *
-   * @param allowsNewCluster whether a single endpoint may change to another cluster
+   * @param allowsNewCluster whether a majority of the endpoints, or the only one, may change to
+   *     another cluster
    * @param followsFirst whether any endpoint may do so while no other one is connected
    * @param onChange is called before the first member of another cluster is admitted
    */
@@ -184,7 +187,7 @@ final class ClusterAdmission {
           "{} belongs to another cluster now, as after a restore from a backup; going on with it",
           endpoint);
     } else {
-      String objection = objection(others, clusterId);
+      String objection = objection(endpoint, clusterId);
       if (objection != null) {
         return new ClusterIdMismatchException(
             clusterId, "and no longer one of " + Long.toHexString(cluster.id()) + "; " + objection);
@@ -196,18 +199,24 @@ final class ClusterAdmission {
   }
 
   /** Returns why an endpoint may not change to this cluster yet; null if it may. */
-  private @Nullable String objection(List<EndpointConnector> others, long clusterId) {
-    if (others.isEmpty() && !allowsNewCluster) {
-      return "allowNewCluster lets a single endpoint change its cluster";
-    }
-    List<Endpoint> missing =
-        others.stream()
-            .filter(other -> !other.hasRefused(clusterId))
+  private @Nullable String objection(Endpoint reporter, long clusterId) {
+    List<Endpoint> agreeing =
+        connectors.values().stream()
+            .filter(each -> each.endpoint().equals(reporter) || each.hasRefused(clusterId))
             .map(EndpointConnector::endpoint)
             .toList();
-    return missing.isEmpty()
-        ? null
-        : "it is accepted once all endpoints report it; still missing: " + missing;
+    List<Endpoint> deciding =
+        connectors.keySet().stream().filter(each -> !cluster.isFallback(each)).toList();
+    List<Endpoint> missing = deciding.stream().filter(each -> !agreeing.contains(each)).toList();
+    if (allowsNewCluster) {
+      return 2 * missing.size() < deciding.size()
+          ? null
+          : "it is accepted once most endpoints report it; still missing: " + missing;
+    }
+    if (!missing.isEmpty()) {
+      return "it is accepted once all endpoints report it; still missing: " + missing;
+    }
+    return agreeing.size() > 1 ? null : "allowNewCluster lets a single endpoint change its cluster";
   }
 
   private static ClusterIdMismatchException notOfTheOthers(long clusterId) {

@@ -10,6 +10,7 @@ import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.MemberProber;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -28,6 +29,7 @@ final class ConnectedMember implements MemberProber.Listener {
   private final MemberProber prober;
   private final BalancerContext context;
   private final BiConsumer<ConnectedMember, MemberReport> onReport;
+  private final BiConsumer<EndpointConnection, ConnectFailure> onGone;
   private volatile @Nullable MemberReport report; // null if it does not report, as some proxies do
   private @Nullable Timer promotionProbe;
 
@@ -35,11 +37,14 @@ final class ConnectedMember implements MemberProber.Listener {
    * Creates a member that has not reported.
    *
    * @param onReport decides whether a report is {@linkplain #accept accepted}
+   * @param onGone is called when only a proxy is left of the connection
    */
   ConnectedMember(
       MonitoredConnection made,
       BalancerContext context,
-      BiConsumer<ConnectedMember, MemberReport> onReport) {
+      BiConsumer<ConnectedMember, MemberReport> onReport,
+      BiConsumer<EndpointConnection, ConnectFailure> onGone) {
+    this.onGone = onGone;
     this.monitored = made;
     this.connection = made.connection();
     this.prober = made.prober();
@@ -102,6 +107,7 @@ final class ConnectedMember implements MemberProber.Listener {
       accept(latest.ofAnyMember());
     }
     prober.roster(roster -> balanced.setProxy(roster.isOfProxy()));
+    prober.status(); // or a proxy has kept the connection, and leads to another cluster now
   }
 
   /**
@@ -124,6 +130,17 @@ final class ConnectedMember implements MemberProber.Listener {
   @Override
   public void onTerm(long term) {
     context.leaders().termSeen(term);
+  }
+
+  /**
+   * A proxy ends all calls of a dead member. If it keeps some, it may only be overloaded, and a
+   * balancer of requests has other members. Those get the time of a silent member.
+   */
+  @Override
+  public void onProxyError(Status status, long startNanos) {
+    if (connection.health().balanced() == null && !connection.hasAttemptFrom(startNanos)) {
+      onGone.accept(connection, ConnectFailure.of(status));
+    }
   }
 
   /** Takes a report. A learner is probed again after a delay, because it may be promoted. */
@@ -171,16 +188,16 @@ final class ConnectedMember implements MemberProber.Listener {
     if (code == Code.NO_LEADER) {
       connection.health().setLeaderless(true);
     }
-    MemberReport latest = report;
-    if (latest != null && connection.health().balanced() == null && contradicts(code, latest)) {
+    if (connection.health().balanced() == null && contradicts(code, report)) {
       prober.status();
     }
   }
 
-  private static boolean contradicts(Code code, MemberReport latest) {
+  private static boolean contradicts(Code code, @Nullable MemberReport latest) {
     return switch (code) {
-      case NOT_SUPPORTED_FOR_LEARNER -> !latest.isLearner();
-      case NO_LEADER -> latest.leaderId() != 0;
+      case NOT_SUPPORTED_FOR_LEARNER -> latest != null && !latest.isLearner();
+      case NO_LEADER -> latest != null && latest.leaderId() != 0;
+      case UNAVAILABLE -> true;
       default -> false;
     };
   }

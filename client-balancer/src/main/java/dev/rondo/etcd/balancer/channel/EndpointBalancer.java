@@ -261,7 +261,7 @@ final class EndpointBalancer extends LoadBalancer {
     }
   }
 
-  /** Handles a refusal by a member that is a learner or sees no leader. */
+  /** See {@link EndpointChannel#refused}. */
   void refused(MemberKey key, Code code) {
     ConnectedMember member =
         members().filter(each -> each.connection().member().equals(key)).findFirst().orElse(null);

@@ -185,9 +185,13 @@ public final class EndpointChannel extends Channel {
     keeper.current().balancer().run(EndpointBalancer::tokenChanged);
   }
 
-  /** Handles a refusal by a member that is a learner or sees no leader. */
+  /** Handles a refusal that shows a learner, a member without a leader, or one that may be gone. */
   public void refused(MemberKey member, Code code) {
-    keeper.current().balancer().run(balancer -> balancer.refused(member, code));
+    if (code == Code.NOT_SUPPORTED_FOR_LEARNER
+        || code == Code.NO_LEADER
+        || code == Code.UNAVAILABLE) {
+      keeper.current().balancer().run(balancer -> balancer.refused(member, code));
+    }
   }
 
   /** Blocks for a moment, and then ends the calls that gRPC has not ended after {@link #close}. */

@@ -245,7 +245,8 @@ final class EndpointConnector implements ConnectAttempt.Owner {
   }
 
   private ConnectedMember add(MonitoredConnection made, @Nullable MemberReport report) {
-    ConnectedMember member = new ConnectedMember(made, context, this::reportReceived);
+    ConnectedMember member =
+        new ConnectedMember(made, context, this::reportReceived, this::lostBehindProxy);
     context
         .cluster()
         .reached(
@@ -342,6 +343,15 @@ final class EndpointConnector implements ConnectAttempt.Owner {
     } else {
       gone.close();
     }
+  }
+
+  private void lostBehindProxy(EndpointConnection gone, ConnectFailure why) {
+    pool.memberOf(gone)
+        .ifPresent(
+            member -> {
+              disconnect(member, why);
+              gone.drain(ConnectFailure.CONNECTION_LOST.status());
+            });
   }
 
   /** Disconnects an unresponsive member and evicts the attempts on its connection. */

@@ -5,6 +5,7 @@ import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -26,6 +27,7 @@ public final class KnownCluster {
   private boolean isChosen;
   private boolean wasReached;
   private Set<Endpoint> endpoints = Set.of();
+  private Set<Endpoint> memberEndpoints = Set.of();
 
   /** Returns the detector that sees the headers of all responses. */
   public RestoreDetector store() {
@@ -56,6 +58,18 @@ public final class KnownCluster {
     if (id == 0) {
       id = clusterId;
     }
+  }
+
+  /**
+   * Sets the endpoints from the latest member list; none if the connection does not follow that.
+   */
+  public synchronized void setMemberEndpoints(List<Endpoint> listed) {
+    memberEndpoints = Set.copyOf(listed);
+  }
+
+  /** Returns whether the endpoint is in use only because no listed member is connected. */
+  synchronized boolean isFallback(Endpoint endpoint) {
+    return !memberEndpoints.isEmpty() && !memberEndpoints.contains(endpoint);
   }
 
   /** Returns whether a cluster was chosen for the current endpoints. */

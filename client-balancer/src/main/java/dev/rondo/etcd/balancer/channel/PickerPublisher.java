@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.channel;
 
+import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.health.ContextTimers;
@@ -19,6 +20,7 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +41,7 @@ final class PickerPublisher {
   private volatile @Nullable PickTargets inEffect; // those of the picker that new calls get
   private @Nullable PickTargets published;
   private @Nullable SubchannelPicker picker; // for the published targets
-  private Map<Endpoint, Status> publishedFailures = Map.of();
+  private Map<Endpoint, Code> publishedFailures = Map.of();
 
   PickerPublisher(Helper helper, ContextTimers timers, PickPolicy policy, Runnable onHeld) {
     this.onHeld = () -> timers.schedule(onHeld, Duration.ZERO); // gRPC may pick under a lock
@@ -61,10 +63,12 @@ final class PickerPublisher {
       Collection<EndpointConnector> connectors,
       @Nullable Status misconfiguration) {
     Map<Endpoint, Status> failures = failures(connectors);
-    boolean isSame =
-        targets.equals(published) && failures.keySet().equals(publishedFailures.keySet());
+    Map<Endpoint, Code> codes = new HashMap<>(); // descriptions may alternate between attempts
+    failures.forEach(
+        (endpoint, why) -> codes.put(endpoint, FailureReason.failure(endpoint, why).code()));
+    boolean isSame = targets.equals(published) && codes.equals(publishedFailures);
     published = targets;
-    publishedFailures = failures;
+    publishedFailures = codes;
     if (isSame && misconfiguration == null) {
       return; // with each new picker, gRPC picks again for all waiting calls
     }

@@ -122,6 +122,7 @@ public final class Discovery {
    * that a list that the user sets afterwards is not replaced.
    */
   public synchronized void stop() {
+    setMemberEndpoints(List.of());
     isStopped = true;
     Timer.stop(timer);
     cancel(pendingMemberList);
@@ -212,6 +213,7 @@ public final class Discovery {
     if (answer != null) {
       failures.remove(MEMBER_LIST);
       members = answer;
+      setMemberEndpoints(answer);
       updateEndpoints();
       return;
     }
@@ -247,6 +249,12 @@ public final class Discovery {
     if (!list.isEmpty() && !list.equals(installed) && replace(list)) {
       installed = list;
       events.accept(new ConnectionEvent.EndpointsChanged(list));
+    }
+  }
+
+  private synchronized void setMemberEndpoints(List<Endpoint> listed) {
+    if (!isStopped) {
+      channel.cluster().setMemberEndpoints(listed);
     }
   }
 

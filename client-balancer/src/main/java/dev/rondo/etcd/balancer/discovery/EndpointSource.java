@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param fixed the configured endpoints; empty if {@code srv} finds them
  * @param srv finds the endpoints in DNS; null if they are configured
  * @param members how to follow the member list; null if it is not used
- * @param allowsNewCluster whether a single endpoint may change its cluster id
+ * @param allowsNewCluster whether a majority of the endpoints, or the only one, may change the
+ *     cluster id
  */
 public record EndpointSource(
     Endpoint.Scheme scheme,

@@ -5,5 +5,4 @@ public record HealthContext(
     LivenessSettings limits,
     TickClock clock,
     SlowCallThreshold slowReads,
-    SlowCallThreshold slowWrites,
-    RequestThroughput throughput) {}
+    SlowCallThreshold slowWrites) {}

@@ -29,6 +29,12 @@ public final class LivenessState {
   /** How long a healthy member takes at most to respond to a probe, unless it is distant. */
   private static final Duration SUSPICION = Duration.ofMillis(100);
 
+  /** A longer round trip is no distance, but a stall during the first probe. */
+  private static final Duration MAX_ROUND_TRIP = Duration.ofSeconds(1);
+
+  /** While a probe waits behind uploads, the others are asked this often for a new leader. */
+  private static final int LEADER_CHECK_TICKS = LivenessSettings.ticks(Duration.ofMillis(200));
+
   private final LivenessSettings limits;
   private @Nullable Duration roundTrip; // the shortest so far; null before the first one
   private Duration sharedDelay = Duration.ZERO;
@@ -41,7 +47,7 @@ public final class LivenessState {
   private int othersRespondedAt = -1; // in ticks since the probe; -1 until one has
   private int stalledTicks; // since the probe; the event loop did not keep up in them
   private int stalledTicksInARow;
-  private int maxSendTicks; // how long requests may take to arrive; the maximum since the probe
+  private int allowance; // for the uploads ahead of the probe
 
   public LivenessState(LivenessSettings limits) {
     this.limits = limits;
@@ -54,7 +60,7 @@ public final class LivenessState {
    */
   public void observeRoundTrip(Duration observed) {
     if (roundTrip == null || observed.compareTo(roundTrip) < 0) {
-      roundTrip = observed;
+      roundTrip = Durations.min(observed, MAX_ROUND_TRIP);
     }
   }
 
@@ -83,14 +89,14 @@ public final class LivenessState {
    * @param isDataReceivedElsewhere whether data has arrived from another endpoint since the last
    *     tick, which proves that this machine and its network work
    * @param isComparable whether this endpoint could have responded as fast as others
-   * @param sendTicks how long the requests in flight may take to arrive
+   * @param uploadTicks the {@linkplain Uploads#allowance allowance} of a request that starts now
    */
   public LivenessAction tick(
       boolean isDataReceived,
       boolean hasCalls,
       boolean isDataReceivedElsewhere,
       boolean isComparable,
-      int sendTicks) {
+      int uploadTicks) {
     if (isDataReceived) {
       quietTicks = 0;
       ticksSinceProbe = -1;
@@ -107,15 +113,19 @@ public final class LivenessState {
       if (isDataReceivedElsewhere && othersRespondedAt < 0) {
         othersRespondedAt = ticksSinceProbe;
       }
-      maxSendTicks = Math.max(maxSendTicks, sendTicks);
+      if (ticksSinceProbe == 1) { // the probe has been sent by now
+        allowance = uploadTicks;
+      }
       int limit = limits.loneProbeTimeoutTicks();
       if (areOthersResponsive) {
         limit = Math.min(limit, aloneFrom() + within(limits.probeTimeout(), 2) + stalledTicks);
       }
-      if (ticksSinceProbe >= limit + maxSendTicks) {
+      if (ticksSinceProbe >= limit + allowance) {
         return LivenessAction.DISCONNECT;
       }
-      return ticksSinceProbe == 1 && !wasOnlyCompared
+      boolean isComparisonDue =
+          ticksSinceProbe == 1 || (allowance > 0 && ticksSinceProbe % LEADER_CHECK_TICKS == 1);
+      return isComparisonDue && !wasOnlyCompared
           ? LivenessAction.PROBE_OTHERS
           : LivenessAction.NONE;
     }
@@ -130,7 +140,7 @@ public final class LivenessState {
    * has.
    */
   public boolean isSuspect() {
-    return areOthersResponsive && ticksSinceProbe >= promptTicks() + maxSendTicks;
+    return areOthersResponsive && ticksSinceProbe >= promptTicks() + allowance;
   }
 
   /**
@@ -178,6 +188,11 @@ public final class LivenessState {
     isHealthChecked = false;
   }
 
+  /** Gives the probe no more time for the uploads ahead of it. */
+  public void endAllowance() {
+    allowance = 0;
+  }
+
   /** Records that a probe was sent. */
   public void probeStarted() {
     if (!isProbing()) {
@@ -189,7 +204,7 @@ public final class LivenessState {
       othersRespondedAt = -1;
       stalledTicks = 0;
       stalledTicksInARow = 0;
-      maxSendTicks = 0;
+      allowance = 0;
     }
   }
 

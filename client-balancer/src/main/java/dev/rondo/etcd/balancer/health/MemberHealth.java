@@ -28,6 +28,7 @@ public final class MemberHealth {
   private final QuorumState quorum;
   private final Freshness freshness;
   private final ResponseTime responseTime;
+  private final Uploads uploads;
   private final MemberLatency localLatency = new MemberLatency();
   private final MemberLatency quorumLatency = new MemberLatency();
   private final AtomicInteger defragmentations = new AtomicInteger(); // in flight
@@ -47,6 +48,7 @@ public final class MemberHealth {
     this.quorum = new QuorumState(context.clock());
     this.freshness = new Freshness(context.clock());
     this.responseTime = new ResponseTime(context.clock());
+    this.uploads = new Uploads(context.clock()::nanoTime);
     this.heardAt = context.clock().nanoTime();
   }
 
@@ -64,6 +66,10 @@ public final class MemberHealth {
 
   public Freshness freshness() {
     return freshness;
+  }
+
+  public Uploads uploads() {
+    return uploads;
   }
 
   public ResponseTime responseTime() {

@@ -4,14 +4,15 @@ import java.time.Duration;
 
 /**
  * How long a call may take before it is retried on another endpoint: ten times the recent average,
- * and at least one second. It is based on the average and not on the maximum, because calls that
- * waited for an election must not delay retries from a member that was disconnected in that
+ * and between one and ten seconds. It is based on the average and not on the maximum, because calls
+ * that waited for an election must not delay retries from a member that was disconnected in that
  * election.
  *
  * <p>Many threads record calls. Lost updates are harmless.
  */
 public final class SlowCallThreshold {
   private static final int MIN_TICKS = LivenessSettings.ticks(Duration.ofSeconds(1));
+  private static final int MAX_AVERAGE_TICKS = LivenessSettings.ticks(Duration.ofSeconds(1));
   private static final int MULTIPLE_OF_AVERAGE = 10;
   private static final double WEIGHT = 1.0 / 64; // of the latest call
 
@@ -21,7 +22,7 @@ public final class SlowCallThreshold {
   public void completed(int ticks) {
     double before = average;
     if (ticks != 0 || before != 0) { // most calls take less than a tick, and need no write here
-      average = before + WEIGHT * (ticks - before);
+      average = Math.min(before + WEIGHT * (ticks - before), MAX_AVERAGE_TICKS);
     }
   }
 

@@ -33,16 +33,18 @@ public final class Token {
 
   private final String text;
   private final @Nullable MemberKey firstToKnow; // null unless one member is known to be first
+  private final boolean isSimple;
   private final long youngNanos;
   private final Scheduler scheduler;
   private final long createdAt;
   private final Set<MemberKey> accepting = ConcurrentHashMap.newKeySet();
   private final Map<MemberKey, Long> avoidedUntilAge = new ConcurrentHashMap<>();
+  private volatile boolean isVoid;
 
-  private Token(
-      String text, @Nullable MemberKey firstToKnow, long youngNanos, Scheduler scheduler) {
+  private Token(String text, @Nullable MemberKey issuer, long youngNanos, Scheduler scheduler) {
     this.text = text;
-    this.firstToKnow = firstToKnow;
+    this.isSimple = SIMPLE.matcher(text).matches();
+    this.firstToKnow = isSimple ? issuer : null;
     this.youngNanos = youngNanos;
     this.scheduler = scheduler;
     this.createdAt = scheduler.nanoTime();
@@ -54,7 +56,7 @@ public final class Token {
    * @param issuer null if that is not known
    */
   static Token issued(String text, @Nullable MemberKey issuer, Scheduler scheduler) {
-    return new Token(text, SIMPLE.matcher(text).matches() ? issuer : null, YOUNG_NANOS, scheduler);
+    return new Token(text, issuer, YOUNG_NANOS, scheduler);
   }
 
   /** Returns a token that the application has supplied. */
@@ -72,6 +74,22 @@ public final class Token {
     if (!text.isEmpty()) {
       headers.put(KEY, text);
     }
+  }
+
+  /**
+   * Returns whether the token is of etcd's default kind, which ends with an index of Raft's log.
+   */
+  public boolean isSimple() {
+    return isSimple;
+  }
+
+  /** Records whether etcd waits for an index that its log does not have, as after a restore. */
+  public void setVoid(boolean given) {
+    isVoid = given;
+  }
+
+  public boolean isVoid() {
+    return isVoid;
   }
 
   /** Returns whether the token is so new that a refusal is no reason to get another. */

@@ -67,7 +67,9 @@ final class CallMover {
     if (!call.mayMove(tick) || attempt.earlierEvictions() > 0) {
       return null;
     }
-    return attempt.request().requiredMember() == RequiredMember.QUORUM && !attempt.isSuperseded()
+    return attempt.request().requiredMember() == RequiredMember.QUORUM
+            && !attempt.isSuperseded()
+            && call.waited(tick) >= 0
         ? Traffic.LINEARIZABLE_READ
         : Traffic.CALL;
   }
@@ -76,7 +78,7 @@ final class CallMover {
   private boolean isStuck(AttemptStream call, int tick) {
     if (call.mayMove(tick)) {
       int limit = context.slowReads().ticks() << call.attempt().earlierEvictions();
-      return call.age(tick) >= limit + context.throughput().ticksInFlight();
+      return (call.isWrite() ? call.waited(tick) : call.age(tick)) >= limit;
     }
     PendingWrite write = call.attempt().write();
     return call.kind() == CallAttempt.Kind.WRITE

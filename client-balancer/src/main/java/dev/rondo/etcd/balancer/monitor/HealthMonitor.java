@@ -5,7 +5,6 @@ import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.HealthContext;
 import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
-import dev.rondo.etcd.balancer.health.RequestThroughput;
 import dev.rondo.etcd.balancer.health.SlowCallThreshold;
 import dev.rondo.etcd.balancer.health.TickClock;
 import dev.rondo.etcd.balancer.internal.time.Timer;
@@ -66,13 +65,8 @@ public final class HealthMonitor {
     this.pause = new TickPause(timers, connections, heartbeat, this::resumeTicks);
     TickClock clock = new TickClock(timers, this::tick, pause::tryStart);
     this.context =
-        new HealthContext(
-            limits,
-            clock,
-            new SlowCallThreshold(),
-            new SlowCallThreshold(),
-            new RequestThroughput());
-    this.silence = new SilenceDetector(context, members.values());
+        new HealthContext(limits, clock, new SlowCallThreshold(), new SlowCallThreshold());
+    this.silence = new SilenceDetector(members.values());
     this.overdueWrites = new OverdueWriteDetector(context, connections);
     this.lag = new LagDetector(context, members.values());
     this.calls = new CallMover(context);
@@ -116,6 +110,7 @@ public final class HealthMonitor {
     for (EndpointConnection connection : connections) {
       lostWrites.leaderChanged(connection, hasLeader);
       if (hasLeader) {
+        connection.endAllowances();
         connection.health().setLeaderless(false); // one that still sees none will say so again
       }
     }
@@ -127,18 +122,13 @@ public final class HealthMonitor {
 
   private void tick(int tick) {
     connections.forEach(EndpointConnection::evictAttempts);
-    context
-        .throughput()
-        .setBytesInFlight(
-            connections.stream()
-                .filter(connection -> !connection.isUnresponsive())
-                .mapToLong(EndpointConnection::requestBytes)
-                .sum());
+
     Duration shared = SharedDelay.of(connections);
     connections.forEach(connection -> connection.health().liveness().setSharedDelay(shared));
     silence.check(tick);
     for (MonitoredConnection member : members.values()) {
       heartbeat.check(member, tick);
+      VoidTokenDetector.check(member);
       overdueWrites.check(member, shared, tick);
       lostWrites.check(member.connection(), tick);
     }

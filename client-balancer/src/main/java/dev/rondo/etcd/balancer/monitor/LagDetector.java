@@ -91,13 +91,13 @@ final class LagDetector {
 
   /** Returns the ticks after which a confirmation by this member is late. */
   private int lateTicks(MonitoredConnection member) {
-    return member.health().liveness().within(usual, 2) + context.throughput().ticksInFlight();
+    return member.health().liveness().within(usual, 2);
   }
 
-  /** Returns whether a probe waits for too long, and not behind a large message of this client. */
+  /** Returns whether a probe waits for too long, and not behind a large response. */
   boolean isLate(MonitoredConnection member) {
     return member.freshness().awaitedTicks() >= lateTicks(member)
-        && !member.connection().isTransferring();
+        && !member.connection().isReceiving();
   }
 
   /** Returns whether the members have had time to recover from a stall that all of them shared. */
@@ -128,7 +128,7 @@ final class LagDetector {
   }
 
   private boolean hasLateRequest(MonitoredConnection member, int tick) {
-    if (member.connection().isTransferring()) {
+    if (member.connection().isReceiving()) {
       return false;
     }
     int late = lateTicks(member);

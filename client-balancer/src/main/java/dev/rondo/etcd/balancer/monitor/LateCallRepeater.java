@@ -74,13 +74,11 @@ final class LateCallRepeater {
     if (connection.health().isDefragmenting() || connection.isReceiving()) {
       return;
     }
-    int late =
-        member.health().liveness().within(balanced.lateAfter(), 2)
-            + context.throughput().ticksInFlight();
+    int late = member.health().liveness().within(balanced.lateAfter(), 2);
     for (AttemptStream call : connection.attempts()) {
       CallAttempt attempt = call.attempt();
       boolean isLogin = call.kind() == CallAttempt.Kind.LOGIN;
-      if (call.age(tick) <= late || call.isEvicted() || !(call.mayMove(tick) || isLogin)) {
+      if (call.waited(tick) <= late || call.isEvicted() || !(call.mayMove(tick) || isLogin)) {
         continue;
       }
       Hedge hedge = attempt.hedge();
@@ -111,7 +109,7 @@ final class LateCallRepeater {
     int even = hedge.isSmall() ? EVEN_SMALL_COPIES : EVEN_LARGE_COPIES;
     int number = read.copies() + 1;
     int overdue =
-        read.age(context.clock().now())
+        read.waited(context.clock().now())
             - pause * (number + (LATER_COPIES - 1) * Math.max(0, number - even));
     if (overdue > 0 && budget > 0 && (hedge.isSmall() || isFaultShown(member, balanced, overdue))) {
       budget--;
@@ -126,7 +124,7 @@ final class LateCallRepeater {
         Math.max(0, call.attempt().request().previousAttempts() - EVEN_EVICTIONS + 2) / 2;
     double usual = (call.isWrite() ? context.slowWrites() : context.slowReads()).average();
     int overdue =
-        call.age(context.clock().now())
+        call.waited(context.clock().now())
             - ((2 * (late + (int) usual)) << Math.min(doublings, MAX_DOUBLINGS));
     if (overdue > 0 && isFaultShown(member, balanced, overdue)) {
       member.prober().skipTurns();

@@ -80,7 +80,7 @@ final class LostWriteDetector {
    * Returns the ticks since the request should have arrived; 0 before it is sent, and once the
    * response begins.
    */
-  private int waited(AttemptStream stream, int tick) {
-    return stream.requestBytes() == 0 ? 0 : stream.age(tick) - context.throughput().ticksInFlight();
+  private static int waited(AttemptStream stream, int tick) {
+    return stream.isUnanswered() ? stream.waited(tick) : 0;
   }
 }

@@ -38,14 +38,13 @@ final class OverdueWriteDetector {
     QuorumState quorum = member.health().quorum();
     int limit =
         Math.max(
-                context.slowWrites().ticks() / OVERDUE_DIVISOR,
-                SHARED_DELAYS * LivenessSettings.ticks(sharedDelay))
-            + context.throughput().ticksInFlight();
+            context.slowWrites().ticks() / OVERDUE_DIVISOR,
+            SHARED_DELAYS * LivenessSettings.ticks(sharedDelay));
     // a busy leader confirms its quorum with each write
     if (tick - quorum.confirmedAt() >= limit
         && connections.stream().filter(EndpointConnection::isReady).count() > 1) {
       for (AttemptStream stream : connection.attempts()) {
-        if (stream.isWrite() && stream.age(tick) >= limit) {
+        if (stream.isWrite() && stream.waited(tick) >= limit) {
           quorum.doubt();
         }
       }

@@ -1,6 +1,5 @@
 package dev.rondo.etcd.balancer.monitor;
 
-import dev.rondo.etcd.balancer.health.HealthContext;
 import dev.rondo.etcd.balancer.health.LivenessState;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
@@ -19,13 +18,13 @@ import java.util.Set;
  * <p>Runs in gRPC's synchronization context.
  */
 final class SilenceDetector {
-  private final HealthContext context;
+
   private final Collection<MonitoredConnection> members; // a live view
   private final Set<EndpointConnection> responsive = new HashSet<>(); // since the last tick
   private final List<MonitoredConnection> unresponsive = new ArrayList<>();
 
-  SilenceDetector(HealthContext context, Collection<MonitoredConnection> members) {
-    this.context = context;
+  SilenceDetector(Collection<MonitoredConnection> members) {
+
     this.members = members;
   }
 
@@ -103,17 +102,13 @@ final class SilenceDetector {
             hasCalls && !health.isDefragmenting(),
             isDataReceivedElsewhere,
             isComparable,
-            context.throughput().ticksInFlight());
+            health.uploads().allowance());
   }
 
   /** Disconnects the members that the last check has found. */
   void disconnect() {
     for (MonitoredConnection member : unresponsive) {
-      EndpointConnection connection = member.connection();
-      if (!connection.isUnresponsive()) {
-        connection
-            .attempts()
-            .forEach(stream -> context.throughput().requestLost(stream.requestBytes()));
+      if (!member.connection().isUnresponsive()) {
         member.onUnresponsive().run();
       }
     }

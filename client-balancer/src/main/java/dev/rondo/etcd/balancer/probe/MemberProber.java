@@ -15,6 +15,7 @@ import dev.rondo.etcd.balancer.latency.TimedProbe;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.wire.ClusterGrpc;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
@@ -53,6 +54,11 @@ public final class MemberProber {
 
     /** Called when the member has refused such a probe. */
     default void onRefusal(Code code) {}
+
+    /**
+     * Called when a proxy has answered for the member, to a status request that began at this time.
+     */
+    default void onProxyError(Status status, long startNanos) {}
   }
 
   /** A request that etcd serves alone and for anybody, because it names no key. */
@@ -77,6 +83,7 @@ public final class MemberProber {
   private final ProbeCredentials credentials;
   private final ContextTimers timers;
   private final Scheduler scheduler;
+  private final TokenCheck tokenCheck;
   private Duration quorumTimeout = MIN_QUORUM_TIMEOUT;
   private Listener listener = new Listener() {};
   private @Nullable MemberReport identity; // the latest report that needed a token to be whole
@@ -95,6 +102,7 @@ public final class MemberProber {
     this.credentials = sender.credentials();
     this.timers = timers;
     this.scheduler = timers.scheduler();
+    this.tokenCheck = new TokenCheck(connection, sender, timers);
   }
 
   public void setListener(Listener given) {
@@ -158,7 +166,7 @@ public final class MemberProber {
     return current == lastStatusToken ? current : null;
   }
 
-  /** Requests the status of the member. Any response shows that it is alive. */
+  /** Requests the status of the member. Any response of etcd shows that it is alive. */
   public void status() {
     if (isStatusInFlight || !connection.isOpen()) {
       return;
@@ -172,6 +180,8 @@ public final class MemberProber {
           if (report != null) {
             health.liveness().observeRoundTrip(scheduler.since(start));
             complete(report);
+          } else if (FailureReason.isProxyError(status)) {
+            listener.onProxyError(status, start);
           }
         });
   }
@@ -295,6 +305,13 @@ public final class MemberProber {
         || code == Code.UNIMPLEMENTED
         || (response.isAuthRefusal() && !(hadToken && TokenRefusal.isTokenRefused(code)))) {
       then.accept(MemberRoster.UNKNOWN);
+    }
+  }
+
+  /** Checks whether it is this token that makes requests wait. */
+  public void token(Token token) {
+    if (canConfirmQuorum() && !credentials.isDiscarded(token)) {
+      tokenCheck.start(token);
     }
   }
 

@@ -94,4 +94,22 @@ public final class ProbeCredentials {
       source.refused(token);
     }
   }
+
+  /** Discards a token that etcd neither accepts nor refuses. */
+  void discard(Token token) {
+    TokenSource source = tokens.get();
+    if (source != null && !token.isVoid()) {
+      source.refused(token);
+      token.setVoid(true);
+      ConnectionLog.get()
+          .warn(
+              "etcd does not answer requests with the token, as after a restore from a backup; a new one is needed");
+    }
+  }
+
+  /** Returns whether the token was discarded, and another can take its place. */
+  boolean isDiscarded(Token token) {
+    TokenSource source = tokens.get();
+    return token.isVoid() && source != null && source.current() != token;
+  }
 }

@@ -7,6 +7,7 @@ import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.MemberProbe;
 import dev.rondo.etcd.wire.RangeRequest;
 import io.grpc.Channel;
@@ -99,6 +100,9 @@ public final class ProbeSender {
         (message, status) -> {
           var response = new ProbeResponse<R>(message, status, scheduler.since(start));
           connection.respondedBy(response.memberId());
+          if (FailureReason.isProxyError(status)) {
+            connection.health().expectResponse();
+          }
           if (!method.equals(HealthCheck.METHOD)) { // that is quick even where etcd is not
             recordTime(connection.health().responseTime(), request, response);
           }
@@ -106,6 +110,8 @@ public final class ProbeSender {
             credentials.refused(token, connection.member());
           } else if (token != null && response.result() == ProbeResult.ANSWERED) {
             token.acceptedBy(connection.member());
+          } else if (response.result() == ProbeResult.TIMED_OUT) {
+            connection.doubt(token);
           }
           then.accept(response);
         });

@@ -5,6 +5,7 @@ import dev.rondo.etcd.balancer.health.BalancedRequests;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
+import dev.rondo.etcd.balancer.transport.FailureReason;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.function.Consumer;
@@ -12,7 +13,7 @@ import java.util.function.Consumer;
 /**
  * A probe through a balancer of requests. It is sent again if it is late or refused, because the
  * next request goes to another member. The first answer counts. While the balancer is only
- * suspected, a refusal counts too.
+ * suspected, a refusal by etcd counts too.
  *
  * <p>A member is faulty if an earlier request is still not answered a while after that. Being
  * overtaken proves less, because members answer in any order after a stall. Thread-safe.
@@ -90,7 +91,8 @@ final class RepeatedProbe<R> {
         return;
       }
       boolean isRefused = result == ProbeResult.REFUSED && response.message() == null;
-      isLast = !isRefused || balanced == null || ++refused == MAX_REFUSALS;
+      boolean isWorthAnother = balanced != null || FailureReason.isProxyError(response.status());
+      isLast = !isRefused || !isWorthAnother || ++refused == MAX_REFUSALS;
       isOver = isLast;
     }
     if (result == ProbeResult.ANSWERED && balanced != null) {

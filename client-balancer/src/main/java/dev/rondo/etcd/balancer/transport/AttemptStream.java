@@ -1,12 +1,16 @@
 package dev.rondo.etcd.balancer.transport;
 
 import dev.rondo.etcd.balancer.health.HealthContext;
+import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.health.Uploads;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.latency.ReadPath;
+import dev.rondo.etcd.balancer.login.Token;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +44,13 @@ public final class AttemptStream extends ClientStreamTracer {
   public record OpenRequest(int tick, long nanoTime) {}
 
   private static final int GRACE_TICKS = 20;
-  private static final int STUCK_PART_TICKS = 20;
+
+  /**
+   * A message is stuck after a pause of this length, plus twice the time for which it was arriving.
+   */
+  private static final int MIN_STUCK_TICKS = LivenessSettings.ticks(Duration.ofMillis(200));
+
+  private static final int MAX_STUCK_TICKS = LivenessSettings.ticks(Duration.ofSeconds(1));
 
   private final CallAttempt attempt;
   private final EndpointConnection connection;
@@ -49,10 +59,15 @@ public final class AttemptStream extends ClientStreamTracer {
   private final int start; // in ticks
   private final long startNanos;
   private volatile Progress progress = Progress.STARTED;
-  private volatile int requestBytes; // 0 once the response begins
+  private volatile boolean hasRequest;
+  private volatile boolean hasResponse;
+  private volatile Uploads.@Nullable Upload upload; // null unless the request is large
+  private volatile int allowance; // in ticks, for its request and the uploads ahead of that
   private volatile int receivingSince = -1; // when the current message began to arrive; -1 for none
   private volatile int lastPartAt; // when the latest part of a message arrived
   private volatile @Nullable OpenRequest openRequest; // of a long-lived stream
+  private volatile boolean isRemoved;
+  private volatile boolean hasTrailers;
   private int evictions; // used in the synchronization context
   private int copies; // likewise
 
@@ -105,6 +120,7 @@ public final class AttemptStream extends ClientStreamTracer {
     return kind() == CallAttempt.Kind.STREAM
         && receivingSince < 0
         && attempt.evictionReason() == null
+        && !mayWaitForToken()
         && (open == null || health.freshness().isCurrentAt(open.nanoTime()));
   }
 
@@ -117,12 +133,33 @@ public final class AttemptStream extends ClientStreamTracer {
     return now - start;
   }
 
-  /**
-   * Returns the size of the request; 0 once the response begins, because the request has arrived
-   * then.
-   */
-  public int requestBytes() {
-    return requestBytes;
+  /** Returns the ticks since the request should have arrived; negative before that. */
+  public int waited(int now) {
+    return age(now) - allowance;
+  }
+
+  /** Returns whether a request was sent, and no response has begun to arrive. */
+  public boolean isUnanswered() {
+    return hasRequest && !hasResponse;
+  }
+
+  /** Returns whether etcd may not have got past the token of this attempt. */
+  public boolean mayWaitForToken() {
+    Token token = attempt.token();
+    return token != null && token.isSimple() && isUnanswered();
+  }
+
+  /** Gives this request, and those behind it, no more time for its upload. */
+  void endAllowance() {
+    allowance = 0;
+    endUpload(/* isAnswered= */ false);
+  }
+
+  private void endUpload(boolean isAnswered) {
+    Uploads.Upload large = upload;
+    if (large != null) {
+      large.end(isAnswered);
+    }
   }
 
   /** Returns whether this is a read that another endpoint may serve, with no response arriving. */
@@ -161,7 +198,9 @@ public final class AttemptStream extends ClientStreamTracer {
 
   /** Returns whether a large message is arriving, and has not got stuck on its way. */
   boolean isReceiving(int now) {
-    return receivingTicks(now) > 1 && now - lastPartAt < STUCK_PART_TICKS;
+    int ticks = receivingTicks(now);
+    int pause = now - lastPartAt;
+    return ticks > 1 && pause < Math.min(MIN_STUCK_TICKS + 2 * (ticks - pause), MAX_STUCK_TICKS);
   }
 
   /** Returns for how many ticks a message has been arriving; -1 for none. */
@@ -194,6 +233,8 @@ public final class AttemptStream extends ClientStreamTracer {
    * gRPC creates its stream and never closes it.
    */
   void remove() {
+    isRemoved = true;
+    endUpload(/* isAnswered= */ false);
     connection.remove(this);
   }
 
@@ -216,20 +257,32 @@ public final class AttemptStream extends ClientStreamTracer {
 
   @Override
   public void outboundWireSize(long bytes) {
-    requestBytes = (int) Math.min(bytes, Integer.MAX_VALUE);
+    if (hasRequest) {
+      return; // the requests of a long-lived stream are small
+    }
+    if (bytes > Uploads.MAX_SMALL_BYTES) {
+      upload = health.uploads().start(bytes);
+    }
+    allowance = health.uploads().allowance();
+    hasRequest = true;
+    if (isRemoved) {
+      endAllowance();
+    }
   }
 
   @Override
   public void inboundHeaders() {
     progress = Progress.ANSWERED;
-    health.context().throughput().requestArrived(requestBytes, age(connection.now()));
-    requestBytes = 0;
+
     health.dataReceived();
   }
 
   @Override
   public void inboundMessage(int sequence) {
-    receivingSince = connection.now();
+    lastPartAt = connection.now();
+    receivingSince = lastPartAt;
+    hasResponse = true;
+    endUpload(/* isAnswered= */ true);
     if (openRequest != null) {
       openRequest = null;
     }
@@ -253,7 +306,7 @@ public final class AttemptStream extends ClientStreamTracer {
   @Override
   public void inboundTrailers(Metadata trailers) {
     progress = Progress.ANSWERED;
-    health.dataReceived();
+    hasTrailers = true;
   }
 
   @Override
@@ -261,7 +314,14 @@ public final class AttemptStream extends ClientStreamTracer {
     if (progress != Progress.ANSWERED && FailureReason.isRefusedStream(status)) {
       progress = Progress.REFUSED;
     }
-    connection.remove(this);
+    remove();
+    if (hasTrailers && FailureReason.isSignOfLife(status)) {
+      health.dataReceived();
+    } else if (FailureReason.isProxyError(status)) {
+      health.expectResponse();
+    } else if (isUnanswered() && attempt.evictionReason() == null) {
+      connection.doubt(attempt.token());
+    }
     if (status.isOk()) {
       reportSuccess();
     }

@@ -4,6 +4,7 @@ import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.PendingWrite;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.Rpc;
+import dev.rondo.etcd.balancer.login.Token;
 import io.grpc.CallOptions;
 import io.grpc.Status;
 import java.time.Duration;
@@ -57,6 +58,7 @@ public final class CallAttempt {
   private boolean confirmsRevision; // set before the attempt starts
   private @Nullable MonitoredStream monitoredStream; // set before the attempt starts
   private @Nullable Hedge hedge; // set before the attempt starts
+  private @Nullable Token token; // set before the attempt starts
   private boolean isCopy; // set before the attempt starts
   private volatile @Nullable EndpointConnection streamSource;
   private volatile @Nullable AttemptStream stream; // the last one; null until a transport has it
@@ -102,6 +104,15 @@ public final class CallAttempt {
   /** Each eviction earns the next attempt more time, because all members may be slow. */
   public int earlierEvictions() {
     return earlierEvictions;
+  }
+
+  public void setToken(@Nullable Token given) {
+    token = given;
+  }
+
+  /** Returns the token that the attempt carries; null for none. */
+  public @Nullable Token token() {
+    return token;
   }
 
   /** Sets what a success of this attempt says about the member. */
@@ -193,6 +204,11 @@ public final class CallAttempt {
   /** Records the stream of this attempt. With gRPC's own retries, one follows another. */
   void started(AttemptStream started) {
     stream = started;
+  }
+
+  /** Returns the latest stream; null until a transport has the attempt. */
+  public @Nullable AttemptStream stream() {
+    return stream;
   }
 
   /** Returns the member that was used last; null if there was none. */

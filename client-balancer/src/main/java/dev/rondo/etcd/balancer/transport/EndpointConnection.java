@@ -4,8 +4,8 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.health.BalancedRequests;
 import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
-import dev.rondo.etcd.balancer.health.RequestThroughput;
 import dev.rondo.etcd.balancer.internal.MemberKey;
+import dev.rondo.etcd.balancer.login.Token;
 import io.grpc.ClientStreamTracer;
 import io.grpc.LoadBalancer.PickResult;
 import io.grpc.LoadBalancer.Subchannel;
@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,8 @@ public final class EndpointConnection {
   private volatile MemberKey member;
   private volatile Runnable onOtherMember = () -> {};
   private final AtomicInteger responsesToTell = new AtomicInteger();
+  private final AtomicReference<@Nullable Token> doubtedToken = new AtomicReference<>();
+  private volatile long firstMemberId; // in any response; 0 before one has named its member
   private volatile StreamPermits permits = new StreamPermits(Integer.MAX_VALUE);
   private volatile @Nullable Status end; // why the connection has ended; null before
   private volatile boolean isOpen = true; // until the subchannel is shut down
@@ -102,8 +105,9 @@ public final class EndpointConnection {
     if (memberId != 0 && mayBeBalancer()) {
       responsesToTell.decrementAndGet();
     }
-    long known = member.memberId();
-    if (memberId != known && memberId != 0 && known != 0) {
+    if (firstMemberId == 0) {
+      firstMemberId = memberId;
+    } else if (memberId != firstMemberId && memberId != 0 && health.balanced() == null) {
       onOtherMember.run();
     }
   }
@@ -190,19 +194,34 @@ public final class EndpointConnection {
     return false;
   }
 
-  /** Returns the total size of the requests that may still be in flight. */
-  public long requestBytes() {
-    long bytes = 0;
-    for (AttemptStream attempt : attempts) {
-      bytes += attempt.requestBytes();
+  /** Ends the time that calls and probes were given for uploads. */
+  public void endAllowances() {
+    attempts.forEach(AttemptStream::endAllowance);
+    health.liveness().endAllowance();
+  }
+
+  /** Returns whether an attempt is in flight that began before this time. */
+  public boolean hasAttemptFrom(long nanoTime) {
+    return attempts.stream().anyMatch(attempt -> nanoTime - attempt.startNanos() > 0);
+  }
+
+  /** Records that a request with this token has got no response. Called on any thread. */
+  public void doubt(@Nullable Token token) {
+    if (token != null && token.isSimple()) {
+      doubtedToken.set(token);
+      health.context().clock().start();
     }
-    return bytes;
+  }
+
+  /** Returns the token that was last doubted, once; null if there is none. */
+  public @Nullable Token takeDoubtedToken() {
+    return doubtedToken.getAndSet(null);
   }
 
   /** Returns whether a message has been arriving for so long that it may saturate the network. */
   public boolean isSaturated(int now) {
     for (AttemptStream attempt : attempts) {
-      if (attempt.receivingTicks(now) >= LONG_TRANSFER_TICKS) {
+      if (attempt.receivingTicks(now) >= LONG_TRANSFER_TICKS && attempt.isReceiving(now)) {
         return true;
       }
     }
@@ -213,10 +232,7 @@ public final class EndpointConnection {
   public boolean isTransferring() {
     int now = now();
     for (AttemptStream attempt : attempts) {
-      boolean isSending =
-          attempt.kind() != CallAttempt.Kind.STREAM
-              && attempt.requestBytes() >= RequestThroughput.LARGE
-              && attempt.age(now) > 1;
+      boolean isSending = attempt.isUnanswered() && attempt.waited(now) < 0 && attempt.age(now) > 1;
       if (isSending || attempt.isReceiving(now)) {
         return true;
       }

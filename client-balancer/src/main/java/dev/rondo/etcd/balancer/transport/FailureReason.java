@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.SocketException;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
@@ -164,6 +165,20 @@ public final class FailureReason {
   public static boolean isDisconnect(String description) {
     return description.startsWith("HTTP status code 200")
         && description.contains("missing content-type");
+  }
+
+  /**
+   * Returns whether a call has ended as it does when a proxy cannot reach the member. Each {@code
+   * UNAVAILABLE} of etcd itself names a reason of its own.
+   */
+  public static boolean isProxyError(Status status) {
+    String description = Objects.requireNonNullElse(status.getDescription(), "");
+    return status.getCode() == Status.Code.UNAVAILABLE && !description.contains("etcdserver: ");
+  }
+
+  /** Returns whether trailers with this status come from etcd. A proxy may report a timeout too. */
+  static boolean isSignOfLife(Status status) {
+    return !isProxyError(status) && status.getCode() != Status.Code.DEADLINE_EXCEEDED;
   }
 
   /** Returns whether the server responded to a call with HTTP/2, but not with gRPC. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request from the balancer itself to the member of one connection. Any response from a service
- * of etcd means that the member is responsive.
+ * of etcd, but none from a proxy, means that the member is responsive.
  */
 public final class MemberProbe<R> extends ClientCall.Listener<R> {
   private static final CallOptions.Key<MemberProbe<?>> KEY =
@@ -81,14 +81,23 @@ public final class MemberProbe<R> extends ClientCall.Listener<R> {
       return new ClientStreamTracer() {};
     }
     return new ClientStreamTracer() {
+      private volatile boolean hasTrailers;
+
       @Override
-      public void inboundHeaders() {
+      public void inboundMessage(int sequence) {
         connection.health().dataReceived();
       }
 
       @Override
       public void inboundTrailers(Metadata trailers) {
-        connection.health().dataReceived();
+        hasTrailers = true;
+      }
+
+      @Override
+      public void streamClosed(Status status) {
+        if (hasTrailers && FailureReason.isSignOfLife(status)) {
+          connection.health().dataReceived();
+        }
       }
     };
   }

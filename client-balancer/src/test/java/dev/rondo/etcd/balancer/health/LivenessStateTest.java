@@ -221,8 +221,18 @@ class LivenessStateTest {
     liveness.tick(false, true, true, true, 20);
 
     for (int i = 0; i < 21; i++) { // even after the request was cancelled
-      assertThat(silentWithCalls(true)).isEqualTo(NONE);
+      assertThat(silentWithCalls(true)).isEqualTo(i % 4 == 3 ? PROBE_OTHERS : NONE);
     }
     assertThat(silentWithCalls(true)).isEqualTo(DISCONNECT);
+  }
+
+  @Test
+  void requestsBehindTheProbeEarnNoTime() {
+    untilProbed();
+    liveness.tick(false, true, true, true, 0);
+
+    liveness.tick(false, true, true, true, 20);
+
+    assertThat(liveness.tick(false, true, true, true, 40)).isEqualTo(DISCONNECT);
   }
 }

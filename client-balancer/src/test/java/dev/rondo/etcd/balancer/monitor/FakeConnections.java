@@ -5,7 +5,6 @@ import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.HealthContext;
 import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
-import dev.rondo.etcd.balancer.health.RequestThroughput;
 import dev.rondo.etcd.balancer.health.SlowCallThreshold;
 import dev.rondo.etcd.balancer.health.TickClock;
 import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
@@ -33,8 +32,7 @@ final class FakeConnections {
         LivenessSettings.DEFAULT,
         new TickClock(timers, onTick, () -> false),
         new SlowCallThreshold(),
-        new SlowCallThreshold(),
-        new RequestThroughput());
+        new SlowCallThreshold());
   }
 
   static EndpointConnection connecting(MemberHealth health) {

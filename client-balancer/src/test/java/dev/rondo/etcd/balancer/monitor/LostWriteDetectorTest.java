@@ -7,7 +7,6 @@ import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.PendingWrite;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
-import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.PickRequest;
@@ -139,7 +138,7 @@ class LostWriteDetectorTest {
 
   @Test
   void largeRequestsGetTimeToArrive() {
-    context.throughput().setBytesInFlight(125_000);
+    connection.health().uploads().start(125_000);
 
     send(write);
 
@@ -149,7 +148,7 @@ class LostWriteDetectorTest {
   @Test
   void aWriteWhoseResponseHasBegunIsNotLost() {
     send(write);
-    connection.attempts().forEach(AttemptStream::inboundHeaders);
+    connection.attempts().forEach(stream -> stream.inboundMessage(0));
 
     assertThat(millisUntilLost(write)).isEqualTo(NEVER);
   }

@@ -1,0 +1,88 @@
+package dev.rondo.etcd.balancer.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.testing.FakeTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Tests how long large requests may take to arrive. */
+class UploadsTest {
+  private static final int MEGABYTE = 1_000_000;
+
+  private final FakeTime time = new FakeTime();
+  private final Uploads uploads = new Uploads(time::nanoTime);
+
+  @Test
+  void allowsThreeTimesWhatOneMegabitASecondNeedsAtFirst() {
+    assertThat(allowanceFor(1, MEGABYTE)).hasSeconds(24);
+  }
+
+  @Test
+  void learnsFromOneRequestThatTheLineIsFast() {
+    answer(1, MEGABYTE, Duration.ofMillis(50));
+
+    assertThat(allowanceFor(1, MEGABYTE)).hasMillis(150);
+  }
+
+  @Test
+  void learnsFromOneRequestThatItHasBecomeSlow() {
+    answer(10, MEGABYTE, Duration.ofMillis(50));
+    answer(1, MEGABYTE, Duration.ofSeconds(4));
+
+    assertThat(allowanceFor(1, MEGABYTE)).isBetween(Duration.ofSeconds(10), Duration.ofSeconds(12));
+  }
+
+  @Test
+  void manyCallersGetThreeTimesTheirUsualWait() {
+    answer(500, 20_000, Duration.ofMillis(100));
+
+    assertThat(allowanceFor(500, 20_000)).hasMillis(300);
+  }
+
+  @Test
+  void learnsNothingAboutMuchLargerRequests() {
+    answer(1, 20_000, Duration.ofMillis(1));
+
+    assertThat(allowanceFor(1, MEGABYTE)).hasSeconds(24);
+  }
+
+  @Test
+  void aStallEarnsNoMoreThanTheSlowestLine() {
+    answer(1, MEGABYTE, Duration.ofMinutes(5));
+
+    assertThat(allowanceFor(1, MEGABYTE)).hasSeconds(24);
+  }
+
+  @Test
+  void noLoadEarnsMoreThanAMinute() {
+    assertThat(allowanceFor(10_000, MEGABYTE)).hasMinutes(1);
+  }
+
+  @Test
+  void aRequestThatWasGivenUpNeitherCountsNorTeaches() {
+    Uploads.Upload upload = uploads.start(MEGABYTE);
+
+    upload.end(/* isAnswered= */ false);
+    upload.end(/* isAnswered= */ true);
+
+    assertThat(allowanceFor(1, MEGABYTE)).hasSeconds(24);
+  }
+
+  private void answer(int requests, int bytes, Duration after) {
+    List<Uploads.Upload> sent = start(requests, bytes);
+    time.advance(after);
+    sent.forEach(upload -> upload.end(/* isAnswered= */ true));
+  }
+
+  private Duration allowanceFor(int requests, int bytes) {
+    start(requests, bytes);
+    return LivenessSettings.TICK.multipliedBy(uploads.allowance());
+  }
+
+  private List<Uploads.Upload> start(int requests, int bytes) {
+    return Stream.generate(() -> uploads.start(bytes)).limit(requests).toList();
+  }
+}
