@@ -7,6 +7,7 @@ import dev.rondo.etcd.seeds.run.RunContext;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.member.ConsensusModel;
+import dev.rondo.etcd.simulation.network.Addressing;
 import java.time.Duration;
 import java.util.List;
 
@@ -49,6 +50,11 @@ final class ApplicationDraw {
   private Application add(boolean isExactlyOnce) {
     Application application = new Application(run, isExactlyOnce);
     run.applications.add(application);
+    if (run.front() == Addressing.REQUESTS && loop.chance(0.5)) {
+      run.reach("early start");
+      run.injector.withholdMembers(
+          application.process, () -> run.cluster.advance(loop.millis(10, 500)));
+    }
     return application;
   }
 

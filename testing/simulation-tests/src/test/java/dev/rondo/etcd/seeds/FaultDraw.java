@@ -47,7 +47,10 @@ final class FaultDraw {
             () -> injector.hang(drawMember()),
             () -> injector.lag(drawMember(), loop.millis(500, 3_000)),
             () -> injector.slowDisk(drawMember(), loop.millis(300, 1_500)));
-    strikeAfter(loop.millis(500, 2_000), loop.oneOf(kinds));
+    boolean hitsWriter = run.deployment.valueBytes() > 0 && loop.chance(0.4);
+    strikeAfter(
+        loop.millis(500, 2_000),
+        hitsWriter ? () -> consensus.leader().ifPresent(injector::freeze) : loop.oneOf(kinds));
   }
 
   /** Schedules faults for this time. */
@@ -58,7 +61,8 @@ final class FaultDraw {
     if (loop.chance(run.setup.logins().isPresent() ? 0.4 : 0.05)) { // in which tokens expire
       strikeAfter(momentWithin(length.dividedBy(2)), this::cutPower);
     }
-    if (loop.chance(0.2)) {
+    if (loop.chance(
+        run.deployment.wasMemberReplaced() || run.setup.logins().isPresent() ? 0.35 : 0.15)) {
       Duration backup = momentWithin(length);
       lane.after(backup, () -> backUp(momentWithin(length.minus(backup))));
     }
@@ -205,6 +209,7 @@ final class FaultDraw {
   private void restore(ConsensusModel.Backup backup) {
     run.reach("restore");
     injector.restore(backup);
+    run.applications.forEach(Application::clusterRestored);
     lane.after(loop.millis(10, 2_000), this::healMembers);
   }
 

@@ -2,6 +2,7 @@ package dev.rondo.etcd.seeds;
 
 import dev.rondo.etcd.seeds.batch.Bursts;
 import dev.rondo.etcd.seeds.kv.Registers;
+import dev.rondo.etcd.seeds.kv.SteadyWriter;
 import dev.rondo.etcd.seeds.kv.Sums;
 import dev.rondo.etcd.seeds.kv.Tenants;
 import dev.rondo.etcd.seeds.kv.Toggles;
@@ -11,6 +12,7 @@ import dev.rondo.etcd.seeds.lease.LockHolders;
 import dev.rondo.etcd.seeds.lease.RegisteredServices;
 import dev.rondo.etcd.seeds.lease.SteadyLeases;
 import dev.rondo.etcd.seeds.run.Application;
+import dev.rondo.etcd.seeds.run.RecoveryCheck;
 import dev.rondo.etcd.seeds.run.RunContext;
 import dev.rondo.etcd.seeds.run.SeededWorkload;
 import dev.rondo.etcd.seeds.watch.CacheFollowers;
@@ -109,13 +111,19 @@ final class SeededRun {
     } else {
       faults.schedule(length);
     }
+    // By a timer, because workloads that block in turn would keep this thread from going on.
+    context.after(
+        length,
+        () -> {
+          loop.note(FAULTS_END);
+          faults.end();
+          context.stopWorking();
+        });
     cluster.advance(length);
-    loop.note(FAULTS_END);
-    faults.end();
-    context.stopWorking();
+    RecoveryCheck.run(context);
 
     awaitNone("busy", () -> applications.stream().filter(Application::isBusy).toList());
-    applications.forEach(Application::checkRecovered);
+
     workloads.forEach(workload -> awaitNone("outdated", workload::outdated));
 
     context.stopChecks();
@@ -134,6 +142,7 @@ final class SeededRun {
 
   private List<SeededWorkload> startWorkloads() {
     List<SeededWorkload> workloads = new ArrayList<>(drawWorkloads());
+    workloads.add(new SteadyWriter(context));
     if (context.isBatching()) {
       workloads.add(new Bursts(context));
     }

@@ -10,6 +10,7 @@ import dev.rondo.etcd.simulation.loop.Lane;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.Addressing;
 import dev.rondo.etcd.simulation.network.CallOrder;
+import dev.rondo.etcd.simulation.network.ClientTracers;
 import dev.rondo.etcd.simulation.network.NetworkLink;
 import dev.rondo.etcd.simulation.network.OrderlyChannel;
 import dev.rondo.etcd.simulation.network.PromptCancel;
@@ -34,9 +35,6 @@ import java.util.function.BooleanSupplier;
 public final class SimulatedProcess {
   private static final Duration FOREVER = Duration.ofHours(1);
 
-  /** The size that gRPC reports for each message, which saves it from serializing them. */
-  private static final int MESSAGE_BYTES = 100;
-
   static {
     // A request counts as sent once its size is reported. Without that, no write is taken for lost.
     System.setProperty("GRPC_EXPERIMENTAL_SUPPORT_TRACING_MESSAGE_SIZES", "true");
@@ -46,6 +44,7 @@ public final class SimulatedProcess {
   private final String name;
   private final Map<String, NetworkLink> links = new LinkedHashMap<>(); // by endpoint
   private final CallOrder order = new CallOrder();
+  private final ClientTracers tracers = new ClientTracers();
   private final RetryingProxy proxy;
   private final SimulatedFront front;
   private final Lane application;
@@ -59,7 +58,7 @@ public final class SimulatedProcess {
     this.proxy = new RetryingProxy(loop, members);
     this.application = new Lane(loop, name, this::isPaused);
     for (SimulatedMember member : members) {
-      NetworkLink link = new NetworkLink(loop, name, this::isPaused, order, member);
+      NetworkLink link = new NetworkLink(loop, name, this::isPaused, order, tracers, member);
       link.setProxy(proxy);
       links.put(member.endpoint(), link);
     }
@@ -155,8 +154,7 @@ public final class SimulatedProcess {
       var builder =
           InProcessChannelBuilder.forTarget(target)
               .scheduledExecutorService(io)
-              .intercept(new PromptCancel())
-              .assumedMessageSize(MESSAGE_BYTES);
+              .intercept(new PromptCancel(), tracers);
       return new OrderlyChannel.Builder(builder, order);
     }
 

@@ -18,6 +18,8 @@ public enum FaultEffect {
   SLOW_DISK,
   /** All responses of a member are late. */
   LATE,
+  /** Large messages take up the bandwidth of a link. */
+  TRANSFER,
   /** A proxy sends a call twice, and may refuse it. */
   REPEATED,
   /** Another term begins. */
@@ -28,6 +30,8 @@ public enum FaultEffect {
   PAUSED,
   /** A client has no valid token, and logs in. */
   LOGIN,
+  /** A restored cluster lets the requests with a token from before wait. */
+  OLD_TOKEN,
   /** Old revisions are gone. */
   COMPACTED,
   /** Keys or leases are gone, by a restore or by somebody who does not own them. */

@@ -11,9 +11,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Begins and ends faults, and keeps the {@link FaultLog} in step with them. */
 public final class FaultInjector {
+  private static final Duration NOTICEABLE = Duration.ofMillis(10);
+
   private final EventLoop loop;
   private final ConsensusModel consensus;
   private final FaultLog log;
@@ -101,6 +104,30 @@ public final class FaultInjector {
         });
     link.onOneWay(time -> log.add(FaultEffect.ONE_WAY, member, process).setDelay(time));
     link.disturb(rate);
+  }
+
+  /** Logs the times in which messages wait for the bandwidth of a link. */
+  public void logTransfers(SimulatedProcess process, SimulatedMember member) {
+    AtomicLong loggedUntil = new AtomicLong();
+    process
+        .link(member)
+        .onTransfer(
+            time -> {
+              long end = loop.now() + time.toNanos();
+              if (end - Math.max(loop.now(), loggedUntil.get()) > NOTICEABLE.toNanos()) {
+                loggedUntil.set(end);
+                log.begin(FaultEffect.TRANSFER, member, process).endAt(end);
+              }
+            });
+  }
+
+  /** Has a balancer of requests reach no member for a while, as before etcd is up. */
+  public void withholdMembers(SimulatedProcess process, Runnable meanwhile) {
+    LoggedFault fault = log.begin(FaultEffect.BROKEN, null, process);
+    process.front().offer(List.of());
+    meanwhile.run();
+    process.front().offer(consensus.members());
+    fault.endAt(loop.now());
   }
 
   /** Ends all faults of a link. */

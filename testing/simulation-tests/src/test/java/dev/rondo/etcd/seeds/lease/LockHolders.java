@@ -11,6 +11,7 @@ import dev.rondo.etcd.seeds.run.SeededWorkload;
 import dev.rondo.etcd.simulation.member.Epoch;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -27,8 +28,6 @@ public final class LockHolders implements SeededWorkload {
   public static final String NAME = "lock";
   public static final String KEYS = NAME + "/";
   private static final String GUARDED = DATA + "guarded";
-
-  private static final Duration HAND_OVER = Duration.ofMillis(200);
 
   private interface Contention {
     CompletableFuture<? extends HeldLock> start(Duration timeout);
@@ -66,7 +65,7 @@ public final class LockHolders implements SeededWorkload {
     if (!inQueue.isEmpty()) {
       List<Long> front =
           queue(run.history.current(), entry.revision()).stream().limit(permits).toList();
-      run.after(HAND_OVER, () -> front.forEach(this::checkServed));
+      run.after(handOver(), () -> front.forEach(this::checkServed));
     }
     for (Epoch.KeyChange change : entry.changes()) {
       if (change.key().equals(GUARDED)) {
@@ -80,6 +79,12 @@ public final class LockHolders implements SeededWorkload {
         run.check(holds, "token %s has written without the lock", token);
       }
     }
+  }
+
+  private Duration handOver() {
+    return Collections.max(
+            run.applications.stream().map(each -> each.progress.usualTime()).toList())
+        .multipliedBy(2);
   }
 
   private boolean isTaken(long revision) {

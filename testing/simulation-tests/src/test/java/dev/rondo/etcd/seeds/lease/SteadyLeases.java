@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** One lease for each application, for the whole run. Its renewals arrive in the manual's time. */
+/**
+ * Leases that each application keeps for the whole run. Their renewals arrive in the manual's time.
+ */
 public final class SteadyLeases implements SeededWorkload {
   private final RunContext run;
   private final List<KeptLease> open = new ArrayList<>();
@@ -22,7 +24,9 @@ public final class SteadyLeases implements SeededWorkload {
   @Override
   public void start(Application application) {
     Duration ttl = Duration.ofSeconds(run.loop.random().nextLong(2, 7));
-    application.process.after(run.loop.millis(1, 100), () -> keep(application, ttl));
+    for (int i = 0; i < application.load.leases(); i++) {
+      application.process.after(run.loop.millis(1, 100), () -> keep(application, ttl));
+    }
   }
 
   private void keep(Application application, Duration ttl) {

@@ -11,13 +11,19 @@ public record ClientTraits(
     Addressing front,
     boolean hasOneFault,
     PickPolicy policy,
-    boolean isExactlyOnce) {
+    boolean isExactlyOnce,
+    ClientLoad load) {
   /**
    * Returns whether the times hold during faults. With one address they do only for a first fault:
    * chance decides when the client finds a member again, and which one gets a request.
    */
   boolean hasTimes() {
     return front == Addressing.ENDPOINTS || (hasOneFault && front != Addressing.REQUESTS);
+  }
+
+  /** Returns the milliseconds that distances add to one request at a follower. */
+  long distance() {
+    return load.roundTrip().plus(cluster.peerRoundTrip().multipliedBy(2)).toMillis();
   }
 
   boolean logsIn() {

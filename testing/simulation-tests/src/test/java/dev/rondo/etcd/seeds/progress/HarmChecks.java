@@ -36,7 +36,11 @@ public final class HarmChecks {
   /** Fails the run if the client has dropped a member that responds. */
   public void checkDropped(ConnectionEvent.Disconnected event) {
     List<LoggedFault> met = faultsAt(event.endpoint().toString(), cluster.loop().now());
-    if (!explainDisconnect(met)) {
+    boolean isByDesign =
+        event.endpoint().toString().equals(SimulatedFront.RETIRED)
+            || (event.failure().code() == Code.CLUSTER_ID_MISMATCH
+                && cluster.history().wasRestoredSince(0));
+    if (!isByDesign && !explainDisconnect(met)) {
       fail("has dropped a member that responds", event, met);
     }
   }
@@ -65,7 +69,8 @@ public final class HarmChecks {
                         FaultEffect.ISOLATED,
                         FaultEffect.HUNG,
                         FaultEffect.ELECTION,
-                        FaultEffect.OUTAGE));
+                        FaultEffect.OUTAGE,
+                        FaultEffect.OLD_TOKEN));
     if (!mayBeLost && !explainDisconnect(met)) {
       fail("has given up a write without need", failure, met);
     }

@@ -3,6 +3,7 @@ package dev.rondo.etcd.seeds.progress;
 import dev.rondo.etcd.seeds.fault.FaultEffect;
 import dev.rondo.etcd.seeds.fault.FaultLog;
 import dev.rondo.etcd.seeds.fault.LoggedFault;
+import dev.rondo.etcd.simulation.network.Addressing;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -87,6 +88,20 @@ final class ManualTimes {
   /** endpoints-tls-login.md, Connections: a probe and an attempt to connect time out, alone. */
   private static final long ONE_ADDRESS = 3_000 + 3_000 + REOPEN;
 
+  /**
+   * endpoints-tls-login.md, Liveness: the steps take up to five round trips, and the retry more.
+   */
+  private static final int ROUND_TRIPS = 5 + REQUESTS;
+
+  /** endpoints-tls-login.md, Liveness: the most time that large requests get to arrive. */
+  private static final long MAX_UPLOAD = 60_000;
+
+  /** The simulation: that time once the client knows the line, which its writer never fills. */
+  private static final long KNOWN_UPLOAD = 1_000;
+
+  /** backup-and-restore.md, Logins: a token from before the restore is replaced. */
+  private static final long OLD_TOKEN = 5_000;
+
   private final ClientTraits client;
   private final FaultLog faults;
 
@@ -100,30 +115,40 @@ final class ManualTimes {
     boolean isStream = promise == Promise.EVENT || promise == Promise.RENEWAL;
     // A stream learns by its end that its token has expired, and may try that at each member.
     long forToken = isStream && client.logsIn() ? client.cluster().members() * REOPEN : 0;
+    long forLeases =
+        promise == Promise.RENEWAL
+            ? (client.load().leases() - 1) * (client.cluster().peerRoundTrip().toMillis() + 2)
+            : 0;
     return WITHOUT_FAULT
+        + REQUESTS * client.distance()
+        + forLeases
         + forToken
         + (promise == Promise.EVENT && client.needsFragments() ? REOPEN : 0);
   }
 
   /** Returns what one fault adds. */
   long delay(Promise promise, LoggedFault fault) {
+    if (fault.effect() == FaultEffect.TRANSFER) {
+      return 0;
+    }
     if (!client.hasTimes()) {
       return ONE_ADDRESS;
     }
-    return switch (promise) {
-      case READ -> ofRead(fault);
-      case WRITE -> ofWrite(fault);
-      case EVENT -> ofEvent(fault) + (client.checksHistory() ? ofRead(fault) : 0);
-      case RENEWAL -> ofRenewal(fault);
-      case LOGIN -> ofLogin(fault);
-    };
+    return ROUND_TRIPS * client.distance()
+        + switch (promise) {
+          case READ -> ofRead(fault);
+          case WRITE -> ofWrite(fault);
+          case EVENT -> ofEvent(fault) + (client.checksHistory() ? ofRead(fault) : 0);
+          case RENEWAL -> ofRenewal(fault);
+          case LOGIN -> ofLogin(fault);
+        };
   }
 
   /** Returns whether nothing is promised for as long as a fault lasts. */
   boolean suspends(Promise promise, LoggedFault fault) {
     boolean hasNoChoice = promise == Promise.WRITE || client.cluster().members() == 1;
     return !client.hasTimes()
-        || fault.isAnyOf(FaultEffect.OUTAGE, FaultEffect.PAUSED)
+        || fault.isAnyOf(FaultEffect.OUTAGE, FaultEffect.PAUSED, FaultEffect.TRANSFER)
         || (fault.effect() == FaultEffect.LOGIN && promise != Promise.LOGIN)
         || (fault.effect() == FaultEffect.HUNG && hasNoChoice);
   }
@@ -139,6 +164,32 @@ final class ManualTimes {
     long stalls = faults.since(0).filter(ManualTimes::mayCauseMoves).count() - 1;
     return ((2L << Math.min(stalls, 10)) - 2) * TICK
         + (faults.hasAny(FaultEffect.COMPACTED) ? CANNOT_RESUME : 0);
+  }
+
+  /**
+   * Returns what large requests add, which may be on their way to a member that has failed.
+   * endpoints-tls-login.md, Liveness: a read waits a second for them, and nothing does after an
+   * election.
+   *
+   * @param knowsLineSince when the first of them was answered
+   */
+  long ofUploads(Promise promise, List<LoggedFault> met, long knowsLineSince) {
+    List<LoggedFault> stalls = met.stream().filter(ManualTimes::mayCauseMoves).toList();
+    if (!client.load().hasLargeValues()
+        || stalls.isEmpty()
+        || (client.hasOneFault()
+            && met.stream().anyMatch(fault -> fault.effect() == FaultEffect.ELECTION))) {
+      return 0;
+    }
+    if (promise == Promise.READ || promise == Promise.EVENT) {
+      return STUCK_READ;
+    }
+    boolean knowsLine =
+        client.hasOneFault()
+            && client.writesToLeader()
+            && client.front() == Addressing.ENDPOINTS
+            && knowsLineSince < stalls.get(0).start();
+    return knowsLine ? KNOWN_UPLOAD : MAX_UPLOAD;
   }
 
   private static boolean mayCauseMoves(LoggedFault fault) {
@@ -189,7 +240,8 @@ final class ManualTimes {
       case ELECTION ->
           BACKOFF + (client.readsFromLeader() && client.mayNotKnowStatus() ? YOUNG_TOKEN : 0);
       case REPEATED, OUTAGE, PAUSED, LOGIN -> BACKOFF;
-      case COMPACTED, REMOVED -> 0;
+      case COMPACTED, REMOVED, TRANSFER -> 0;
+      case OLD_TOKEN -> OLD_TOKEN;
     };
   }
 
@@ -215,7 +267,8 @@ final class ManualTimes {
               : Math.min(move, ofSlowMember(fault));
       case BROKEN, OUTAGE, PAUSED, LOGIN -> REOPEN;
       case REPEATED -> BACKOFF;
-      case ELECTION, COMPACTED, REMOVED -> 0;
+      case ELECTION, COMPACTED, REMOVED, TRANSFER -> 0;
+      case OLD_TOKEN -> OLD_TOKEN;
     };
   }
 
@@ -223,6 +276,8 @@ final class ManualTimes {
     return switch (fault.effect()) {
       case SILENT -> DISCONNECT + REOPEN;
       case ISOLATED, HUNG -> LATE_RENEWAL;
+      case BEHIND, SLOW_DISK, LATE ->
+          ofSlowMember(fault) + (client.load().leases() - 1) * fault.delay().toMillis();
       case BROKEN, OUTAGE, PAUSED, LOGIN -> REOPEN;
       default -> ofRead(fault);
     };

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that one client makes progress during faults. A wait may take its time without a fault,
@@ -27,6 +28,8 @@ public final class ProgressChecks {
   private final ClientTraits client;
   private final ManualTimes times;
   private final OutageTracker outages;
+  private long knowsLineSince = Long.MAX_VALUE;
+  private @Nullable LoggedFault oldToken; // until the next login
   private int loginTimeouts; // since the last login that has succeeded
 
   public ProgressChecks(
@@ -54,6 +57,9 @@ public final class ProgressChecks {
     if (!call.operation().equals("login")) {
       return CallObservation.NONE;
     }
+    if (oldToken != null) {
+      oldToken.endAt(loop.now() + TimeUnit.MILLISECONDS.toNanos(ManualTimes.PROBE));
+    }
     LoggedFault login = faults.begin(FaultEffect.LOGIN, null, process);
     return end -> {
       boolean hasTimedOut = end.code().filter(Login::isTimeout).isPresent();
@@ -66,6 +72,26 @@ public final class ProgressChecks {
     };
   }
 
+  /** Records a restore, after which etcd does not answer the client's token. */
+  public void tokenOutdated() {
+    oldToken = faults.begin(FaultEffect.OLD_TOKEN, null, process);
+  }
+
+  /** Records that a write of the client's largest size was answered. */
+  public void valueArrived() {
+    knowsLineSince = Math.min(knowsLineSince, loop.now());
+  }
+
+  /** Returns what distances add to one request. */
+  public Duration distance() {
+    return Duration.ofMillis(client.distance());
+  }
+
+  /** Returns how long a call may take without a fault. */
+  public Duration usualTime() {
+    return Duration.ofMillis(times.base(Promise.WRITE));
+  }
+
   /** Fails the run if a wait that began at {@code since} should be over by now. */
   public void check(Promise promise, long since) {
     long waited = TimeUnit.NANOSECONDS.toMillis(loop.now() - since);
@@ -74,7 +100,10 @@ public final class ProgressChecks {
       return;
     }
     List<LoggedFault> met = met(promise, since);
-    allowed += ManualTimes.ofRepeatedMoves(promise, met) + times.ofPatience(promise, met);
+    allowed +=
+        ManualTimes.ofRepeatedMoves(promise, met)
+            + times.ofPatience(promise, met)
+            + times.ofUploads(promise, met, knowsLineSince);
     for (LoggedFault fault : met) {
       allowed +=
           times.delay(promise, fault) + (times.suspends(promise, fault) ? lasted(fault, since) : 0);

@@ -5,17 +5,20 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
+import dev.rondo.etcd.balancer.MemberSync;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.seeds.fault.FaultEffect;
+import dev.rondo.etcd.seeds.progress.ClientLoad;
 import dev.rondo.etcd.seeds.progress.ClientTraits;
 import dev.rondo.etcd.seeds.progress.HarmChecks;
 import dev.rondo.etcd.seeds.progress.ProgressChecks;
 import dev.rondo.etcd.seeds.progress.Promise;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.simulation.network.Addressing;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -58,11 +61,14 @@ public final class Application {
   public final Etcd etcd;
   public final ObserverChecks observed;
   public final ProgressChecks progress;
+  public final ClientLoad load;
   private final RunContext run;
   private final EventLoop loop;
   private final HarmChecks harm;
   private final boolean isExactlyOnce;
   private final double impatience;
+  private final ConnectionBuilder<Etcd> builder;
+  private final boolean allowsNewCluster;
   private int calls;
   private int inFlight;
   private int actors;
@@ -73,23 +79,32 @@ public final class Application {
   public Application(RunContext run, boolean isExactlyOnce) {
     this.run = run;
     this.loop = run.loop;
-    this.process = run.cluster.newProcess(run.front());
+    this.load =
+        run.deployment.drawLoad(loop, run.setup, /* isWriter= */ run.applications.isEmpty());
+    this.process = run.newProcess(load);
     this.isExactlyOnce = isExactlyOnce;
     this.impatience = loop.oneOf(List.of(0.0, 0.05, 0.3));
     PickPolicy policy = loop.oneOf(List.of(PickPolicy.values()));
     boolean isIdempotent = !isExactlyOnce && loop.chance(0.3);
     loop.note(
-        process, policy, isExactlyOnce ? "exactlyOnce" : "", isIdempotent ? "idempotent" : "");
+        process,
+        load,
+        policy,
+        isExactlyOnce ? "exactlyOnce" : "",
+        isIdempotent ? "idempotent" : "");
     this.progress =
         new ProgressChecks(
             run.cluster,
             run.faults,
             process,
-            new ClientTraits(run.setup, run.front(), run.hasOneFault(), policy, isExactlyOnce));
+            new ClientTraits(
+                run.setup, run.front(), run.hasOneFault(), policy, isExactlyOnce, load));
     this.harm = new HarmChecks(run.cluster, run.faults, process);
     run.everyTick(progress::tick);
-    ConnectionBuilder<Etcd> builder =
+    this.allowsNewCluster = loop.chance(0.6);
+    this.builder =
         Etcd.builder()
+            .allowNewCluster(allowsNewCluster)
             .policy(policy)
             .calls(
                 settings ->
@@ -103,6 +118,11 @@ public final class Application {
     }
     if (!run.isBatching() && loop.chance(0.5)) {
       builder.maxTxnOps(FEW_TXN_OPS);
+    }
+    if (run.deployment.wasMemberReplaced() && run.front() == Addressing.ENDPOINTS) {
+      run.reach("retired address");
+      process.front().retireFirstEndpoint();
+      builder.followMembers(MemberSync.DEFAULT);
     }
     this.etcd = process.connect(builder);
     run.setup.logins().ifPresent(logins -> etcd.connection().addObserver(progress::observeLogin));
@@ -227,6 +247,7 @@ public final class Application {
     return switch (code) {
       case COMPACTED -> run.faults.hasAny(FaultEffect.COMPACTED);
       case FUTURE_REVISION -> run.history.wasRestoredSince(0);
+      case CLUSTER_ID_MISMATCH -> run.hasNewClusterId();
       case INVALID_AUTH_TOKEN -> mayHaveTimedOut; // before the next login
       default -> code.category() == Code.Category.RETRY_LATER || EXPLAINED.contains(code);
     };
@@ -266,7 +287,9 @@ public final class Application {
 
   /** Checks that a call has not failed without a fault, unless it had hardly any time. */
   public void checkCalm(Ending<?> ending, Duration timeout) {
-    if (ending.failure() instanceof EtcdException known && !isClosed && timeout.toMillis() >= 100) {
+    if (ending.failure() instanceof EtcdException known
+        && !isClosed
+        && timeout.compareTo(progress.usualTime()) >= 0) {
       // A lease or a slot that a fault has taken away is missed only when it is next used.
       long since = EXPLAINED.contains(known.code()) ? 0 : ending.start();
       run.check(!progress.isCalmSince(since), "a call has failed without a fault: %s", known);
@@ -281,13 +304,25 @@ public final class Application {
     return stepsUnderWay > 0 || inFlight > 0;
   }
 
-  /** Writes and reads. */
-  public void checkRecovered() {
-    if (!isClosed) {
-      KvClient kv = etcd.kv().with(settings -> settings.timeout(RECOVERY_TIMEOUT).idempotent(true));
-      kv.put("recovered", process.toString());
-      kv.get("recovered");
+  /** Logs what a restore means for this client. */
+  public void clusterRestored() {
+    if (mustRefuseCluster()) {
+      run.faults.begin(FaultEffect.OUTAGE, null, process);
     }
+    if (run.setup.logins().filter(logins -> !logins.isJwt()).isPresent()) {
+      run.reach("old token");
+      progress.tokenOutdated();
+    }
+  }
+
+  /** Returns another client of this process, with the same settings. */
+  Etcd newClient() {
+    return process.connect(builder.listener(event -> {}));
+  }
+
+  /** Returns whether the client has to refuse the cluster, whose id has changed. */
+  public boolean mustRefuseCluster() {
+    return run.hasNewClusterId() && run.front() != Addressing.ENDPOINTS && !allowsNewCluster;
   }
 
   /** Creates a watch and closes it. No other call comes first, which could log in for it. */

@@ -3,10 +3,13 @@ package dev.rondo.etcd.seeds.run;
 import com.google.errorprone.annotations.FormatMethod;
 import dev.rondo.etcd.seeds.fault.FaultInjector;
 import dev.rondo.etcd.seeds.fault.FaultLog;
+import dev.rondo.etcd.seeds.progress.ClientLoad;
 import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.loop.Lane;
 import dev.rondo.etcd.simulation.member.ClusterSetup;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.member.StoreHistory;
 import dev.rondo.etcd.simulation.network.Addressing;
 import java.time.Duration;
@@ -26,6 +29,7 @@ public final class RunContext {
 
   public final EventLoop loop;
   public final ClusterSetup setup;
+  public final Deployment deployment;
   public final SimulatedCluster cluster;
   public final StoreHistory history;
   public final FaultLog faults;
@@ -43,10 +47,16 @@ public final class RunContext {
     this.loop = new EventLoop(seed);
     this.setup = ClusterDraw.draw(loop);
     this.cluster = new SimulatedCluster(loop, setup);
+    this.deployment = Deployment.draw(loop, setup, hasOneFault());
     this.history = cluster.history();
     this.faults = new FaultLog(loop);
     this.injector = new FaultInjector(cluster, faults);
     this.lane = new Lane(loop, "checks", () -> false);
+    loop.note(setup, deployment, front());
+    if (deployment.wasMemberReplaced()) {
+      cluster.consensus().memberWasReplaced();
+    }
+    reach("values of " + deployment.valueBytes());
     reach("cluster of " + setup.members());
     reach("front " + front());
     setup.logins().ifPresent(logins -> reach(logins.isJwt() ? "JWT" : "simple token"));
@@ -70,6 +80,29 @@ public final class RunContext {
       case 3 -> Addressing.REQUESTS;
       default -> Addressing.ENDPOINTS;
     };
+  }
+
+  /** Returns a process whose members are up to {@code load}'s round trip away. */
+  SimulatedProcess newProcess(ClientLoad load) {
+    SimulatedProcess process = cluster.newProcess(front());
+    boolean isEven = loop.chance(0.5);
+    for (SimulatedMember member : cluster.members()) {
+      process
+          .link(member)
+          .setLine(
+              isEven || loop.chance(0.5) ? load.roundTrip() : Duration.ZERO, load.bytesPerSecond());
+      injector.logTransfers(process, member);
+    }
+    if (deployment.hasSidecar()) {
+      reach("sidecar");
+      process.front().addSidecar();
+    }
+    return process;
+  }
+
+  /** Returns whether a restore has given the cluster another id. */
+  public boolean hasNewClusterId() {
+    return deployment.wasMemberReplaced() && reached.contains("restore");
   }
 
   /** Returns whether the clients have an observer. */

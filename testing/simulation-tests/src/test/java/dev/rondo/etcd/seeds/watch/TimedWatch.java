@@ -70,11 +70,21 @@ final class TimedWatch implements WatchListener {
     application.progress.check(Promise.EVENT, since);
     long currentAt = run.loop.now() - Objects.requireNonNull(watch).staleness().toNanos();
     run.check(
-        currentAt <= since || fellSilentJustAfter(currentAt) || hangsBehindUnseenBalancer(),
+        currentAt <= since
+            || fellSilentJustAfter(currentAt)
+            || hangsBehindUnseenBalancer()
+            || hasBacklog(currentAt),
         "%s lacks a change of %s ns, but says that it was current at %s ns",
         this,
         since,
         currentAt);
+  }
+
+  /** The guide names the limit that events which wait for the bandwidth do not count. */
+  private boolean hasBacklog(long since) {
+    return run.faults
+        .since(since, application.process)
+        .anyMatch(fault -> fault.effect() == FaultEffect.TRANSFER);
   }
 
   /** A confirmation may overtake the events that it covers, which the network may then hold up. */
@@ -83,7 +93,10 @@ final class TimedWatch implements WatchListener {
         .anyMatch(
             silence ->
                 silence.start() >= asked
-                    && silence.start() - asked < OVERTAKING + heldUp(asked, silence.start()));
+                    && silence.start() - asked
+                        < OVERTAKING
+                            + application.progress.distance().toNanos()
+                            + heldUp(asked, silence.start()));
   }
 
   /** Returns for how long a fault may have kept a member from confirming between two times. */

@@ -88,7 +88,8 @@ final class WatchSubscribers implements SeededWorkload {
       boolean isNotCreated =
           !hasReceived
               && failure instanceof EtcdException known
-              && known.code().category() == Code.Category.RETRY_LATER;
+              && (known.code().category() == Code.Category.RETRY_LATER
+                  || (known.code() == Code.CLUSTER_ID_MISMATCH && run.hasNewClusterId()));
       run.check(isNotCreated || application.isClosed(), "a subscription has failed: %s", failure);
     }
 

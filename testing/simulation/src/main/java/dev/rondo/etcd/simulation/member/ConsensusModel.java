@@ -36,15 +36,20 @@ public final class ConsensusModel {
   /** The place in the log at which a backup was taken. */
   public record Backup(int entries) {}
 
+  /** A proposal that the leader has accepted, and when its followers can have confirmed it. */
+  private record Accepted(LogProposal proposal, long confirmedAt) {}
+
   private final EventLoop loop;
   private final ClusterSetup setup;
   private final Lane lane;
   private final StoreHistory history;
   private final List<SimulatedMember> members = new ArrayList<>();
   private final List<LogProposal> log = new ArrayList<>(); // committed
-  private final List<LogProposal> uncommitted = new ArrayList<>(); // that the leader has accepted
+  private final List<Accepted> uncommitted = new ArrayList<>();
   private final Map<Long, Long> renewedAt = new HashMap<>(); // by lease
   private Runnable onElection = () -> {};
+  private ClusterOrigin origin;
+  private boolean wasMemberReplaced;
   private StoreCopy committed;
   private @Nullable SimulatedMember leader;
   private long term = FIRST_TERM;
@@ -52,10 +57,11 @@ public final class ConsensusModel {
   /** Starts the members, one of which leads. */
   public ConsensusModel(EventLoop loop, ClusterSetup setup) {
     this.setup = setup;
+    this.origin = ClusterOrigin.of(setup);
     this.loop = loop;
     this.lane = new Lane(loop, "consensus", () -> false);
     this.history = new StoreHistory(loop);
-    this.committed = new StoreCopy(loop, setup, 0);
+    this.committed = new StoreCopy(loop, setup, origin, 0);
     committed.store.onCommit(history::committed);
     for (int id = 1; id <= setup.members(); id++) {
       members.add(new SimulatedMember(loop, this, id, setup));
@@ -109,6 +115,10 @@ public final class ConsensusModel {
   /** Returns the leases, whose clock is that of the leader. */
   Lessor leases() {
     return committed.leases;
+  }
+
+  ClusterOrigin origin() {
+    return origin;
   }
 
   long term() {
@@ -190,15 +200,19 @@ public final class ConsensusModel {
     if (!member.equals(leader)) {
       return false;
     }
-    uncommitted.add(proposal);
-    lane.after(loop.millis(0.5, 5), this::commit);
+    uncommitted.add(new Accepted(proposal, loop.now() + setup.peerRoundTrip().toNanos()));
+    lane.after(setup.peerRoundTrip().plus(loop.millis(0.5, 5)), this::commit);
     return true;
   }
 
   private void commit() {
-    if (canCommit() && !uncommitted.isEmpty()) {
-      log.addAll(uncommitted);
-      uncommitted.clear();
+    int before = log.size();
+    while (canCommit()
+        && !uncommitted.isEmpty()
+        && uncommitted.get(0).confirmedAt() <= loop.now()) {
+      log.add(uncommitted.remove(0).proposal());
+    }
+    if (log.size() > before) {
       committed.apply(log, log.size());
       members.stream().filter(SimulatedMember::isReachable).forEach(this::replicateTo);
     }
@@ -232,7 +246,14 @@ public final class ConsensusModel {
   }
 
   private void propose(MessageLite request) {
-    uncommitted.add(LogProposal.unanswered(request));
+    uncommitted.add(new Accepted(LogProposal.unanswered(request), loop.now()));
+  }
+
+  /**
+   * Says that the members are no longer the first ones, from which etcd derives the cluster's id.
+   */
+  public void memberWasReplaced() {
+    wasMemberReplaced = true;
   }
 
   public Backup backup() {
@@ -241,9 +262,10 @@ public final class ConsensusModel {
 
   /**
    * Kills all members, and gives them the store of a backup, with which they start once they are
-   * healed. The cluster keeps its id.
+   * healed. The cluster keeps its id, unless a member {@linkplain #memberWasReplaced was replaced}.
    */
   public void restore(Backup backup) {
+    origin = origin.restored(backup.entries(), wasMemberReplaced);
     rewind(backup);
     term = RESTORED_TERM - 1;
   }
@@ -253,7 +275,7 @@ public final class ConsensusModel {
     members.forEach(SimulatedMember::kill);
     log.subList(backup.entries(), log.size()).clear();
     uncommitted.clear();
-    committed = new StoreCopy(loop, setup, 0);
+    committed = new StoreCopy(loop, setup, origin, 0);
     committed.apply(log, log.size());
     loop.note("store: restored at revision", committed.store.revision());
     committed.leases.becomeLeader(ELECTION_TIMEOUT);

@@ -20,7 +20,7 @@ public final class Epoch {
   public record KeyChange(String key, Optional<KeyValue> kv) {
     @Override
     public String toString() {
-      return key + kv.map(put -> "=" + put.value().utf8()).orElse(" deleted");
+      return key + kv.map(put -> "=%.100s".formatted(put.value().utf8())).orElse(" deleted");
     }
   }
 

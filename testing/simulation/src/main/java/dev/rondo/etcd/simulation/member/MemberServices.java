@@ -80,9 +80,7 @@ final class MemberServices {
     }
     if (method.getType().clientSendsOneMessage()) {
       return request ->
-          member
-              .load()
-              .admit(request, lane, () -> reply.endIfRefused(() -> serve(request, headers, reply)));
+          member.load().admit(request, lane, () -> awaitToken(request, headers, reply));
     }
     if (headers.requiresLeader()) {
       requiringLeader.add(reply);
@@ -90,6 +88,17 @@ final class MemberServices {
     return WatchGrpc.SERVICE_NAME.equals(method.getServiceName())
         ? new Watches(headers, reply)
         : new Renewals(headers, reply);
+  }
+
+  private void awaitToken(MessageLite request, CallHeaders headers, CallReply reply) {
+    Runnable serve = () -> reply.endIfRefused(() -> serve(request, headers, reply));
+    if (request instanceof StatusRequest || request instanceof MemberListRequest) {
+      copy.tokens.awaitIfStrict(headers, serve);
+    } else if (request instanceof RangeRequest) {
+      serve.run();
+    } else {
+      copy.tokens.await(headers, serve);
+    }
   }
 
   private void serve(MessageLite request, CallHeaders headers, CallReply reply) {
@@ -100,6 +109,9 @@ final class MemberServices {
           range.getSerializable(),
           () -> Ranges.range(new View.Newest(copy.store), range, copy.headers::at));
     } else if (request.equals(TxnRequest.getDefaultInstance())) { // names no key, so needs no token
+      if (!headers.token().isEmpty()) {
+        copy.tokens.check(headers);
+      }
       reply.finish(copy.txns.read(TxnRequest.getDefaultInstance()));
     } else if (request instanceof TxnRequest txn && Txns.isReadOnly(txn)) {
       read(headers, reply, Txns.isSerializable(txn), () -> copy.txns.read(txn));
@@ -126,11 +138,14 @@ final class MemberServices {
       CallHeaders headers, CallReply reply, boolean isSerializable, Supplier<MessageLite> read) {
     Runnable respond =
         () ->
-            reply.endIfRefused(
-                () -> {
-                  copy.tokens.check(headers);
-                  reply.finish(read.get());
-                });
+            copy.tokens.await(
+                headers,
+                () ->
+                    reply.endIfRefused(
+                        () -> {
+                          copy.tokens.check(headers);
+                          reply.finish(read.get());
+                        }));
     if (isSerializable) {
       respond.run();
     } else {
@@ -159,12 +174,14 @@ final class MemberServices {
   /** A stream of watches, which the companion serves. */
   private final class Watches implements CallReceiver, ResponseStream {
     private final CallReply reply;
+    private final CallHeaders headers;
     private final ServerWatchStream stream;
     private final Queue<String> creating = new ArrayDeque<>();
     private final Map<Long, String> keys = new HashMap<>(); // by watch id
 
     Watches(CallHeaders headers, CallReply reply) {
       this.reply = reply;
+      this.headers = headers;
       this.stream = hub.open(this, range -> copy.tokens.check(headers));
       watchStreams.add(this);
     }
@@ -175,7 +192,13 @@ final class MemberServices {
       if (request.hasCreateRequest()) {
         creating.add(request.getCreateRequest().getKey().toStringUtf8());
       }
-      stream.receive(request);
+      copy.tokens.await(
+          headers,
+          () -> {
+            if (watchStreams.contains(this)) {
+              stream.receive(request);
+            }
+          });
     }
 
     @Override
@@ -251,11 +274,14 @@ final class MemberServices {
         return;
       }
       CallReply one = new CallReply(reply::send, this::renewed);
-      one.endIfRefused(
-          () -> {
-            copy.tokens.checkIfStrict(headers);
-            member.confirm(one, true, () -> one.finish(renew(ids.element())));
-          });
+      copy.tokens.awaitIfStrict(
+          headers,
+          () ->
+              one.endIfRefused(
+                  () -> {
+                    copy.tokens.checkIfStrict(headers);
+                    member.confirm(one, true, () -> one.finish(renew(ids.element())));
+                  }));
     }
 
     private void renewed(Status status) {

@@ -67,6 +67,7 @@ public final class SimulatedMember {
   private Duration peerDelay = Duration.ZERO;
   private Consumer<CallReply> readTimeout = this::timeOut;
   private int throttles; // that have begun or ended; an earlier one has no effect
+  private int starts;
   private Lane lane;
   private StoreCopy copy;
   private MemberServices services;
@@ -218,7 +219,7 @@ public final class SimulatedMember {
   }
 
   void loseData() {
-    copy = new StoreCopy(loop, setup, id);
+    copy = new StoreCopy(loop, setup, consensus.origin(), id);
     copy.apply(consensus.log(), consensus.log().size());
     term = 1;
     copy.headers.term(term);
@@ -227,7 +228,13 @@ public final class SimulatedMember {
     }
   }
 
+  /** Returns how often the process was started. */
+  public int starts() {
+    return starts;
+  }
+
   private void start() {
+    starts++;
     lane = new Lane(loop, toString(), this::isFrozen);
     services = new MemberServices(this, copy, lane, setup.maxWatchBytes());
     copy.tokens.forget();
@@ -357,12 +364,16 @@ public final class SimulatedMember {
     int end = consensus.log().size();
     if (end > copy.applied()) {
       lane.after(
-          lag.plus(diskDelay).plus(loop.millis(0.1, 3)),
+          lag.plus(diskDelay).plus(toLeader()).plus(loop.millis(0.1, 3)),
           () -> {
             copy.apply(consensus.log(), end);
             finishReads();
           });
     }
+  }
+
+  private Duration toLeader() {
+    return equals(leader) ? Duration.ZERO : setup.peerRoundTrip().dividedBy(2);
   }
 
   void propose(MessageLite request, CallReply reply) {
@@ -381,7 +392,7 @@ public final class SimulatedMember {
       return;
     }
     if (!isIsolated && !next.isIsolated) {
-      next.lane.after(loop.millis(0.1, 1), () -> next.forwardSoon(proposal));
+      next.lane.after(toLeader().plus(loop.millis(0.1, 1)), () -> next.forwardSoon(proposal));
     }
   }
 
@@ -397,12 +408,17 @@ public final class SimulatedMember {
   /**
    * Runs {@code read} once a quorum has confirmed that this member is up to date.
    *
-   * @param outlastsLeader whether it goes on waiting when the leader changes
+   * @param isRenewal whether it outlasts a change of the leader, which answers it without a round
+   *     trip
    */
-  void confirm(CallReply reply, boolean outlastsLeader, Runnable read) {
-    reads.add(new PendingRead(reply, read, outlastsLeader, loop.now() + peerDelay.toNanos()));
+  void confirm(CallReply reply, boolean isRenewal, Runnable read) {
+    Duration trips =
+        peerDelay
+            .plus(toLeader().multipliedBy(2))
+            .plus(isRenewal ? Duration.ZERO : setup.peerRoundTrip());
+    reads.add(new PendingRead(reply, read, isRenewal, loop.now() + trips.toNanos()));
     readTimeout.accept(reply);
-    lane.after(peerDelay.plus(loop.millis(0.2, 2)), this::askLeader);
+    lane.after(trips.plus(loop.millis(0.2, 2)), this::askLeader);
   }
 
   private void askLeader() {

@@ -20,7 +20,7 @@ import java.util.List;
 
 /** Keys and leases in the companion's storage, with a prefix of the log applied. */
 final class StoreCopy {
-  private static final long CLUSTER_ID = 0xc1;
+
   private static final long MIN_TTL_SECONDS = 2;
 
   final Store store = new Store(Runnable::run);
@@ -31,11 +31,11 @@ final class StoreCopy {
   private final StoreCommands commands;
   private int applied;
 
-  StoreCopy(EventLoop loop, ClusterSetup setup, long memberId) {
-    this.tokens = new MemberTokens(loop, setup);
+  StoreCopy(EventLoop loop, ClusterSetup setup, ClusterOrigin origin, long memberId) {
+    this.tokens = new MemberTokens(loop, setup, origin);
     this.leases =
         new Lessor(loop::now, MIN_TTL_SECONDS, Lessor.CHECKPOINT_INTERVAL, Lessor.RETRY_INTERVAL);
-    this.headers = new ResponseHeaders(CLUSTER_ID, memberId, store);
+    this.headers = new ResponseHeaders(origin.clusterId(), memberId, store);
     this.txns = new Txns(store, leases, headers);
     this.commands = new StoreCommands(store, leases, headers);
   }
@@ -61,6 +61,7 @@ final class StoreCopy {
         }
       }
     }
+    tokens.applied(applied);
   }
 
   static boolean isCommand(MessageLite request) {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +23,13 @@ public final class NetworkLink {
   final SimulatedMember member;
   final BooleanSupplier isClientPaused;
   final CallOrder order;
+  final ClientTracers tracers;
   private final String name;
   private final Set<SimulatedSocket> sockets = new LinkedHashSet<>();
   private @Nullable RetryingProxy proxy;
+  private Duration oneWay = Duration.ZERO;
+  private long bytesPerSecond = Long.MAX_VALUE;
+  private Consumer<Duration> onTransfer = time -> {};
   private int refusals;
   private boolean isBlocked;
   private double faultRate;
@@ -37,9 +42,11 @@ public final class NetworkLink {
       String client,
       BooleanSupplier isClientPaused,
       CallOrder order,
+      ClientTracers tracers,
       SimulatedMember member) {
     this.loop = loop;
     this.order = order;
+    this.tracers = tracers;
     this.member = member;
     this.isClientPaused = isClientPaused;
     this.name = client + "-" + member;
@@ -68,6 +75,29 @@ public final class NetworkLink {
   /** Has the calls of this link go through a proxy. */
   public void setProxy(RetryingProxy given) {
     proxy = given;
+  }
+
+  /** Gives this link a length, and each direction of its connections a bandwidth. */
+  public void setLine(Duration roundTrip, long bytesPerSecond) {
+    this.oneWay = roundTrip.dividedBy(2);
+    this.bytesPerSecond = bytesPerSecond;
+  }
+
+  /** Calls {@code listener} when a message is sent, with the time until its last byte has left. */
+  public void onTransfer(Consumer<Duration> listener) {
+    onTransfer = listener;
+  }
+
+  Duration oneWay() {
+    return oneWay;
+  }
+
+  Duration transferTime(int bytes) {
+    return Duration.ofNanos(TimeUnit.SECONDS.toNanos(bytes) / bytesPerSecond);
+  }
+
+  void transferring(Duration time) {
+    onTransfer.accept(time);
   }
 
   /** Holds all data back in both directions, as a firewall does that drops packets. */

@@ -1,9 +1,11 @@
 package dev.rondo.etcd.simulation.network;
 
 import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.simulation.loop.Lane;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import io.grpc.HandlerRegistry;
 import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
 import io.grpc.inprocess.InProcessSocketAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -11,7 +13,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,25 +25,39 @@ public final class SimulatedFront {
   /** The endpoint of all kinds but {@link Addressing#ENDPOINTS}. */
   public static final String ENDPOINT = "http://127.0.0.100:2379";
 
+  /** The address of a member that was replaced. Nothing listens there. */
+  public static final String RETIRED = "http://127.0.0.99:2379";
+
+  private static final SocketAddress NOBODY = new InProcessSocketAddress("nobody");
+  private static final Status BAD_GATEWAY =
+      Status.UNAVAILABLE.withDescription("HTTP status code 502");
+  private static final Status NO_UPSTREAM =
+      Status.UNAVAILABLE.withDescription("no healthy upstream");
+
   private final EventLoop loop;
+  private final Lane lane;
   private final Addressing kind;
-  private final Map<SocketAddress, NetworkLink> links = new LinkedHashMap<>();
+  private final List<NetworkLink> links;
   private List<NetworkLink> offered;
   private List<SocketAddress> deadAddresses = List.of();
   private int maxConnections = Integer.MAX_VALUE;
   private int turn = -1; // -1 while the choice is random
   private int dialed;
+  private boolean hasSidecar;
+  private boolean hasRetiredEndpoint;
 
   /** Creates a front that offers all members. */
   public SimulatedFront(EventLoop loop, Addressing kind, List<NetworkLink> all) {
     this.loop = loop;
+    this.lane = new Lane(loop, "front", () -> false);
     this.kind = kind;
     this.offered = all;
-    all.forEach(link -> links.put(address(link), link));
+    this.links = all;
   }
 
-  private static SocketAddress address(NetworkLink link) {
-    return address("127.0.0." + link.member.id());
+  private SocketAddress address(NetworkLink link) {
+    int network = hasSidecar && kind == Addressing.NAME ? link.member.starts() : 0;
+    return address("127." + network + ".0." + link.member.id());
   }
 
   private static SocketAddress address(String host) {
@@ -54,13 +71,32 @@ public final class SimulatedFront {
   /** Returns the endpoints that a client is given. */
   public List<String> endpoints() {
     return kind == Addressing.ENDPOINTS
-        ? offered.stream().map(link -> link.member.endpoint()).toList()
+        ? offered.stream()
+            .map(
+                link ->
+                    hasRetiredEndpoint && link.equals(offered.get(0))
+                        ? RETIRED
+                        : link.member.endpoint())
+            .toList()
         : List.of(ENDPOINT);
+  }
+
+  /** Gives clients the address of a replaced member, instead of that of its successor. */
+  public void retireFirstEndpoint() {
+    hasRetiredEndpoint = true;
+  }
+
+  /**
+   * Puts the sidecar of a service mesh into the way. It accepts each connection, keeps it, and
+   * answers for a dead member. Behind a name, members are then pods, which return at new addresses.
+   */
+  public void addSidecar() {
+    hasSidecar = true;
   }
 
   /** Offers only these members from now on. Connections and streams to others stay. */
   public void offer(List<SimulatedMember> members) {
-    offered = links.values().stream().filter(link -> members.contains(link.member)).toList();
+    offered = links.stream().filter(link -> members.contains(link.member)).toList();
   }
 
   /** Has a balancer take the members in turn, as it does for its only client. */
@@ -102,24 +138,37 @@ public final class SimulatedFront {
   /** Returns where gRPC gets one connection to this address. */
   public SocketAddress dial(SocketAddress address) {
     dialed++;
-    int open = links.values().stream().mapToInt(NetworkLink::connections).sum();
+    int open = links.stream().mapToInt(NetworkLink::connections).sum();
     if (deadAddresses.contains(address) || open >= maxConnections) {
-      return new InProcessSocketAddress("nobody");
+      return NOBODY;
     }
-    return switch (kind) {
-      case ENDPOINTS, NAME -> Objects.requireNonNull(links.get(address)).accept();
-      case CONNECTIONS -> choose(offered).accept();
-      case REQUESTS -> new BalancedSocket().listen();
-    };
+    if (kind == Addressing.REQUESTS) {
+      return new ProxySocket(() -> offered).listen();
+    }
+    SocketAddress target = kind == Addressing.CONNECTIONS ? address(choose(offered)) : address;
+    if (hasSidecar) {
+      return new ProxySocket(() -> at(target).stream().toList()).listen();
+    }
+    return at(target).map(NetworkLink::accept).orElse(NOBODY);
+  }
+
+  private Optional<NetworkLink> at(SocketAddress address) {
+    return links.stream().filter(link -> address(link).equals(address)).findFirst();
   }
 
   private NetworkLink choose(List<NetworkLink> among) {
     return turn < 0 ? loop.oneOf(among) : among.get(turn++ % among.size());
   }
 
-  /** One connection to a balancer of requests, which has its own to the members. */
-  private final class BalancedSocket extends HandlerRegistry {
+  /** One connection to a proxy of HTTP/2, which has its own to the members. */
+  private final class ProxySocket extends HandlerRegistry {
     private final Map<NetworkLink, SimulatedSocket> upstream = new LinkedHashMap<>();
+
+    private final Supplier<List<NetworkLink>> targets;
+
+    ProxySocket(Supplier<List<NetworkLink>> targets) {
+      this.targets = targets;
+    }
 
     SocketAddress listen() {
       return new SocketServer(loop, this, () -> upstream.values().forEach(SimulatedSocket::closed))
@@ -129,13 +178,16 @@ public final class SimulatedFront {
     @Override
     public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
         String name, @Nullable String authority) {
-      List<NetworkLink> alive = offered.stream().filter(link -> !link.member.isDead()).toList();
+      Status refusal = hasSidecar ? NO_UPSTREAM : BAD_GATEWAY;
+      List<NetworkLink> alive =
+          targets.get().stream().filter(link -> !link.member.isDead()).toList();
       if (alive.isEmpty()) {
-        return SimulatedSocket.refusing(name);
+        return SimulatedSocket.refusing(name, refusal, lane);
       }
       return upstream
           .compute(
-              choose(alive), (link, open) -> open == null || open.isCut() ? link.connect() : open)
+              choose(alive),
+              (link, open) -> open == null || open.isCut() ? link.connect().ofProxy(refusal) : open)
           .lookupMethod(name, authority);
     }
   }

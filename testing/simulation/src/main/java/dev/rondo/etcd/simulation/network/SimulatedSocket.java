@@ -13,6 +13,7 @@ import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.LeaseGrpc;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
 import dev.rondo.etcd.wire.WatchGrpc;
+import io.grpc.ClientStreamTracer;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -23,6 +24,7 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -53,16 +55,18 @@ final class SimulatedSocket extends HandlerRegistry {
   /** Not drawn from the seed, because gRPC ends the calls of a connection in no fixed order. */
   private static final Duration ABORT_LATENCY = Duration.ofMillis(1);
 
-  private static final Status BAD_GATEWAY =
-      Status.UNAVAILABLE.withDescription("HTTP status code 502");
+  /** The size of a frame of HTTP/2. */
+  private static final int FRAME_BYTES = 16_384;
 
   private final NetworkLink link;
   private final EventLoop loop;
   private final Lane toMember;
   private final Lane toClient;
   private final Set<Exchange> open = new LinkedHashSet<>(); // for the client
+  private final Map<Lane, Long> busyUntil = new HashMap<>(); // by direction
   private final Runnable onKill = this::memberKilled;
   private @Nullable SocketServer server; // null for the connection of a balancer
+  private Status refusal = Status.UNAVAILABLE; // with which a proxy ends calls if this breaks
   private boolean isCut;
   private int calls;
   private long requestsHeldUntil;
@@ -86,6 +90,12 @@ final class SimulatedSocket extends HandlerRegistry {
     return started.address();
   }
 
+  /** Makes this the connection of a proxy, which ends its calls with this status if it breaks. */
+  SimulatedSocket ofProxy(Status given) {
+    refusal = given;
+    return this;
+  }
+
   boolean isCut() {
     return isCut;
   }
@@ -103,11 +113,11 @@ final class SimulatedSocket extends HandlerRegistry {
   }
 
   /** Returns the method of a balancer that has no member to ask. */
-  static @Nullable ServerMethodDefinition<?, ?> refusing(String name) {
+  static @Nullable ServerMethodDefinition<?, ?> refusing(String name, Status refusal, Lane proxy) {
     return define(
         name,
         (call, headers) -> {
-          call.close(BAD_GATEWAY, new Metadata());
+          proxy.after(ABORT_LATENCY, () -> call.close(refusal, new Metadata()));
           return new ServerCall.Listener<>() {};
         });
   }
@@ -143,16 +153,33 @@ final class SimulatedSocket extends HandlerRegistry {
     if (server != null) {
       link.order.during(server::reset);
     } else {
-      List.copyOf(open).forEach(exchange -> exchange.close(BAD_GATEWAY));
+      List.copyOf(open).forEach(exchange -> exchange.close(refusal));
       closed();
     }
   }
 
   private Duration latency() {
-    return loop.millis(0.1, 1);
+    return link.oneWay().plus(loop.millis(0.1, 1));
   }
 
-  private void transmit(Lane direction, Runnable arrival) {
+  /**
+   * Puts bytes behind those that wait for the bandwidth, and returns the time until all have left.
+   */
+  private Duration enqueue(Lane direction, int bytes) {
+    long end =
+        Math.max(loop.now(), busyUntil.getOrDefault(direction, 0L))
+            + link.transferTime(bytes).toNanos();
+    busyUntil.put(direction, end);
+    return Duration.ofNanos(end - loop.now());
+  }
+
+  private static Object brief(MessageLite message) {
+    return message.getSerializedSize() > FRAME_BYTES
+        ? message.getSerializedSize() + " bytes"
+        : message;
+  }
+
+  private void transmit(Lane direction, int bytes, Runnable arrival) {
     Duration latency = latency();
     if (link.isFaultDue()) {
       if (loop.chance(0.5)) {
@@ -171,6 +198,9 @@ final class SimulatedSocket extends HandlerRegistry {
       silentSince = loop.now();
     }
     if (!isCut) {
+      Duration transfer = enqueue(direction, bytes);
+      link.transferring(transfer);
+      latency = latency.plus(transfer);
       direction.send(
           direction == toClient ? latency.plus(link.member.clientDelay()) : latency, arrival);
     }
@@ -188,6 +218,7 @@ final class SimulatedSocket extends HandlerRegistry {
     private final ServerCall<MessageLite, MessageLite> call;
     private final String name;
     private final CallHeaders headers;
+    private final @Nullable ClientStreamTracer tracer;
     private @Nullable CallReceiver receiver; // from the first request on
     private boolean hasResponded;
     private boolean isLost; // with all its messages that are under way
@@ -196,21 +227,22 @@ final class SimulatedSocket extends HandlerRegistry {
       this.call = call;
       this.name = call.getMethodDescriptor().getBareMethodName() + "#" + ++calls;
       this.headers = CallHeaders.of(headers);
+      this.tracer = link.tracers.take(headers);
       open.add(this);
       call.request(1);
     }
 
     @Override
     public void onMessage(MessageLite request) {
-      loop.note(link, name, ">", request);
+      loop.note(link, name, ">", brief(request));
       call.request(1);
-      toMember(() -> receiver().receive(request));
+      toMember(request.getSerializedSize(), () -> receiver().receive(request));
     }
 
     @Override
     public void onHalfClose() {
       if (!call.getMethodDescriptor().getType().clientSendsOneMessage()) {
-        toMember(() -> receiver().halfClosed());
+        toMember(0, () -> receiver().halfClosed());
       }
     }
 
@@ -225,18 +257,18 @@ final class SimulatedSocket extends HandlerRegistry {
 
     private CallReceiver receiver() {
       if (receiver == null) {
-        var reply = new CallReply(response -> toClient(() -> respond(response)), this::ended);
+        var reply = new CallReply(this::send, this::ended);
         receiver = link.open(call.getMethodDescriptor(), headers, reply);
       }
       return receiver;
     }
 
-    private void toMember(Runnable arrival) {
-      transmit(toMember, () -> arrive(arrival));
+    private void toMember(int bytes, Runnable arrival) {
+      transmit(toMember, bytes, () -> arrive(arrival));
     }
 
-    private void toClient(Runnable arrival) {
-      transmit(toClient, () -> arrive(arrival));
+    private void toClient(int bytes, Runnable arrival) {
+      transmit(toClient, bytes, () -> arrive(arrival));
     }
 
     private void arrive(Runnable arrival) {
@@ -245,19 +277,44 @@ final class SimulatedSocket extends HandlerRegistry {
       }
     }
 
+    private void send(MessageLite response) {
+      int size = response.getSerializedSize();
+      for (int frame = 0; frame < size / FRAME_BYTES && !isCut; frame++) {
+        boolean isFirst = frame == 0;
+        toClient.send(
+            enqueue(toClient, FRAME_BYTES).plus(link.oneWay()).plus(link.member.clientDelay()),
+            () -> arrive(() -> frameArrived(isFirst)));
+      }
+      toClient(size % FRAME_BYTES, () -> respond(response));
+    }
+
+    private void frameArrived(boolean isFirst) {
+      if (tracer != null && open.contains(this)) {
+        if (isFirst) {
+          sendHeaders();
+          tracer.inboundMessage(0);
+        }
+        tracer.inboundWireSize(FRAME_BYTES);
+      }
+    }
+
+    private void sendHeaders() {
+      if (!hasResponded) {
+        hasResponded = true;
+        call.sendHeaders(new Metadata());
+      }
+    }
+
     private void respond(MessageLite response) {
       if (open.contains(this)) {
-        loop.note(link, name, "<", response);
-        if (!hasResponded) {
-          hasResponded = true;
-          call.sendHeaders(new Metadata());
-        }
+        loop.note(link, name, "<", brief(response));
+        sendHeaders();
         call.sendMessage(response);
       }
     }
 
     private void ended(Status status) {
-      toClient(() -> close(status));
+      toClient(0, () -> close(status));
     }
 
     private void close(Status status) {

@@ -1,0 +1,17 @@
+package dev.rondo.etcd.seeds.progress;
+
+import java.time.Duration;
+
+/**
+ * The line between one client and the members, and what the client puts on it.
+ *
+ * @param roundTrip to the most distant member
+ * @param valueBytes the size of the values that it writes at a fixed rate; 0 if it writes none
+ * @param leases how many it keeps for the whole run, if any
+ */
+public record ClientLoad(Duration roundTrip, long bytesPerSecond, int valueBytes, int leases) {
+  /** endpoints-tls-login.md, Liveness: only requests of more than 16 kB get time to arrive. */
+  boolean hasLargeValues() {
+    return valueBytes > 16_384;
+  }
+}
