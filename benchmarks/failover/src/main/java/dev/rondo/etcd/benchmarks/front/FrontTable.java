@@ -35,7 +35,7 @@ final class FrontTable {
     return table.toString();
   }
 
-  private static String line(String first, Stream<String> cells) {
+  static String line(String first, Stream<String> cells) {
     return cells.collect(Collectors.joining(" | ", "| " + first + " | ", " |\n"));
   }
 }
