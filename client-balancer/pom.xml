@@ -169,7 +169,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- What the JDK knows of hosts, so that no test asks the DNS of the machine. -->
-          <argLine>${test.jvm} -Djdk.net.hosts.file=${project.basedir}/src/test/resources/hosts</argLine>
+          <argLine>${test.jvm} "-Djdk.net.hosts.file=${project.basedir}/src/test/resources/hosts"</argLine>
         </configuration>
       </plugin>
     </plugins>
