@@ -2,10 +2,11 @@ package dev.rondo.etcd.balancer.credentials;
 
 import dev.rondo.etcd.balancer.internal.Causes;
 import java.security.Security;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertPathValidatorException.BasicReason;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.EdECPublicKey;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,13 +14,6 @@ import org.jspecify.annotations.Nullable;
  * keys, and has no setting for them.
  */
 final class BoringSslLimits {
-  /**
-   * The server's alert for its own key, and the trust manager's text for that of an issuer. Neither
-   * has a type.
-   */
-  private static final Pattern FAILURE =
-      Pattern.compile("ALERT_HANDSHAKE_FAILURE|constraints check failed on signature algorithm");
-
   private BoringSslLimits() {}
 
   static boolean exclude(X509Certificate certificate) {
@@ -30,8 +24,17 @@ final class BoringSslLimits {
 
   /** Returns whether the JDK may succeed where this handshake has failed. */
   static boolean mayExplain(@Nullable Throwable failure) {
-    return Causes.ofType(Exception.class, failure)
-            .anyMatch(cause -> FAILURE.matcher(String.valueOf(cause.getMessage())).find())
+    return Causes.ofType(Exception.class, failure).anyMatch(BoringSslLimits::refusesAlgorithm)
         && Security.getProviders("KeyAgreement.ECDH") != null; // a runtime image may lack it
+  }
+
+  /**
+   * The trust manager refuses the signature of an issuer, in words that differ between JDKs. For
+   * its own key, the server sends an alert, which has no type.
+   */
+  private static boolean refusesAlgorithm(Exception cause) {
+    return cause instanceof CertPathValidatorException invalid
+        ? invalid.getReason() == BasicReason.ALGORITHM_CONSTRAINED
+        : String.valueOf(cause.getMessage()).contains("ALERT_HANDSHAKE_FAILURE");
   }
 }
