@@ -50,8 +50,8 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(60)
 class StreamLimitTest {
-  private static final int LIMIT = 20;
-  private static final int CALLS = 60;
+  private static final int LIMIT = 100;
+  private static final int CALLS = 300;
 
   private static final Rpc<LeaseKeepAliveRequest, LeaseKeepAliveResponse> KEEP_ALIVE =
       Rpcs.Lease.KEEP_ALIVE.named("keep alive");
@@ -148,7 +148,7 @@ class StreamLimitTest {
   private List<CompletableFuture<PutResponse>> putSlowly(Calls over) {
     leader.on(KVGrpc.getPutMethod(), (request, call) -> {});
     List<CompletableFuture<PutResponse>> puts = put(over);
-    leader.awaitReceived(KVGrpc.getPutMethod(), LIMIT - 4); // all but the stream and three probes
+    leader.awaitReceived(KVGrpc.getPutMethod(), LIMIT - 25); // all but the stream and 24 probes
     int probes = leader.received(MaintenanceGrpc.getStatusMethod()).size();
     leader.awaitReceived(MaintenanceGrpc.getStatusMethod(), probes + 2);
     return puts;
@@ -215,7 +215,7 @@ class StreamLimitTest {
               assertThat(failure.outcome()).isEqualTo(WriteOutcome.NOT_APPLIED);
               assertThat(failure)
                   .hasMessage(
-                      "put: the server allows 20 streams on a connection, and none was free within"
+                      "put: the server allows 100 streams on a connection, and none was free within"
                           + " PT0.3S [endpoint "
                           + leader.endpoint()
                           + ", attempts 1]");

@@ -15,8 +15,15 @@ import java.util.Set;
  * wait forever otherwise.
  */
 final class StreamPermits {
-  /** The streams that are left for the balancer's probes, of which three may be in flight. */
-  private static final int RESERVED = 3;
+  /**
+   * The streams that are left for the balancer's probes. Ten requests of all kinds may be in
+   * flight. Behind a balancer of requests, those for the status and the quorum may have seven
+   * copies each.
+   */
+  private static final int MAX_RESERVED = 24;
+
+  /** Probes get only half of a low limit, but enough for status, quorum and health check. */
+  private static final int MIN_RESERVED = 3;
 
   private final int permits; // Integer.MAX_VALUE if the server has no limit
   private final int streamPermits;
@@ -32,7 +39,8 @@ final class StreamPermits {
 
   /** Creates permits for a connection on which the server allows {@code limit} streams. */
   StreamPermits(int limit) {
-    permits = limit == Integer.MAX_VALUE ? limit : Math.max(1, limit - RESERVED);
+    int reserved = Math.max(MIN_RESERVED, Math.min(limit / 2, MAX_RESERVED));
+    permits = limit == Integer.MAX_VALUE ? limit : Math.max(1, limit - reserved);
     streamPermits = Math.max(1, permits - permits / 4);
   }
 

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.transport.CallAttempt.Kind;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StreamPermitsTest {
   private final StreamPermits permits = new StreamPermits(5); // of which calls may use two
@@ -47,5 +50,15 @@ class StreamPermitsTest {
 
     assertThat(permits.acquire(next)).isTrue();
     assertThat(permits.areTaken(Kind.WRITE)).isTrue();
+  }
+
+  @ParameterizedTest(name = "{1} of {0}")
+  @CsvSource({"1, 1", "5, 2", "8, 4", "20, 10", "100, 76", "1000, 976"})
+  void callsLeaveRoomForAllProbesButGetHalfOfALowLimit(int limit, int calls) {
+    StreamPermits limited = new StreamPermits(limit);
+
+    long started = Stream.generate(() -> attempt(Kind.WRITE)).takeWhile(limited::acquire).count();
+
+    assertThat(started).isEqualTo(calls);
   }
 }
