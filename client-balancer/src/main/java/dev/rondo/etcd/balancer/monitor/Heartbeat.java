@@ -94,14 +94,14 @@ final class Heartbeat {
 
   /**
    * Adds 5 to 10 %, in whole ticks. So the heartbeats and the rare other probes stay within the
-   * rate.
+   * rate. An interval below one second gets one tick or none.
    */
   private long nextPause() {
     int extraTicks = LivenessSettings.ticks(interval) / 20;
     return interval
         .plus(
             LivenessSettings.TICK.multipliedBy(
-                extraTicks + scheduler.random().nextInt(extraTicks + 1)))
+                extraTicks + scheduler.random().nextInt(Math.max(1, extraTicks) + 1)))
         .toNanos();
   }
 }

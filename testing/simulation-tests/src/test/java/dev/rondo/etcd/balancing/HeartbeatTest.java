@@ -27,8 +27,10 @@ import dev.rondo.etcd.wire.RangeRequest;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +64,24 @@ class HeartbeatTest {
     cluster.advance(ofSeconds(70)); // a stream asks for the version once
 
     assertThat(probesDuring(ofMinutes(5))).isBetween(280, 300);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {100, 250, 1_000})
+  void thePausesVarySoThatClientsDoNotBeatInStep(int millis) {
+    var unused = new TimedWatcher(cluster, Connection.builder().heartbeat(ofMillis(millis)));
+    cluster.advance(ofSeconds(5));
+
+    List<Duration> pauses = Stream.generate(this::untilNextProbe).limit(30).skip(1).toList();
+
+    assertThat(Collections.max(pauses).minus(Collections.min(pauses))).isGreaterThan(ofMillis(25));
+    assertThat(pauses)
+        .allSatisfy(pause -> assertThat(pause).isCloseTo(ofMillis(millis + 50), ofMillis(75)));
+  }
+
+  private Duration untilNextProbe() {
+    int before = probes();
+    return cluster.runUntil("a probe", () -> probes() > before);
   }
 
   @Test
