@@ -34,11 +34,11 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
   interface Owner {
     RegrantPhase leasePhase();
 
-    /** Publishes the new state of a key. */
+    /** Publishes the new state of a bound key. */
     void changed(BoundKey key);
 
-    /** Publishes which keys are bound. */
-    void updateKeys();
+    /** Publishes that a key is no longer bound. */
+    void unbound(Bytes key);
 
     /** Removes a key that is no longer bound and has no request in flight. */
     void forget(KeyBinding binding);
@@ -133,7 +133,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
 
   void unbind(@Nullable OperationFuture<Void> caller) {
     BindingPhase left = moveTo(caller == null ? new Unbound() : new Unbinding(caller));
-    owner.updateKeys(); // first, because the caller may read them as soon as the wait ends
+    owner.unbound(status.key()); // first, because the caller may list the keys at once
     left.endWait(cancelled("the key was unbound"));
     if (isLeaseKept()) {
       request(Request.DELETE);
@@ -148,7 +148,7 @@ final class KeyBinding implements BoundKeyWatcher.KeyListener {
 
   private void unbindWithoutRequest(@Nullable EtcdException failure) {
     BindingPhase left = moveTo(new Unbound());
-    owner.updateKeys();
+    owner.unbound(status.key());
     left.endWait(failure);
     if (inFlight == null) {
       owner.forget(this);

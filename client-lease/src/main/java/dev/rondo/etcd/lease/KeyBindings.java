@@ -27,7 +27,7 @@ final class KeyBindings implements KeyBinding.Owner {
   private final Supplier<RegrantPhase> leasePhase;
   private final LeaseListeners<BoundKey> listeners;
   private final Map<Bytes, KeyBinding> bindings = new LinkedHashMap<>(); // used by tasks only
-  private volatile List<BoundKey> keys = List.of(); // written by tasks
+  private final Map<Bytes, BoundKey> keys = new LinkedHashMap<>(); // guarded by itself
 
   /**
    * Creates an empty set of keys.
@@ -48,7 +48,9 @@ final class KeyBindings implements KeyBinding.Owner {
   }
 
   List<BoundKey> keys() {
-    return keys;
+    synchronized (keys) {
+      return List.copyOf(keys.values());
+    }
   }
 
   Subscription onChange(Consumer<BoundKey> listener) {
@@ -132,14 +134,17 @@ final class KeyBindings implements KeyBinding.Owner {
 
   @Override
   public void changed(BoundKey key) {
-    updateKeys();
+    synchronized (keys) {
+      keys.put(key.key(), key);
+    }
     listeners.deliver(key);
   }
 
   @Override
-  public void updateKeys() {
-    keys =
-        bindings.values().stream().filter(KeyBinding::isBound).map(KeyBinding::toBoundKey).toList();
+  public void unbound(Bytes key) {
+    synchronized (keys) {
+      keys.remove(key);
+    }
   }
 
   @Override
