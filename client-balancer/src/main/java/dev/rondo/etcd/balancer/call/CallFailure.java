@@ -8,6 +8,7 @@ import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Advice;
+import dev.rondo.etcd.balancer.internal.FailureCodes;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.transport.Pin;
 import java.time.Duration;
@@ -47,9 +48,7 @@ record CallFailure(
     if (failures.outcome() != WriteOutcome.UNKNOWN) {
       return refusal;
     }
-    String detail =
-        "was refused, but an earlier attempt may have been applied: " + refusal.reason();
-    return EtcdException.of(refusal.code(), WriteOutcome.UNKNOWN, operation, detail, refusal);
+    return FailureCodes.withUnknownOutcome(refusal, operation, "was refused, but ");
   }
 
   /** Attaches the failures of earlier attempts, except the one that {@code exception} describes. */

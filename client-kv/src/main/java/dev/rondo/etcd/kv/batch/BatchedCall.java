@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.api.ResultLostException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.FailureCodes;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.SharedDeadline;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
@@ -134,8 +135,7 @@ final class BatchedCall<T> extends OperationFuture<T> {
     if (!mayHaveBeenApplied || last.outcome() == WriteOutcome.UNKNOWN) {
       return last;
     }
-    String detail = "an earlier attempt may have been applied: " + last.reason();
-    return EtcdException.of(last.code(), WriteOutcome.UNKNOWN, operation(), detail, last);
+    return FailureCodes.withUnknownOutcome(last, operation(), "");
   }
 
   /** Returns the failure of a batch as that of this call. Callers must not share an exception. */

@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.FailureCodes;
 import dev.rondo.etcd.balancer.internal.OperationFuture;
 import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Rpcs;
@@ -72,8 +73,7 @@ public final class SingleRenewal extends OperationFuture<LeaseKeepAliveResponse>
     if (!mayHaveRenewed || last.outcome() == WriteOutcome.UNKNOWN) {
       return last;
     }
-    String detail = "failed, but an earlier attempt may have been applied: " + last.reason();
-    return EtcdException.of(last.code(), WriteOutcome.UNKNOWN, OPERATION, detail, last);
+    return FailureCodes.withUnknownOutcome(last, OPERATION, "failed, but ");
   }
 
   private CompletableFuture<LeaseKeepAliveResponse> renew(Calls withinDeadline) {
