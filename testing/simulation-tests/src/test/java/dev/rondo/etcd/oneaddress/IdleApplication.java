@@ -13,6 +13,7 @@ import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.Addressing;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,9 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -32,6 +36,9 @@ final class IdleApplication implements AutoCloseable {
     WATCH
   }
 
+  /** A read of a range, and how many of its requests went to one member. */
+  record RangeRead(Duration took, long requests) {}
+
   private static final Duration PAUSE = ofMillis(500);
   private static final KeyRange WATCHED = KeyRange.prefix("config/");
 
@@ -42,6 +49,8 @@ final class IdleApplication implements AutoCloseable {
   private final Supplier<ConnectionBuilder<Connection>> builder;
   private final List<Connection> connections = new ArrayList<>();
   private final Map<Role, Duration> longest = new EnumMap<>(Role.class);
+  private final Map<Duration, Duration> listEnds = new TreeMap<>(); // by start
+  private final SimulatedProcess listProcess;
   private final KeptLease lease;
   private int events;
   private boolean isClosed;
@@ -54,6 +63,7 @@ final class IdleApplication implements AutoCloseable {
     AsyncKvClient getter = KvClient.over(connect()).async();
     repeat(Role.GET, () -> getter.get("key"));
     AsyncKvClient lister = KvClient.over(connect()).async();
+    this.listProcess = processes.get(processes.size() - 1);
     repeat(Role.LIST, () -> lister.get(WATCHED));
     AsyncKvClient writer = KvClient.over(connect()).async().with(call -> call.exactlyOnce(true));
     repeat(Role.WRITE, () -> writer.put("key", "value"));
@@ -106,6 +116,9 @@ final class IdleApplication implements AutoCloseable {
   }
 
   private void record(Role role, Duration start) {
+    if (role == Role.LIST) {
+      listEnds.put(start, cluster.now());
+    }
     longest.merge(role, cluster.now().minus(start), (a, b) -> Collections.max(List.of(a, b)));
   }
 
@@ -114,8 +127,30 @@ final class IdleApplication implements AutoCloseable {
     return longest.getOrDefault(role, Duration.ZERO);
   }
 
+  /**
+   * Returns the reads of the range since the last {@link #forget}. It counts their requests in the
+   * trace, because a frozen member sees none.
+   */
+  List<RangeRead> rangeReads(SimulatedMember member, List<String> trace) {
+    String call = " " + listProcess.link(member) + " Range#";
+    NavigableSet<Duration> sent = new TreeSet<>();
+    for (String line : trace) {
+      if (line.contains(call) && line.contains("range_end")) {
+        sent.add(Duration.parse("PT" + line.substring(0, line.indexOf(call)).strip() + "S"));
+      }
+    }
+    List<RangeRead> reads = new ArrayList<>();
+    listEnds.forEach(
+        (start, end) -> {
+          int requests = sent.subSet(start.minusMillis(1), end).size(); // the trace rounds times
+          reads.add(new RangeRead(end.minus(start), requests));
+        });
+    return reads;
+  }
+
   void forget() {
     longest.clear();
+    listEnds.clear();
   }
 
   int events() {

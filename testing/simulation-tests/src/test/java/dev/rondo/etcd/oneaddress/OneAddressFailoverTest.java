@@ -23,9 +23,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OneAddressFailoverTest {
   private static final Duration MARGIN = ofMillis(300);
 
-  /** Within this time, a late read of a range is copied six times. */
-  private static final Duration SIX_COPIES = ofMillis(1_500);
-
   @ParameterizedTest(name = "{0}, of the leader: {1}, with a login: {2}")
   @CsvSource({
     "KILLED, false, false",
@@ -74,23 +71,34 @@ class OneAddressFailoverTest {
     try (var faulty = new FaultyCluster(1, hasLogin)) {
       List<IdleApplication> all = faulty.start(Addressing.REQUESTS, 6);
       List<IdleApplication> roundRobin = all.subList(0, 3);
-      List<IdleApplication> random = all.subList(3, 6);
       roundRobin.forEach(each -> each.processes.forEach(own -> own.front().goRound()));
       faulty.settle();
+      SimulatedMember follower = faulty.cluster.followers().get(0);
 
-      faulty.strike(fault, faulty.cluster.followers().get(0));
+      faulty.strike(fault, follower);
 
       faulty.assertNothingLost(all);
       assertThat(longest(all, Role.GET)).isLessThan(ofSeconds(1));
-      assertThat(longest(roundRobin, Role.LIST)).isLessThan(SIX_COPIES);
-      // Chance sends one read in 3^7 to the faulty member with all six copies. That hits one
-      // application in a hundred, and which one depends on the version of gRPC.
-      assertThat(random)
-          .extracting(each -> each.longest(Role.LIST))
-          .filteredOn(took -> took.compareTo(SIX_COPIES) >= 0)
-          .hasSizeLessThan(2);
+      assertThat(longest(roundRobin, Role.LIST)).isLessThan(ofMillis(1_500));
+      List<String> trace = faulty.cluster.loop().trace().lines();
+      assertThat(all)
+          .flatMap(each -> each.rangeReads(follower, trace))
+          .anyMatch(read -> read.requests() > 0)
+          .allSatisfy(
+              read ->
+                  assertThat(read.took())
+                      .as("%s", read)
+                      .isLessThan(timeForCopies(read.requests())));
       assertThat(longest(all, Role.WATCH)).isLessThan(ofSeconds(5));
     }
+  }
+
+  /**
+   * Each request that the balancer gives to the faulty member costs the wait for the next copy. The
+   * first six copies take 1.5 s, with the probes that show the fault. Later ones are 800 ms apart.
+   */
+  private static Duration timeForCopies(long copies) {
+    return copies == 0 ? MARGIN : ofMillis(1_500 + 800 * Math.max(0, copies - 6));
   }
 
   @Test
