@@ -1,11 +1,13 @@
 package dev.rondo.etcd.seeds;
 
 import dev.rondo.etcd.seeds.batch.Bursts;
+import dev.rondo.etcd.seeds.kv.ExpiringWrites;
 import dev.rondo.etcd.seeds.kv.Registers;
 import dev.rondo.etcd.seeds.kv.SteadyWriter;
 import dev.rondo.etcd.seeds.kv.Sums;
 import dev.rondo.etcd.seeds.kv.Tenants;
 import dev.rondo.etcd.seeds.kv.Toggles;
+import dev.rondo.etcd.seeds.kv.TypedViews;
 import dev.rondo.etcd.seeds.lease.ExpiringLeases;
 import dev.rondo.etcd.seeds.lease.LeaseHolders;
 import dev.rondo.etcd.seeds.lease.LockHolders;
@@ -16,6 +18,7 @@ import dev.rondo.etcd.seeds.run.RecoveryCheck;
 import dev.rondo.etcd.seeds.run.RunContext;
 import dev.rondo.etcd.seeds.run.SeededWorkload;
 import dev.rondo.etcd.seeds.watch.CacheFollowers;
+import dev.rondo.etcd.seeds.watch.PersistentCaches;
 import dev.rondo.etcd.seeds.watch.PlainWatches;
 import dev.rondo.etcd.seeds.watch.WatchFollowers;
 import dev.rondo.etcd.simulation.SimulatedCluster;
@@ -51,7 +54,10 @@ final class SeededRun {
           CacheFollowers::new,
           RegisteredServices::new,
           Tenants::new,
-          ExpiringLeases::new);
+          ExpiringLeases::new,
+          TypedViews::new,
+          ExpiringWrites::new,
+          PersistentCaches::new);
 
   final RunContext context;
 

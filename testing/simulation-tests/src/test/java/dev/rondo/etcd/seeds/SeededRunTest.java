@@ -73,6 +73,10 @@ class SeededRunTest {
                 "lost lease",
                 "refused lock",
                 "paused watch",
+                "blocking typed call",
+                "typed change",
+                "expired ttl",
+                "cache that tries again",
                 "watch Reconnected",
                 "watch Resynced"));
 
