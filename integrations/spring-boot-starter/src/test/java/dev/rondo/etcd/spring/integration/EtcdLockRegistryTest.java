@@ -98,8 +98,11 @@ class EtcdLockRegistryTest {
 
   @Test
   void forgetsLocksUnlessTheyAreHeld() {
+    // On a busy machine, the garbage collections outlast a usual session.
+    var locks =
+        new EtcdLockRegistry(store.operator.coordination().withTtl(Duration.ofHours(1)), "");
     locks.obtain("held").lock();
-    List<WeakReference<String>> keys = useKeys(10_000);
+    List<WeakReference<String>> keys = useKeys(locks, 10_000);
 
     await()
         .until(
@@ -113,7 +116,7 @@ class EtcdLockRegistryTest {
     assertThat(store.keys("held/")).isEmpty();
   }
 
-  private List<WeakReference<String>> useKeys(int count) {
+  private static List<WeakReference<String>> useKeys(EtcdLockRegistry locks, int count) {
     List<WeakReference<String>> keys = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       String key = "key" + i;
