@@ -37,7 +37,7 @@ final class IdleApplication implements AutoCloseable {
   }
 
   /** A read of a range, and how many of its requests went to one member. */
-  record RangeRead(Duration took, long requests) {}
+  record TracedRead(Duration took, long requests) {}
 
   private static final Duration PAUSE = ofMillis(500);
   private static final KeyRange WATCHED = KeyRange.prefix("config/");
@@ -131,7 +131,7 @@ final class IdleApplication implements AutoCloseable {
    * Returns the reads of the range since the last {@link #forget}. It counts their requests in the
    * trace, because a frozen member sees none.
    */
-  List<RangeRead> rangeReads(SimulatedMember member, List<String> trace) {
+  List<TracedRead> rangeReads(SimulatedMember member, List<String> trace) {
     String call = " " + listProcess.link(member) + " Range#";
     NavigableSet<Duration> sent = new TreeSet<>();
     for (String line : trace) {
@@ -139,11 +139,11 @@ final class IdleApplication implements AutoCloseable {
         sent.add(Duration.parse("PT" + line.substring(0, line.indexOf(call)).strip() + "S"));
       }
     }
-    List<RangeRead> reads = new ArrayList<>();
+    List<TracedRead> reads = new ArrayList<>();
     listEnds.forEach(
         (start, end) -> {
           int requests = sent.subSet(start.minusMillis(1), end).size(); // the trace rounds times
-          reads.add(new RangeRead(end.minus(start), requests));
+          reads.add(new TracedRead(end.minus(start), requests));
         });
     return reads;
   }
