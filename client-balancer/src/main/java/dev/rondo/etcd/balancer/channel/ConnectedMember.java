@@ -24,6 +24,9 @@ final class ConnectedMember implements MemberProber.Listener {
   /** The interval at which a learner is probed, to detect its promotion to a voter. */
   private static final Duration LEARNER_PROBE_INTERVAL = Duration.ofSeconds(1);
 
+  private static final ConnectFailure REPLACED =
+      ConnectFailure.of(FailureKind.OTHER, "the member was replaced by another");
+
   private final MonitoredConnection monitored;
   private final EndpointConnection connection;
   private final MemberProber prober;
@@ -101,13 +104,19 @@ final class ConnectedMember implements MemberProber.Listener {
 
   /** Records that the connection leads to a balancer of requests, and so to no single member. */
   void becomeBalancer() {
+    long first = connection.member().memberId();
     BalancedRequests balanced = connection.becomeBalancer();
     MemberReport latest = report;
     if (latest != null) {
       accept(latest.ofAnyMember());
     }
-    prober.roster(roster -> balanced.setProxy(roster.isOfProxy()));
-    prober.status(); // or a proxy has kept the connection, and leads to another cluster now
+    prober.roster(
+        roster -> {
+          balanced.setProxy(roster.isOfProxy());
+          if (roster.lacks(first)) { // no balancer, but a proxy that has kept the connection
+            onGone.accept(connection, REPLACED);
+          }
+        });
   }
 
   /**

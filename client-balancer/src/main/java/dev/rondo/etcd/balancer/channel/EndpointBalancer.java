@@ -248,6 +248,11 @@ final class EndpointBalancer extends LoadBalancer {
     return connected.stream().map(ConnectedMember::connection).toList();
   }
 
+  /** Identifies the members again, because a proxy may have kept their connections. */
+  void storeReplaced() {
+    members().forEach(member -> member.prober().status());
+  }
+
   /** Handles a new token, with which members may report more. */
   void tokenChanged() {
     members().forEach(ConnectedMember::probeWithToken);

@@ -37,6 +37,14 @@ public final class MemberRoster {
     return voters.contains(0L);
   }
 
+  /** Returns whether the list shows that the member with this ID has left the cluster. */
+  public boolean lacks(long id) {
+    return id != 0
+        && !voters.isEmpty()
+        && !isOfProxy()
+        && members.stream().noneMatch(member -> member.getID() == id);
+  }
+
   /** Returns how many voters there are to reach. */
   public int voters() {
     return isOfProxy() ? 0 : voters.isEmpty() ? USUAL_VOTERS : voters.size();
