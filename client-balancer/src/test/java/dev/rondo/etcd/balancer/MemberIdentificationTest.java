@@ -28,8 +28,10 @@ import dev.rondo.etcd.testing.ScriptedServer;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
+import dev.rondo.etcd.wire.ClusterGrpc;
 import dev.rondo.etcd.wire.KVGrpc;
 import dev.rondo.etcd.wire.MaintenanceGrpc;
+import dev.rondo.etcd.wire.MemberListResponse;
 import dev.rondo.etcd.wire.PutRequest;
 import dev.rondo.etcd.wire.PutResponse;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -43,6 +45,7 @@ import io.grpc.ClientInterceptor;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -137,6 +140,29 @@ class MemberIdentificationTest {
 
   private List<Integer> gets() {
     return servers.stream().map(server -> server.received(KVGrpc.getRangeMethod()).size()).toList();
+  }
+
+  @Test
+  void aSuccessorOnAKeptConnectionIsNotTakenForABalancer() {
+    Calls calls = connect(PickPolicy.LEADER_FOR_WRITES);
+    ResponseHeader successor =
+        ResponseHeader.newBuilder().setClusterId(CLUSTER).setMemberId(9).build();
+    var status =
+        StatusResponse.newBuilder().setHeader(successor).setRaftTerm(8).setLeader(9).build();
+    var list = MemberListResponse.newBuilder().setHeader(successor);
+    List.of(2, 3, 9).forEach(id -> list.addMembersBuilder().setID(id));
+    ScriptedServer proxy = servers.get(0);
+    proxy.on(ClusterGrpc.getMemberListMethod(), (request, call) -> call.reply(list.build()));
+    proxy.on(MaintenanceGrpc.getStatusMethod(), (request, call) -> call.reply(status));
+    proxy.on(
+        KVGrpc.getPutMethod(),
+        (request, call) -> call.reply(PutResponse.newBuilder().setHeader(successor).build()));
+
+    Blocking.await(put(calls));
+
+    Connection made = Objects.requireNonNull(connection);
+    await()
+        .untilAsserted(() -> assertThat(made.endpoints().get(0).member()).contains(MemberId.of(9)));
   }
 
   @Test

@@ -166,7 +166,7 @@ public final class AttemptStream extends ClientStreamTracer {
   public boolean mayMove(int now) {
     return kind() == CallAttempt.Kind.READ
         && attempt.request().pinned() == null
-        && receivingTicks(now) < 0;
+        && !isArriving(now);
   }
 
   /** Returns whether this is a call that the leader has to commit. */
@@ -198,9 +198,13 @@ public final class AttemptStream extends ClientStreamTracer {
 
   /** Returns whether a large message is arriving, and has not got stuck on its way. */
   boolean isReceiving(int now) {
+    return receivingTicks(now) > 1 && isArriving(now);
+  }
+
+  private boolean isArriving(int now) {
     int ticks = receivingTicks(now);
     int pause = now - lastPartAt;
-    return ticks > 1 && pause < Math.min(MIN_STUCK_TICKS + 2 * (ticks - pause), MAX_STUCK_TICKS);
+    return ticks >= 0 && pause < Math.min(MIN_STUCK_TICKS + 2 * (ticks - pause), MAX_STUCK_TICKS);
   }
 
   /** Returns for how many ticks a message has been arriving; -1 for none. */

@@ -47,10 +47,13 @@ final class FaultDraw {
             () -> injector.hang(drawMember()),
             () -> injector.lag(drawMember(), loop.millis(500, 3_000)),
             () -> injector.slowDisk(drawMember(), loop.millis(300, 1_500)));
-    boolean hitsWriter = run.deployment.valueBytes() > 0 && loop.chance(0.4);
     strikeAfter(
         loop.millis(500, 2_000),
-        hitsWriter ? () -> consensus.leader().ifPresent(injector::freeze) : loop.oneOf(kinds));
+        run.silencesBusyLeader() ? this::silenceLeader : loop.oneOf(kinds));
+  }
+
+  private void silenceLeader() {
+    consensus.leader().ifPresent(loop.chance(0.5) ? injector::freeze : this::blockForAll);
   }
 
   /** Schedules faults for this time. */
@@ -62,7 +65,7 @@ final class FaultDraw {
       strikeAfter(momentWithin(length.dividedBy(2)), this::cutPower);
     }
     if (loop.chance(
-        run.deployment.wasMemberReplaced() || run.setup.logins().isPresent() ? 0.35 : 0.15)) {
+        run.clients.wasMemberReplaced() || run.setup.logins().isPresent() ? 0.35 : 0.15)) {
       Duration backup = momentWithin(length);
       lane.after(backup, () -> backUp(momentWithin(length.minus(backup))));
     }

@@ -3,7 +3,7 @@ package dev.rondo.etcd.seeds;
 import dev.rondo.etcd.seeds.batch.Bursts;
 import dev.rondo.etcd.seeds.kv.ExpiringWrites;
 import dev.rondo.etcd.seeds.kv.Registers;
-import dev.rondo.etcd.seeds.kv.SteadyWriter;
+import dev.rondo.etcd.seeds.kv.SteadyPuts;
 import dev.rondo.etcd.seeds.kv.Sums;
 import dev.rondo.etcd.seeds.kv.Tenants;
 import dev.rondo.etcd.seeds.kv.Toggles;
@@ -148,7 +148,7 @@ final class SeededRun {
 
   private List<SeededWorkload> startWorkloads() {
     List<SeededWorkload> workloads = new ArrayList<>(drawWorkloads());
-    workloads.add(new SteadyWriter(context));
+    workloads.add(new SteadyPuts(context));
     if (context.isBatching()) {
       workloads.add(new Bursts(context));
     }

@@ -79,8 +79,7 @@ public final class Application {
   public Application(RunContext run, boolean isExactlyOnce) {
     this.run = run;
     this.loop = run.loop;
-    this.load =
-        run.deployment.drawLoad(loop, run.setup, /* isWriter= */ run.applications.isEmpty());
+    this.load = run.clients.drawLoad(loop, run.setup, /* isWriter= */ run.applications.isEmpty());
     this.process = run.newProcess(load);
     this.isExactlyOnce = isExactlyOnce;
     this.impatience = loop.oneOf(List.of(0.0, 0.05, 0.3));
@@ -119,7 +118,7 @@ public final class Application {
     if (!run.isBatching() && loop.chance(0.5)) {
       builder.maxTxnOps(FEW_TXN_OPS);
     }
-    if (run.deployment.wasMemberReplaced() && run.front() == Addressing.ENDPOINTS) {
+    if (run.clients.wasMemberReplaced() && run.front() == Addressing.ENDPOINTS) {
       run.reach("retired address");
       process.front().retireFirstEndpoint();
       builder.followMembers(MemberSync.DEFAULT);

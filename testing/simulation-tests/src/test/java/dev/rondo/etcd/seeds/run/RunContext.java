@@ -29,7 +29,7 @@ public final class RunContext {
 
   public final EventLoop loop;
   public final ClusterSetup setup;
-  public final Deployment deployment;
+  public final ClientSetup clients;
   public final SimulatedCluster cluster;
   public final StoreHistory history;
   public final FaultLog faults;
@@ -47,16 +47,16 @@ public final class RunContext {
     this.loop = new EventLoop(seed);
     this.setup = ClusterDraw.draw(loop);
     this.cluster = new SimulatedCluster(loop, setup);
-    this.deployment = Deployment.draw(loop, setup, hasOneFault());
+    this.clients = ClientSetup.draw(loop, setup, silencesBusyLeader());
     this.history = cluster.history();
     this.faults = new FaultLog(loop);
     this.injector = new FaultInjector(cluster, faults);
     this.lane = new Lane(loop, "checks", () -> false);
-    loop.note(setup, deployment, front());
-    if (deployment.wasMemberReplaced()) {
+    loop.note(setup, clients, front());
+    if (clients.wasMemberReplaced()) {
       cluster.consensus().memberWasReplaced();
     }
-    reach("values of " + deployment.valueBytes());
+    reach("values of " + clients.valueBytes());
     reach("cluster of " + setup.members());
     reach("front " + front());
     setup.logins().ifPresent(logins -> reach(logins.isJwt() ? "JWT" : "simple token"));
@@ -67,9 +67,14 @@ public final class RunContext {
     return seed % 8 == 0;
   }
 
-  /** Returns whether the run has just one fault, as that of every fifth seed has. */
+  /** Returns whether the run has just one fault, as about a third of all have. */
   public boolean hasOneFault() {
-    return seed % 5 == 0;
+    return seed % 5 == 0 || silencesBusyLeader();
+  }
+
+  /** Returns whether that fault is a leader that falls silent under a steady writer. */
+  public boolean silencesBusyLeader() {
+    return seed % 7 == 4;
   }
 
   /** Returns how the clients reach the members. Those of three seeds in seven have one address. */
@@ -93,7 +98,7 @@ public final class RunContext {
               isEven || loop.chance(0.5) ? load.roundTrip() : Duration.ZERO, load.bytesPerSecond());
       injector.logTransfers(process, member);
     }
-    if (deployment.hasSidecar()) {
+    if (clients.hasSidecar()) {
       reach("sidecar");
       process.front().addSidecar();
     }
@@ -102,7 +107,7 @@ public final class RunContext {
 
   /** Returns whether a restore has given the cluster another id. */
   public boolean hasNewClusterId() {
-    return deployment.wasMemberReplaced() && reached.contains("restore");
+    return clients.wasMemberReplaced() && reached.contains("restore");
   }
 
   /** Returns whether the clients have an observer. */

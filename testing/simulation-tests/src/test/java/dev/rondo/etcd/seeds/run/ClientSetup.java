@@ -13,19 +13,19 @@ import java.util.List;
  * @param wasMemberReplaced whether a restore gives the cluster another id
  * @param valueBytes the size of the values that are written at a fixed rate; 0 for none
  */
-public record Deployment(
+public record ClientSetup(
     boolean hasSidecar, boolean wasMemberReplaced, int valueBytes, long bytesPerSecond) {
   private static final long MEGABIT = 125_000;
 
   /** A follower forwards one renewal at a time. All of one client take no longer than this. */
   private static final Duration RENEWALS = Duration.ofMillis(400);
 
-  static Deployment draw(EventLoop loop, ClusterSetup cluster, boolean hasOneFault) {
+  static ClientSetup draw(EventLoop loop, ClusterSetup cluster, boolean needsWriter) {
     int valueBytes =
-        loop.chance(hasOneFault ? 0.7 : 0.2)
+        needsWriter || loop.chance(0.15)
             ? loop.oneOf(List.of(100, 2_000, 20_000, 100_000, 500_000, 1_000_000))
             : 0;
-    return new Deployment(
+    return new ClientSetup(
         loop.chance(0.3),
         cluster.members() > 1 && loop.chance(0.3),
         valueBytes,

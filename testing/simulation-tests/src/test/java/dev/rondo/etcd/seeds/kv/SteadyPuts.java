@@ -1,0 +1,78 @@
+package dev.rondo.etcd.seeds.kv;
+
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.kv.AsyncKvClient;
+import dev.rondo.etcd.seeds.fault.FaultEffect;
+import dev.rondo.etcd.seeds.progress.ClientLoad;
+import dev.rondo.etcd.seeds.run.Application;
+import dev.rondo.etcd.seeds.run.RunContext;
+import dev.rondo.etcd.seeds.run.SeededWorkload;
+import java.time.Duration;
+
+/**
+ * Puts at a fixed rate, which goes on while earlier ones wait. Either watches and caches see the
+ * values, or the writer reads them at the same rate.
+ */
+public final class SteadyPuts implements SeededWorkload {
+  private static final double MAX_BYTES_PER_SECOND = 5e6;
+
+  private final RunContext run;
+  private final boolean isWatched;
+  private final boolean beginsLate; // so that the fault comes before the client knows its line
+  private final Bytes key;
+
+  public SteadyPuts(RunContext run) {
+    this.run = run;
+    this.isWatched = run.loop.chance(0.35);
+    this.beginsLate = run.silencesBusyLeader() && run.loop.chance(0.3);
+    this.key = Bytes.utf8(isWatched ? DATA + "steady" : "steady");
+  }
+
+  @Override
+  public void start(Application application) {
+    ClientLoad load = application.load;
+    if (load.valueBytes() > 0) {
+      double share = isWatched ? 0.05 : 0.4; // of the bandwidth, which all watches need too
+      double shortest =
+          Math.max(
+              20,
+              1e3
+                  * load.valueBytes()
+                  / Math.min(share * load.bytesPerSecond(), MAX_BYTES_PER_SECOND));
+      Duration interval = run.loop.millis(shortest, 2 * shortest);
+      Bytes value = Bytes.utf8("x".repeat(load.valueBytes()));
+      application.process.after(Duration.ZERO, () -> put(application, value, interval));
+    }
+  }
+
+  private void put(Application application, Bytes value, Duration interval) {
+    if (!run.isWorking() || application.isClosed()) {
+      return;
+    }
+    boolean waits = beginsLate && !run.faults.hasAny(FaultEffect.SILENT);
+    application.process.after(
+        waits ? Duration.ofMillis(20) : interval, () -> put(application, value, interval));
+    if (waits) {
+      return;
+    }
+    Duration timeout = application.drawTimeout();
+    AsyncKvClient kv = application.kv(timeout);
+    if (!isWatched) {
+      application.call(
+          "steady get",
+          timeout,
+          () -> kv.get(key),
+          ending -> application.checkRead(ending, timeout));
+    }
+    application.call(
+        "steady put",
+        timeout,
+        () -> kv.put(key, value),
+        ending -> {
+          application.checkWrite(ending, timeout);
+          if (ending.isSuccess()) {
+            application.progress.valueArrived();
+          }
+        });
+  }
+}
