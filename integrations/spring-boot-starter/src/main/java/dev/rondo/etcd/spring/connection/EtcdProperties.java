@@ -20,7 +20,7 @@ import org.springframework.util.unit.DataSize;
  * @param endpoints URLs of the cluster's members.
  * @param dnsServers DNS servers, each as address or address:port. By default, those of the system.
  * @param httpProxy URL of an HTTP proxy for all endpoints.
- * @param allowNewCluster Whether a single endpoint may come back with another cluster id.
+ * @param allowNewCluster Whether most endpoints, or the only one, may bring another cluster id.
  * @param username Name to log in with.
  * @param usernameFile File with the name, read for each login. Needs a password file.
  * @param password Password to log in with.
