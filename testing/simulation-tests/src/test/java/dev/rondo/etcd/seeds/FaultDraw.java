@@ -1,7 +1,9 @@
 package dev.rondo.etcd.seeds;
 
 import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.seeds.fault.FaultEffect;
 import dev.rondo.etcd.seeds.fault.FaultInjector;
+import dev.rondo.etcd.seeds.kv.SteadyPuts;
 import dev.rondo.etcd.seeds.run.Application;
 import dev.rondo.etcd.seeds.run.RunContext;
 import dev.rondo.etcd.simulation.SimulatedProcess;
@@ -9,6 +11,7 @@ import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.loop.Lane;
 import dev.rondo.etcd.simulation.member.ConsensusModel;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.wire.RangeRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -53,7 +56,29 @@ final class FaultDraw {
   }
 
   private void silenceLeader() {
-    consensus.leader().ifPresent(loop.chance(0.5) ? injector::freeze : this::blockForAll);
+    consensus.leader().ifPresent(loop.chance(0.4) ? injector::freeze : this::blockDuringRead);
+  }
+
+  /**
+   * Waits up to half a second for a read of the steady writer, so that its response is cut in two.
+   */
+  private void blockDuringRead(SimulatedMember member) {
+    Runnable block =
+        () -> {
+          if (!run.faults.hasAny(FaultEffect.SILENT)) {
+            blockForAll(member);
+          }
+        };
+    lane.after(Duration.ofMillis(500), block);
+    member
+        .load()
+        .onRequest(
+            request -> {
+              if (request instanceof RangeRequest read
+                  && read.getKey().toStringUtf8().equals(SteadyPuts.KEY)) {
+                lane.after(loop.millis(5, 30), block);
+              }
+            });
   }
 
   /** Schedules faults for this time. */

@@ -14,6 +14,8 @@ import java.time.Duration;
  * values, or the writer reads them at the same rate.
  */
 public final class SteadyPuts implements SeededWorkload {
+  public static final String KEY = "steady";
+
   private static final double MAX_BYTES_PER_SECOND = 5e6;
 
   private final RunContext run;
@@ -23,23 +25,23 @@ public final class SteadyPuts implements SeededWorkload {
 
   public SteadyPuts(RunContext run) {
     this.run = run;
-    this.isWatched = run.loop.chance(0.35);
+    this.isWatched = run.loop.chance(run.silencesBusyLeader() ? 0.15 : 0.5);
     this.beginsLate = run.silencesBusyLeader() && run.loop.chance(0.3);
-    this.key = Bytes.utf8(isWatched ? DATA + "steady" : "steady");
+    this.key = Bytes.utf8(isWatched ? DATA + KEY : KEY);
   }
 
   @Override
   public void start(Application application) {
     ClientLoad load = application.load;
     if (load.valueBytes() > 0) {
-      double share = isWatched ? 0.05 : 0.4; // of the bandwidth, which all watches need too
+      double share = isWatched ? 0.05 : 0.6; // of the bandwidth, which all watches need too
       double shortest =
           Math.max(
               20,
               1e3
                   * load.valueBytes()
                   / Math.min(share * load.bytesPerSecond(), MAX_BYTES_PER_SECOND));
-      Duration interval = run.loop.millis(shortest, 2 * shortest);
+      Duration interval = run.loop.millis(shortest, 1.5 * shortest);
       Bytes value = Bytes.utf8("x".repeat(load.valueBytes()));
       application.process.after(Duration.ZERO, () -> put(application, value, interval));
     }
@@ -71,7 +73,7 @@ public final class SteadyPuts implements SeededWorkload {
         ending -> {
           application.checkWrite(ending, timeout);
           if (ending.isSuccess()) {
-            application.progress.valueArrived();
+            application.progress.valueArrived(ending.value().header().memberId());
           }
         });
   }

@@ -6,6 +6,7 @@ import dev.rondo.etcd.seeds.fault.LoggedFault;
 import dev.rondo.etcd.simulation.network.Addressing;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * How long each fault may delay a client, in milliseconds. All bounds of progress are here. Each
@@ -171,9 +172,9 @@ final class ManualTimes {
    * endpoints-tls-login.md, Liveness: a read waits a second for them, and nothing does after an
    * election.
    *
-   * @param knowsLineSince when the first of them was answered
+   * @param knewLine whether the member of a fault had answered one of them before
    */
-  long ofUploads(Promise promise, List<LoggedFault> met, long knowsLineSince) {
+  long ofUploads(Promise promise, List<LoggedFault> met, Predicate<LoggedFault> knewLine) {
     List<LoggedFault> stalls = met.stream().filter(ManualTimes::mayCauseMoves).toList();
     if (!client.load().hasLargeValues()
         || stalls.isEmpty()
@@ -186,9 +187,8 @@ final class ManualTimes {
     }
     boolean knowsLine =
         client.hasOneFault()
-            && client.writesToLeader()
             && client.front() == Addressing.ENDPOINTS
-            && knowsLineSince < stalls.get(0).start();
+            && knewLine.test(stalls.get(0));
     return knowsLine ? KNOWN_UPLOAD : MAX_UPLOAD;
   }
 

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.seeds.progress;
 
+import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.login.Login;
 import dev.rondo.etcd.balancer.observer.CallObservation;
 import dev.rondo.etcd.balancer.observer.CallStart;
@@ -11,7 +12,9 @@ import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +31,8 @@ public final class ProgressChecks {
   private final ClientTraits client;
   private final ManualTimes times;
   private final OutageTracker outages;
-  private long knowsLineSince = Long.MAX_VALUE;
+  private final Map<Long, Long> knowsLineSince = new HashMap<>(); // by member
+
   private @Nullable LoggedFault oldToken; // until the next login
   private int loginTimeouts; // since the last login that has succeeded
 
@@ -78,8 +82,15 @@ public final class ProgressChecks {
   }
 
   /** Records that a write of the client's largest size was answered. */
-  public void valueArrived() {
-    knowsLineSince = Math.min(knowsLineSince, loop.now());
+  public void valueArrived(MemberId member) {
+    knowsLineSince.putIfAbsent(member.value(), loop.now());
+  }
+
+  private boolean knewLineAt(LoggedFault fault) {
+    return cluster.members().stream()
+        .filter(fault::concerns)
+        .allMatch(
+            member -> knowsLineSince.getOrDefault(member.id(), Long.MAX_VALUE) < fault.start());
   }
 
   /** Returns what distances add to one request. */
@@ -103,7 +114,7 @@ public final class ProgressChecks {
     allowed +=
         ManualTimes.ofRepeatedMoves(promise, met)
             + times.ofPatience(promise, met)
-            + times.ofUploads(promise, met, knowsLineSince);
+            + times.ofUploads(promise, met, this::knewLineAt);
     for (LoggedFault fault : met) {
       allowed +=
           times.delay(promise, fault) + (times.suspends(promise, fault) ? lasted(fault, since) : 0);

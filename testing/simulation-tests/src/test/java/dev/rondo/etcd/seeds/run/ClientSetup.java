@@ -23,13 +23,13 @@ public record ClientSetup(
   static ClientSetup draw(EventLoop loop, ClusterSetup cluster, boolean needsWriter) {
     int valueBytes =
         needsWriter || loop.chance(0.15)
-            ? loop.oneOf(List.of(100, 2_000, 20_000, 100_000, 500_000, 1_000_000))
+            ? loop.oneOf(List.of(100, 2_000, 20_000, 50_000, 100_000, 200_000, 1_000_000))
             : 0;
     return new ClientSetup(
         loop.chance(0.3),
         cluster.members() > 1 && loop.chance(0.3),
         valueBytes,
-        Math.max(20L * valueBytes, loop.oneOf(List.of(10, 100, 1_000)) * MEGABIT));
+        Math.max(20L * valueBytes, loop.oneOf(List.of(10, 10, 100, 1_000)) * MEGABIT));
   }
 
   ClientLoad drawLoad(EventLoop loop, ClusterSetup cluster, boolean isWriter) {
