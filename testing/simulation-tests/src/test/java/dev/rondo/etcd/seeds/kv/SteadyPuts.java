@@ -1,9 +1,12 @@
 package dev.rondo.etcd.seeds.kv;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.balancer.routing.RoutingRules;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.seeds.fault.FaultEffect;
 import dev.rondo.etcd.seeds.progress.ClientLoad;
+import dev.rondo.etcd.seeds.progress.Promise;
 import dev.rondo.etcd.seeds.run.Application;
 import dev.rondo.etcd.seeds.run.RunContext;
 import dev.rondo.etcd.seeds.run.SeededWorkload;
@@ -22,11 +25,12 @@ public final class SteadyPuts implements SeededWorkload {
   private final boolean isWatched;
   private final boolean beginsLate; // so that the fault comes before the client knows its line
   private final Bytes key;
+  private long keptSince; // for a silent leader that is still connected
 
   public SteadyPuts(RunContext run) {
     this.run = run;
     this.isWatched = run.loop.chance(run.silencesBusyLeader() ? 0.15 : 0.5);
-    this.beginsLate = run.silencesBusyLeader() && run.loop.chance(0.3);
+    this.beginsLate = run.silencesBusyLeader() && run.loop.chance(0.4);
     this.key = Bytes.utf8(isWatched ? DATA + KEY : KEY);
   }
 
@@ -44,6 +48,27 @@ public final class SteadyPuts implements SeededWorkload {
       Duration interval = run.loop.millis(shortest, 1.5 * shortest);
       Bytes value = Bytes.utf8("x".repeat(load.valueBytes()));
       application.process.after(Duration.ZERO, () -> put(application, value, interval));
+      if (run.silencesBusyLeader() && run.setup.members() > 1) {
+        String leader = run.cluster.leader().endpoint();
+        run.everyTick(() -> checkDisconnect(application, leader));
+      }
+    }
+  }
+
+  private void checkDisconnect(Application application, String silent) {
+    boolean isKept =
+        run.isWorking()
+            && run.faults.hasAny(FaultEffect.SILENT)
+            && application.etcd.connection().endpoints().stream()
+                .anyMatch(
+                    status ->
+                        status.endpoint().toString().equals(silent)
+                            && status.state() == EndpointStatus.State.CONNECTED
+                            && !RoutingRules.isSound(status.verdict()));
+    if (isKept) {
+      application.progress.check(Promise.DISCONNECT, keptSince);
+    } else {
+      keptSince = run.loop.now();
     }
   }
 

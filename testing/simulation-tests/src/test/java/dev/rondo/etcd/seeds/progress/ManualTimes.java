@@ -142,6 +142,10 @@ final class ManualTimes {
           case EVENT -> ofEvent(fault) + (client.checksHistory() ? ofRead(fault) : 0);
           case RENEWAL -> ofRenewal(fault);
           case LOGIN -> ofLogin(fault);
+          case DISCONNECT ->
+              fault.effect() == FaultEffect.SILENT
+                  ? DISCONNECT + (client.writesToLeader() ? 0 : HEARTBEAT)
+                  : BACKOFF;
         };
   }
 
@@ -149,7 +153,7 @@ final class ManualTimes {
   boolean suspends(Promise promise, LoggedFault fault) {
     boolean hasNoChoice = promise == Promise.WRITE || client.cluster().members() == 1;
     return !client.hasTimes()
-        || fault.isAnyOf(FaultEffect.OUTAGE, FaultEffect.PAUSED, FaultEffect.TRANSFER)
+        || fault.isAnyOf(FaultEffect.OUTAGE, FaultEffect.PAUSED)
         || (fault.effect() == FaultEffect.LOGIN && promise != Promise.LOGIN)
         || (fault.effect() == FaultEffect.HUNG && hasNoChoice);
   }
@@ -179,7 +183,11 @@ final class ManualTimes {
     if (!client.load().hasLargeValues()
         || stalls.isEmpty()
         || (client.hasOneFault()
-            && met.stream().anyMatch(fault -> fault.effect() == FaultEffect.ELECTION))) {
+            && met.stream()
+                .anyMatch(
+                    fault ->
+                        fault.effect() == FaultEffect.ELECTION
+                            && fault.start() > stalls.get(0).start()))) {
       return 0;
     }
     if (promise == Promise.READ || promise == Promise.EVENT) {
@@ -190,6 +198,16 @@ final class ManualTimes {
             && client.front() == Addressing.ENDPOINTS
             && knewLine.test(stalls.get(0));
     return knowsLine ? KNOWN_UPLOAD : MAX_UPLOAD;
+  }
+
+  /** Returns what the bandwidth adds: each request in a row may meet the longest queue. */
+  static long ofTransfers(List<LoggedFault> met) {
+    return REQUESTS
+        * met.stream()
+            .filter(fault -> fault.effect() == FaultEffect.TRANSFER)
+            .mapToLong(fault -> fault.overlap(0, Long.MAX_VALUE).toMillis())
+            .max()
+            .orElse(0);
   }
 
   private static boolean mayCauseMoves(LoggedFault fault) {

@@ -114,6 +114,7 @@ public final class ProgressChecks {
     allowed +=
         ManualTimes.ofRepeatedMoves(promise, met)
             + times.ofPatience(promise, met)
+            + ManualTimes.ofTransfers(met)
             + times.ofUploads(promise, met, this::knewLineAt);
     for (LoggedFault fault : met) {
       allowed +=

@@ -11,5 +11,7 @@ public enum Promise {
   /** The renewal of a lease, from when it is due. */
   RENEWAL,
   /** The end of a login. */
-  LOGIN
+  LOGIN,
+  /** The disconnect of a silent member, from its first bad verdict on. */
+  DISCONNECT
 }
