@@ -1,5 +1,7 @@
 package dev.rondo.etcd.seeds;
 
+import dev.rondo.etcd.api.EtcdException;
+import dev.rondo.etcd.simulation.ApplicationThread;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +11,7 @@ import java.nio.charset.StandardCharsets;
  * no application code throws there, so it comes from a task of the client.
  */
 final class LogInTrace extends PrintStream {
-  private static final ThreadLocal<EventLoop> RUNNING = new ThreadLocal<>();
+  private static final ThreadLocal<EventLoop> RUNNING = new InheritableThreadLocal<>();
   private static final String WARNING = "WARN ";
 
   private LogInTrace(PrintStream console) {
@@ -44,8 +46,13 @@ final class LogInTrace extends PrintStream {
     EventLoop loop = RUNNING.get();
     if (loop == null) {
       super.println(line);
-    } else if (line instanceof Throwable logged) {
+    } else if (line instanceof Throwable logged && !isFailureToStand(logged)) {
       loop.fail(logged);
     }
+  }
+
+  /** A campaign logs why it has to stand again. */
+  private static boolean isFailureToStand(Throwable logged) {
+    return logged instanceof EtcdException && Thread.currentThread() instanceof ApplicationThread;
   }
 }

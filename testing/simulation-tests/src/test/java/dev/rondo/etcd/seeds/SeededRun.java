@@ -8,6 +8,7 @@ import dev.rondo.etcd.seeds.kv.Sums;
 import dev.rondo.etcd.seeds.kv.Tenants;
 import dev.rondo.etcd.seeds.kv.Toggles;
 import dev.rondo.etcd.seeds.kv.TypedViews;
+import dev.rondo.etcd.seeds.lease.Campaigns;
 import dev.rondo.etcd.seeds.lease.ExpiringLeases;
 import dev.rondo.etcd.seeds.lease.LeaseHolders;
 import dev.rondo.etcd.seeds.lease.LockHolders;
@@ -57,7 +58,8 @@ final class SeededRun {
           ExpiringLeases::new,
           TypedViews::new,
           ExpiringWrites::new,
-          PersistentCaches::new);
+          PersistentCaches::new,
+          Campaigns::new);
 
   final RunContext context;
 

@@ -84,6 +84,8 @@ class SeededRunTest {
                 "typed change",
                 "expired ttl",
                 "cache that tries again",
+                "campaign that resigns",
+                "campaign that loses",
                 "watch Reconnected",
                 "watch Resynced"));
 

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
@@ -189,7 +190,11 @@ public final class SimulatedProcess {
     @Override
     public void await(Future<?> future, Duration timeout) throws InterruptedException {
       super.await(future, timeout);
-      block(future::isDone, timeout);
+      if (Thread.currentThread() instanceof ApplicationThread thread) {
+        thread.await((CompletableFuture<?>) future, timeout);
+      } else {
+        block(future::isDone, timeout);
+      }
     }
   }
 }

@@ -1,0 +1,155 @@
+package dev.rondo.etcd.seeds.lease;
+
+import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.coordination.Campaign;
+import dev.rondo.etcd.coordination.Leadership;
+import dev.rondo.etcd.seeds.run.Application;
+import dev.rondo.etcd.seeds.run.RunContext;
+import dev.rondo.etcd.seeds.run.SeededWorkload;
+import dev.rondo.etcd.simulation.ApplicationThread;
+import dev.rondo.etcd.simulation.member.Epoch;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * Campaigns for one election, which are started and closed at any moment. Only one task leads at a
+ * time. After the faults, each campaign stands once, and only the first in the queue runs its task.
+ */
+public final class Campaigns implements SeededWorkload {
+  private static final String NAME = "campaign";
+  private static final String KEYS = NAME + "/";
+
+  private record Applicant(Application application, Campaign campaign) {}
+
+  private record RunningTask(Leadership leadership, KeyValue key, long since) {}
+
+  private final RunContext run;
+  private final Map<String, Applicant> open = new TreeMap<>(); // by value
+  private final Map<String, RunningTask> tasks = new TreeMap<>(); // by value
+  private int started;
+
+  public Campaigns(RunContext run) {
+    this.run = run;
+  }
+
+  @Override
+  public void start(Application application) {
+    application.repeat(next -> stand(application, next));
+  }
+
+  private void stand(Application application, Runnable next) {
+    String value = "candidate " + ++started;
+    long since = run.loop.now();
+    run.loop.note(application, "starts the campaign of", value);
+    Campaign campaign =
+        application
+            .etcd
+            .coordination()
+            .withTtl(Duration.ofSeconds(3))
+            .election(NAME)
+            .startCampaign(
+                value,
+                leadership -> lead(application, value, leadership, since),
+                ApplicationThread.executor(run.loop, application.process));
+    open.put(value, new Applicant(application, campaign));
+    application.process.after(
+        run.loop.millis(500, 12_000),
+        () -> {
+          run.check(campaign.isRunning() || application.isClosed(), "%s has given up", value);
+          if (run.isWorking()) {
+            withdraw(value, campaign, next);
+          } else {
+            next.run();
+          }
+        });
+  }
+
+  private void withdraw(String value, Campaign campaign, Runnable next) {
+    run.loop.note(value, "withdraws");
+    open.remove(value);
+    var unused =
+        campaign
+            .closeAsync()
+            .thenRun(
+                () -> {
+                  run.check(!tasks.containsKey(value), "%s is closed before its task", value);
+                  next.run();
+                });
+  }
+
+  private void lead(Application application, String value, Leadership leadership, long since)
+      throws InterruptedException {
+    run.loop.note(value, "leads with token", leadership.token());
+    RunningTask task =
+        new RunningTask(leadership, keyAtFront(value, leadership.token(), since), since);
+    tasks.put(value, task);
+    run.check(
+        tasks.values().stream().filter(this::counts).count() <= 1,
+        "%s lead at once",
+        tasks.keySet());
+    if (run.isWorking() && !run.hasOneFault() && run.loop.chance(0.1)) {
+      run.injector.delete(task.key().key().utf8()); // few of the other faults hit the leader
+    }
+    boolean resigns = run.isWorking() && run.loop.chance(0.7);
+    try {
+      Scheduler.of(application.etcd.connection())
+          .sleep(resigns ? run.loop.millis(200, 4_000) : Duration.ofHours(1));
+    } finally {
+      run.reach(leadership.isHeld() ? "campaign that resigns" : "campaign that loses");
+      tasks.remove(value);
+    }
+  }
+
+  private KeyValue keyAtFront(String value, long token, long since) {
+    return run.history.since(since).stream()
+        .flatMap(
+            epoch ->
+                LongStream.rangeClosed(token, epoch.revision())
+                    .boxed()
+                    .flatMap(revision -> queue(epoch, revision).limit(1)))
+        .filter(kv -> kv.createRevision().value() == token && kv.value().utf8().equals(value))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError(value + " leads, but was never at the front"));
+  }
+
+  private static Stream<KeyValue> queue(Epoch epoch, long revision) {
+    return epoch.range(KEYS, revision).stream()
+        .sorted(Comparator.comparing(KeyValue::createRevision));
+  }
+
+  /** A leader whose key a fault has taken away notices that only later. */
+  private boolean counts(RunningTask task) {
+    return task.leadership().isHeld()
+        && !run.faults.wasTaken(task.key())
+        && !run.history.wasRestoredSince(task.since());
+  }
+
+  @Override
+  public List<?> outdated() {
+    Epoch store = run.history.current();
+    List<String> queued = queue(store, store.revision()).map(kv -> kv.value().utf8()).toList();
+    open.values().removeIf(each -> each.application().isClosed() && !each.campaign().isRunning());
+    boolean isSettled =
+        queued.stream().sorted().toList().equals(List.copyOf(open.keySet()))
+            && queued.stream().limit(1).toList().equals(List.copyOf(tasks.keySet()));
+    return isSettled
+        ? List.of()
+        : List.of("of %s, %s stand and %s lead".formatted(open.keySet(), queued, tasks.keySet()));
+  }
+
+  @Override
+  public void close() {
+    open.values().forEach(each -> each.campaign().close());
+  }
+
+  @Override
+  public List<?> leftovers() {
+    return run.history.current().range(KEYS);
+  }
+}
