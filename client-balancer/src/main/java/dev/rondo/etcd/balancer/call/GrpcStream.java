@@ -58,6 +58,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   private volatile boolean isOver;
   private volatile @Nullable ReadableKey readableKey;
   private volatile @Nullable Q progressRequest;
+  private volatile long progressFrom;
   private volatile boolean isStale;
 
   /** The queued operations; null once all of them have run. Guarded by this. */
@@ -221,7 +222,8 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   }
 
   @Override
-  public void setProgressRequest(@Nullable Q request) {
+  public void setProgressRequest(@Nullable Q request, long fromRevision) {
+    progressFrom = fromRevision;
     progressRequest = request;
   }
 
@@ -232,7 +234,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
 
   @Override
   public boolean canRequestProgress() {
-    return progressRequest != null;
+    return progressRequest != null && calls.history().latest().revision() >= progressFrom;
   }
 
   @Override

@@ -42,8 +42,9 @@ public interface RpcStream<Q> {
    * it is sent whenever the stream seems behind.
    *
    * @param request null if a healthy server might not respond
+   * @param fromRevision which the cluster has to reach before it responds to that
    */
-  default void setProgressRequest(@Nullable Q request) {}
+  default void setProgressRequest(@Nullable Q request, long fromRevision) {}
 
   /**
    * Returns the latest time at which the member is known to have had all changes of the cluster, by

@@ -119,7 +119,8 @@ final class BoundKeyStream implements StreamListener<WatchResponse> {
       ids.add(response.getWatchId());
       rpc.setReadableKey(new ReadableKey(Wire.bytes(key), /* isProxied= */ false));
       rpc.setProgressRequest(
-          response.getWatchId() >= Rpcs.Watch.FIRST_ID ? Rpcs.Watch.PROGRESS : null);
+          response.getWatchId() >= Rpcs.Watch.FIRST_ID ? Rpcs.Watch.PROGRESS : null,
+          /* fromRevision= */ 0);
       watcher.created(key);
     } else {
       cancel(response.getWatchId());

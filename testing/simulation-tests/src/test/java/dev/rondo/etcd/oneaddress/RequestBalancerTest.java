@@ -110,6 +110,22 @@ class RequestBalancerTest {
   }
 
   @Test
+  void aWatchFromTheFutureLeavesAHungMemberOnceItsRevisionIsReached() {
+    List<WatchEvent> received = new ArrayList<>();
+    process.front().offer(cluster.followers());
+    var unused =
+        kv.watch(
+            KeyRange.key("other"),
+            watch -> watch.startRevision(Revision.of(5)),
+            batch -> received.addAll(batch.events()));
+
+    watched().lag(ofMinutes(10));
+    changeFor(ofSeconds(10));
+
+    assertThat(received).anyMatch(WatchEvent.Put.class::isInstance);
+  }
+
+  @Test
   void aWatchLeavesAFrozenMemberThatTheBalancerHasTakenOut() {
     List<WatchEvent> received = new ArrayList<>();
     process.front().offer(cluster.followers());

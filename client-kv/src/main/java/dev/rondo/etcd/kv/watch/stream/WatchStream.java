@@ -78,7 +78,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   private OversizedMessageSearch.@Nullable Half half; // null if others may join
   private @Nullable Timer refreshProgress; // null until a watch was created
   private @Nullable Timer catchUpProgress; // null unless a watch is catching up
-  private boolean hasFutureWatch; // until its revision, etcd responds to no progress request
+  private long futureRevision; // of a watch; until then, etcd responds to no progress request
   private long memberId; // valid once a watch was created
 
   /**
@@ -409,9 +409,11 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     created.put(id, placement);
     rpc.setReadableKey(
         new ReadableKey(Wire.bytes(watch.firstKey().start()), !creations.usesRequestedIds()));
-    hasFutureWatch |= watch.next() > manager.calls().history().latest().revision() + 1;
+    if (watch.next() > manager.calls().history().latest().revision() + 1) {
+      futureRevision = Math.max(futureRevision, watch.next());
+    }
     rpc.setProgressRequest(
-        creations.usesRequestedIds() && !hasFutureWatch ? Rpcs.Watch.PROGRESS : null);
+        creations.usesRequestedIds() ? Rpcs.Watch.PROGRESS : null, futureRevision);
     if (refreshProgress == null) {
       scheduleRefreshProgress();
     }
