@@ -76,7 +76,10 @@ public final class HarmChecks {
     }
   }
 
-  /** Delays that add up to most of the time of a probe look like silence. */
+  /**
+   * Delays that add up to most of the time of a probe look like silence. So does a probe with a
+   * token from before a restore.
+   */
   private static boolean explainDisconnect(List<LoggedFault> met) {
     long late =
         met.stream()
@@ -84,7 +87,10 @@ public final class HarmChecks {
             .mapToLong(fault -> fault.delay().toMillis())
             .sum();
     return late > ManualTimes.PROBE * 2 / 3
-        || met.stream().anyMatch(fault -> fault.isAnyOf(FaultEffect.BROKEN, FaultEffect.SILENT));
+        || met.stream()
+            .anyMatch(
+                fault ->
+                    fault.isAnyOf(FaultEffect.BROKEN, FaultEffect.SILENT, FaultEffect.OLD_TOKEN));
   }
 
   /** Returns the faults since a time at one endpoint, or at all if that is empty. */
@@ -94,8 +100,14 @@ public final class HarmChecks {
         cluster.members().stream()
             .filter(member -> isAnyMember || member.endpoint().equals(endpoint))
             .toList();
+    long from = beforePauses(since);
+    // Behind a sidecar, only the next request shows that a member has gone.
     return faults
-        .since(beforePauses(since), process)
+        .since(0, process)
+        .filter(
+            fault ->
+                fault.lastsUntil(from)
+                    || (process.front().hasSidecar() && fault.effect() == FaultEffect.BROKEN))
         .filter(fault -> members.stream().anyMatch(fault::concerns))
         .toList();
   }

@@ -94,6 +94,10 @@ public final class SimulatedFront {
     hasSidecar = true;
   }
 
+  public boolean hasSidecar() {
+    return hasSidecar;
+  }
+
   /** Offers only these members from now on. Connections and streams to others stay. */
   public void offer(List<SimulatedMember> members) {
     offered = links.stream().filter(link -> members.contains(link.member)).toList();
@@ -187,7 +191,8 @@ public final class SimulatedFront {
       return upstream
           .compute(
               choose(alive),
-              (link, open) -> open == null || open.isCut() ? link.connect().ofProxy(refusal) : open)
+              (link, open) ->
+                  open == null || open.isReset() ? link.connect().ofProxy(refusal) : open)
           .lookupMethod(name, authority);
     }
   }

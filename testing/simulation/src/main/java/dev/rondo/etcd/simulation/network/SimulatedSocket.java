@@ -68,6 +68,7 @@ final class SimulatedSocket extends HandlerRegistry {
   private @Nullable SocketServer server; // null for the connection of a balancer
   private Status refusal = Status.UNAVAILABLE; // with which a proxy ends calls if this breaks
   private boolean isCut;
+  private boolean isReset;
   private int calls;
   private long requestsHeldUntil;
   private long silentSince; // while requests are held
@@ -96,8 +97,9 @@ final class SimulatedSocket extends HandlerRegistry {
     return this;
   }
 
-  boolean isCut() {
-    return isCut;
+  /** Returns whether the near end knows that the connection is broken. */
+  boolean isReset() {
+    return isReset;
   }
 
   /** Handles that the client or the balancer has closed the connection. */
@@ -150,6 +152,7 @@ final class SimulatedSocket extends HandlerRegistry {
   /** Ends the connection for the client. A balancer ends only the calls that it has sent here. */
   private void reset() {
     loop.note(link, "is reset");
+    isReset = true;
     if (server != null) {
       link.order.during(server::reset);
     } else {
