@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
  * The large requests that are on their way to one member, which sends nothing while it receives
  * one.
  *
- * <p>A call or a probe gets its {@link #allowance} once, when it starts. So only the bytes ahead of
- * it count, and a writer that goes on cannot put a verdict off. Thread-safe.
+ * <p>A call or a probe gets its {@link #allowance} once, when it starts. So a writer that goes on
+ * cannot put a verdict off. Thread-safe.
  */
 public final class Uploads {
   /**

@@ -50,10 +50,12 @@ final class LostWriteDetector {
     if (!witness.isFree() || connection.isSaturated(tick)) {
       return;
     }
+    int uploadTicks = connection.health().uploads().allowance();
     boolean isProbeDue = false;
     for (AttemptStream stream : connection.attempts()) {
       PendingWrite write = stream.attempt().write();
-      if (write == null || !write.isOverdue(waited(stream, tick), context.slowReads().ticks())) {
+      if (write == null
+          || !write.isOverdue(waited(stream, uploadTicks, tick), context.slowReads().ticks())) {
         continue;
       }
       write.tick(tick, witness.health().quorum().successfulProbeStart());
@@ -78,9 +80,12 @@ final class LostWriteDetector {
 
   /**
    * Returns the ticks since the request should have arrived; 0 before it is sent, and once the
-   * response begins.
+   * response begins. Later uploads count too, because they slow a large request down, while probes
+   * get past it.
    */
-  private static int waited(AttemptStream stream, int tick) {
-    return stream.isUnanswered() ? stream.waited(tick) : 0;
+  private static int waited(AttemptStream stream, int uploadTicks, int tick) {
+    return stream.isUnanswered()
+        ? Math.min(stream.waited(tick), stream.age(tick) - uploadTicks)
+        : 0;
   }
 }

@@ -146,6 +146,15 @@ class LostWriteDetectorTest {
   }
 
   @Test
+  void soDoesAWriteThatSharesTheLineWithLaterOnes() {
+    send(write);
+
+    connection.health().uploads().start(125_000);
+
+    assertThat(millisUntilLost(write)).isEqualTo(3_500);
+  }
+
+  @Test
   void aWriteWhoseResponseHasBegunIsNotLost() {
     send(write);
     connection.attempts().forEach(stream -> stream.inboundMessage(0));
