@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.cluster;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,6 +8,7 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
+import dev.rondo.etcd.balancer.MemberSync;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.ClusterChanged;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.Disconnected;
@@ -19,7 +21,9 @@ import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.run.FullRun;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -120,6 +124,73 @@ class NewClusterIdTest {
       missing.proxy().heal();
       requireFollowed(client, cache);
     }
+  }
+
+  @Test
+  @FullRun.Scenarios
+  void aMajorityIsFollowedWhereThatIsAllowed() {
+    try (EtcdCluster cluster = backend.cluster().members(3).proxied().start();
+        Etcd client = client(cluster).allowNewCluster(true).build()) {
+      Path backup = backup(cluster, client);
+      cluster.member(2).proxy().refuse();
+
+      cluster.restoreWithNewIds(backup);
+
+      awaitValueOfBackup(client);
+    }
+  }
+
+  @Test
+  @FullRun.Scenarios
+  void theAddressOfAReplacedMemberHasNoSay() {
+    MemberSync sync = MemberSync.builder().interval(Duration.ofSeconds(1)).build();
+    try (EtcdCluster cluster =
+            backend.cluster().members(3).flag("--strict-reconfig-check=false").start();
+        Etcd careful = client(cluster).followMembers(sync).build();
+        Etcd allowing = client(cluster).followMembers(sync).allowNewCluster(true).build()) {
+      EtcdMember retired = cluster.followers().get(0);
+      replace(cluster, retired);
+      for (Etcd client : List.of(careful, allowing)) {
+        await()
+            .untilAsserted(() -> assertThat(urls(client)).hasSameElementsAs(cluster.endpoints()));
+      }
+      Path backup = backup(cluster, careful);
+
+      cluster.members().forEach(EtcdMember::kill);
+      for (Etcd client : List.of(careful, allowing)) {
+        await("the fallback to the first endpoints")
+            .until(() -> urls(client).contains(retired.endpoint()));
+      }
+      cluster.restore(backup); // the new peer URL changes the ID
+
+      awaitValueOfBackup(allowing);
+      awaitValueOfBackup(careful);
+      await()
+          .untilAsserted(
+              () -> assertThat(events).filteredOn(ClusterChanged.class::isInstance).hasSize(2));
+    }
+  }
+
+  private static void replace(EtcdCluster cluster, EtcdMember follower) {
+    EtcdMember leader = cluster.leader();
+    String peerUrl = cluster.newPeerUrl();
+    leader.etcdctl("member", "remove", Long.toHexString(follower.id()));
+    cluster.retire(follower);
+    leader.etcdctl("member", "add", "successor", "--peer-urls=" + peerUrl);
+    cluster.members().forEach(EtcdMember::awaitApplied);
+    cluster.join("successor", peerUrl).awaitReady();
+  }
+
+  private static List<String> urls(Etcd client) {
+    return client.connection().endpoints().stream()
+        .map(status -> status.endpoint().toString())
+        .toList();
+  }
+
+  private static void awaitValueOfBackup(Etcd client) {
+    assertThat(client.kv().with(call -> call.timeout(PATIENCE)).get("key"))
+        .map(kv -> kv.value().utf8())
+        .contains("old");
   }
 
   @Test

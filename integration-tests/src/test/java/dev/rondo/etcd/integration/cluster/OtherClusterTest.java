@@ -19,12 +19,14 @@ import dev.rondo.etcd.balancer.grpc.GrpcTuning;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.kv.KvCall;
 import dev.rondo.etcd.testing.CapturedLog;
+import dev.rondo.etcd.testing.TcpProxy;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import io.grpc.Attributes;
 import io.grpc.netty.NettyChannelBuilder.LocalSocketPicker;
 import java.net.SocketAddress;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +40,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests an endpoint list that contains a member of another cluster. */
 @ParameterizedClass(name = "{0}")
@@ -136,6 +140,37 @@ class OtherClusterTest {
                       .containsExactly(tuple(failure.code(), failure.reason())));
       assertThat(log.text()).containsOnlyOnce(endpoint + " is not used: " + failure.reason());
     }
+  }
+
+  @ParameterizedTest(name = "allowNewCluster({0})")
+  @ValueSource(booleans = {false, true})
+  void oneEndpointOfThreeStaysRefusedWhileTheOthersAreDown(boolean allowsNewCluster) {
+    try (TcpProxy first = proxyTo(other.member(0));
+        TcpProxy foreign = proxyTo(member);
+        TcpProxy third = proxyTo(other.member(1));
+        Etcd client =
+            Etcd.builder()
+                .endpoints(first.authority(), foreign.authority(), third.authority())
+                .allowNewCluster(allowsNewCluster)
+                .build()) {
+      assertThat(served(client)).containsExactly(clusterId(odd));
+
+      first.refuse();
+      third.refuse();
+      var read = client.kv().async().with(call -> call.timeout(PATIENCE)).getWithHeader("key");
+      long before = foreign.accepted();
+      await("more tries of the foreign endpoint")
+          .until(() -> read.isDone() || foreign.accepted() >= before + 4);
+
+      assertThat(read).isNotDone();
+      first.heal();
+      assertThat(read.join().header().clusterId()).isEqualTo(clusterId(odd));
+    }
+  }
+
+  private static TcpProxy proxyTo(EtcdMember member) {
+    URI url = URI.create(member.endpoint());
+    return TcpProxy.to(url.getHost(), url.getPort());
   }
 
   @Test

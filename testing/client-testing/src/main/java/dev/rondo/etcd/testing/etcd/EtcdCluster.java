@@ -305,6 +305,12 @@ public final class EtcdCluster implements AutoCloseable {
     probe.logIn(members(), user, password);
   }
 
+  /** Removes a member that has left the cluster from {@link #members}, and ends it. */
+  public void retire(EtcdMember member) {
+    members.remove(member);
+    member.close();
+  }
+
   /** Writes a snapshot that has every acknowledged write, and returns {@code file}. */
   public Path backUp(Path file) {
     EtcdMember member = awaitLeader();

@@ -85,6 +85,12 @@ public final class DnsName implements Front {
     publish();
   }
 
+  /** Removes a member, which then has a new address. The proxy at its old one keeps running. */
+  synchronized void retireAddress(EtcdMember member) {
+    remove(member);
+    proxiesByMember.remove(member);
+  }
+
   private void publish() {
     dns.records(new DnsRecords().host(NAME, published.toArray(String[]::new)));
   }

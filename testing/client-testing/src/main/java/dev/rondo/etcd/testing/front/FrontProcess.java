@@ -60,7 +60,12 @@ final class FrontProcess implements AutoCloseable {
 
   /** Writes the configuration file, and returns its path. */
   String configure(String text) {
-    Path file = folder.path().resolve(name + ".conf");
+    return write(name + ".conf", text);
+  }
+
+  /** Writes a file into the folder, and returns its path. */
+  String write(String fileName, String text) {
+    Path file = folder.path().resolve(fileName);
     try {
       return Files.writeString(file, text).toString();
     } catch (IOException e) {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * An HAProxy in TCP mode. By default it passes each connection to a random member, and has no
- * health checks.
+ * An HAProxy. By default it passes each TCP connection to a random member, and has no health
+ * checks.
  */
 public final class Haproxy implements Front {
   private final FrontProcess process;
@@ -23,11 +23,16 @@ public final class Haproxy implements Front {
 
   /** Starts an HAProxy, and returns once it listens. */
   public static Haproxy start(EtcdCluster cluster, Consumer<HaproxyOptions> configure) {
+    return start(cluster, FrontProcess.authorities(cluster), configure);
+  }
+
+  static Haproxy start(
+      EtcdCluster cluster, List<String> authorities, Consumer<HaproxyOptions> configure) {
     String program = OutsideProgram.HAPROXY.require();
     var options = new HaproxyOptions();
     configure.accept(options);
     var process = new FrontProcess("haproxy", cluster);
-    String config = options.config(process.authority(), FrontProcess.authorities(cluster));
+    String config = options.config(process, authorities);
     process.start(List.of(program, "-db", "-f", process.configure(config)));
     return new Haproxy(process);
   }

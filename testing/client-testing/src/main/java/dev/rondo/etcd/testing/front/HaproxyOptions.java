@@ -6,11 +6,21 @@ import java.util.List;
 /** The options of a {@link Haproxy}. Not thread-safe. */
 public final class HaproxyOptions {
   private static final int MOST_CONNECTIONS = 400; // fits the usual limit of 1,024 open files
+  private static final String UNAVAILABLE =
+      """
+      HTTP/1.1 200 OK\r
+      content-type: application/grpc\r
+      grpc-status: 14\r
+      grpc-message: upstream connect error\r
+      content-length: 0\r
+      \r
+      """;
 
   private String balance = "random(1)"; // plain "random" takes the less loaded of two draws
   private int maxConnections = MOST_CONNECTIONS;
   private Duration idleTimeout = Duration.ofDays(1);
   private boolean hasHealthChecks;
+  private boolean isHttp2;
 
   HaproxyOptions() {}
 
@@ -44,7 +54,17 @@ public final class HaproxyOptions {
     return this;
   }
 
-  String config(String authority, List<String> members) {
+  /**
+   * Ends HTTP/2, and balances requests in place of connections. As Envoy does, it answers for a
+   * dead member with {@code UNAVAILABLE}, and keeps the client's connection. Not for TLS.
+   */
+  public HaproxyOptions http2() {
+    isHttp2 = true;
+    return this;
+  }
+
+  String config(FrontProcess process, List<String> members) {
+    String protocol = isHttp2 ? " proto h2" : "";
     var config =
         new StringBuilder(
             """
@@ -52,7 +72,7 @@ public final class HaproxyOptions {
           nbthread 1
           maxconn %s
         listen etcd
-          mode tcp
+          mode %s
           bind %s
           backlog 1024
           maxconn %s
@@ -63,14 +83,22 @@ public final class HaproxyOptions {
         """
                 .formatted(
                     Math.max(MOST_CONNECTIONS, maxConnections),
-                    authority,
+                    isHttp2 ? "http" : "tcp",
+                    process.authority() + protocol,
                     maxConnections,
                     balance,
                     idleTimeout.toMillis(),
                     idleTimeout.toMillis()));
+    if (isHttp2) {
+      String response = process.write("unavailable.http", UNAVAILABLE);
+      config.append("  retries 0\n");
+      for (int status : List.of(502, 503, 504)) {
+        config.append("  errorfile " + status + " '" + response + "'\n");
+      }
+    }
     for (int i = 0; i < members.size(); i++) {
       // With the default weight of 1, the random draw favours some members.
-      config.append("  server m" + i + " " + members.get(i) + " weight 100");
+      config.append("  server m" + i + " " + members.get(i) + " weight 100" + protocol);
       config.append(hasHealthChecks ? " check inter 500ms\n" : "\n");
     }
     return config.toString();
