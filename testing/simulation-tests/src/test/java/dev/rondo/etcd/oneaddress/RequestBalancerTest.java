@@ -4,6 +4,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
@@ -226,9 +227,21 @@ class RequestBalancerTest {
     ConsensusModel.Backup backup = cluster.consensus().backup();
     direct.put("key", "before");
     cluster.members().forEach(SimulatedMember::kill);
+    cluster.advance(ofMillis(10)); // in which the proxy loses its own connection
     cluster.consensus().restore(backup);
     cluster.members().forEach(SimulatedMember::heal);
 
     assertThat(cluster.time(() -> direct.put("key", "after"))).isLessThan(ofSeconds(5));
+  }
+
+  @Test
+  void anotherClusterIsRefusedAlthoughTheConnectionHasNotBroken() {
+    cluster.consensus().memberWasReplaced();
+    cluster.restore(cluster.consensus().backup());
+
+    kv.get("key"); // its response has the new ID
+    cluster.advance(ofSeconds(1));
+
+    assertThatThrownBy(() -> kv.get("key")).hasMessageContaining("allowNewCluster");
   }
 }

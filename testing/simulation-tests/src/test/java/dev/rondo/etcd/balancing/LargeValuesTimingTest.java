@@ -1,0 +1,69 @@
+package dev.rondo.etcd.balancing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.SimulatedProcess;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests on simulated time that large values get their time, and a silent member no more. */
+class LargeValuesTimingTest {
+  private static final String MEGABYTE = "x".repeat(1_000_000);
+  private static final long MEGABIT = 125_000;
+
+  private final SimulatedCluster cluster = new SimulatedCluster(1);
+  private final SimulatedProcess process = cluster.newProcess();
+  private final List<ConnectionEvent> events = new ArrayList<>();
+  private final KvClient kv =
+      KvClient.over(cluster.connect(process, Connection.builder().listener(events::add)))
+          .with(call -> call.timeout(Duration.ofMinutes(1)));
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void aValueArrivesOverASlowLine() {
+    setBandwidth(MEGABIT);
+
+    assertThat(cluster.time(() -> kv.put("key", MEGABYTE))).isGreaterThan(Duration.ofSeconds(8));
+    assertThat(events).noneMatch(ConnectionEvent.Disconnected.class::isInstance);
+  }
+
+  @Test
+  void anElectionEndsTheTimeForAValueOnAnUnknownLine() {
+    KvClient once = kv.with(call -> call.exactlyOnce(true));
+    once.put("key", "small");
+
+    cluster.leader().freeze();
+
+    assertThat(cluster.time(() -> once.put("key", MEGABYTE))).isLessThan(Duration.ofMillis(2_500));
+  }
+
+  @Test
+  void aReadLeavesAMemberThatFallsSilentInTheMiddleOfItsResponse() {
+    kv.put("key", MEGABYTE);
+    setBandwidth(80 * MEGABIT);
+    var read = kv.async().get("key");
+    cluster.advance(Duration.ofMillis(10));
+
+    cluster.members().stream()
+        .filter(member -> member.load().reads() > 0)
+        .forEach(member -> process.link(member).block());
+
+    assertThat(cluster.time(() -> cluster.await(read)))
+        .isBetween(Duration.ofMillis(200), Duration.ofMillis(600));
+  }
+
+  private void setBandwidth(long bytesPerSecond) {
+    process.links().forEach(link -> link.setLine(Duration.ZERO, bytesPerSecond));
+  }
+}
