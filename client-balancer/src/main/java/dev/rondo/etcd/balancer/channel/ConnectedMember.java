@@ -126,7 +126,9 @@ final class ConnectedMember implements MemberProber.Listener {
   public void onReport(MemberReport latest) {
     if (connection.health().balanced() == null) {
       onReport.accept(this, latest);
-    } else if (latest.leaderId() != 0 || !latest.hasLeaderInfo()) {
+    } else if (latest.leaderId() != 0
+        || !latest.hasLeaderInfo()
+        || latest.clusterId() != context.cluster().id()) {
       onReport.accept(this, latest.ofAnyMember());
     }
   }

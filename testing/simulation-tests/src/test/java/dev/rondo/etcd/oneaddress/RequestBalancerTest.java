@@ -236,6 +236,7 @@ class RequestBalancerTest {
 
   @Test
   void anotherClusterIsRefusedAlthoughTheConnectionHasNotBroken() {
+    kv.get("key");
     cluster.consensus().memberWasReplaced();
     cluster.restore(cluster.consensus().backup());
 

@@ -21,13 +21,19 @@ public final class HarmChecks {
   /** How much later than a fault a client that runs may act on it. */
   private static final long AFTERMATH = TimeUnit.MILLISECONDS.toNanos(ManualTimes.PROBE);
 
+  /** For how long it counts that a member has seen no leader. */
+  private static final long LEADERLESS = TimeUnit.SECONDS.toNanos(3);
+
   private static final Set<String> STREAMS = Set.of("watch", "lease keep-alive");
 
   private final SimulatedCluster cluster;
   private final FaultLog faults;
   private final SimulatedProcess process;
+  private final boolean isDistant;
 
-  public HarmChecks(SimulatedCluster cluster, FaultLog faults, SimulatedProcess process) {
+  public HarmChecks(
+      SimulatedCluster cluster, FaultLog faults, SimulatedProcess process, ClientLoad load) {
+    this.isDistant = !load.roundTrip().isZero();
     this.cluster = cluster;
     this.faults = faults;
     this.process = process;
@@ -53,7 +59,9 @@ public final class HarmChecks {
       return;
     }
     List<LoggedFault> met = faultsAt(event.from().toString(), cluster.loop().now());
-    if (met.stream().allMatch(fault -> fault.isAnyOf(FaultEffect.LOGIN, FaultEffect.COMPACTED))) {
+    if (!mayBeOvertakenAfterOutage()
+        && met.stream()
+            .allMatch(fault -> fault.isAnyOf(FaultEffect.LOGIN, FaultEffect.COMPACTED))) {
       fail("has moved a stream without need", event, met);
     }
   }
@@ -74,6 +82,14 @@ public final class HarmChecks {
     if (!mayBeLost && !explainDisconnect(met)) {
       fail("has given up a write without need", failure, met);
     }
+  }
+
+  /** A distant member is the last to show that it has a leader again, when it is next asked. */
+  private boolean mayBeOvertakenAfterOutage() {
+    return isDistant
+        && faults
+            .since(cluster.loop().now() - LEADERLESS, process)
+            .anyMatch(fault -> fault.effect() == FaultEffect.OUTAGE);
   }
 
   /**

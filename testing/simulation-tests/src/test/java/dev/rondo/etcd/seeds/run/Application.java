@@ -98,7 +98,7 @@ public final class Application {
             process,
             new ClientTraits(
                 run.setup, run.front(), run.hasOneFault(), policy, isExactlyOnce, load));
-    this.harm = new HarmChecks(run.cluster, run.faults, process);
+    this.harm = new HarmChecks(run.cluster, run.faults, process, load);
     run.everyTick(progress::tick);
     this.allowsNewCluster = loop.chance(0.6);
     this.builder =
