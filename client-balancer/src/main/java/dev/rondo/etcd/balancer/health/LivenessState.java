@@ -47,6 +47,7 @@ public final class LivenessState {
   private int othersRespondedAt = -1; // in ticks since the probe; -1 until one has
   private int stalledTicks; // since the probe; the event loop did not keep up in them
   private int stalledTicksInARow;
+  private boolean isLineCrowded; // by requests to other members
   private int allowance; // for the uploads ahead of the probe
 
   public LivenessState(LivenessSettings limits) {
@@ -117,14 +118,15 @@ public final class LivenessState {
         allowance = uploadTicks;
       }
       int limit = limits.loneProbeTimeoutTicks();
-      if (areOthersResponsive) {
+      if (areOthersResponsive && !isLineCrowded) {
         limit = Math.min(limit, aloneFrom() + within(limits.probeTimeout(), 2) + stalledTicks);
       }
       if (ticksSinceProbe >= limit + allowance) {
         return LivenessAction.DISCONNECT;
       }
       boolean isComparisonDue =
-          ticksSinceProbe == 1 || (allowance > 0 && ticksSinceProbe % LEADER_CHECK_TICKS == 1);
+          ticksSinceProbe == 1
+              || ((allowance > 0 || isLineCrowded) && ticksSinceProbe % LEADER_CHECK_TICKS == 1);
       return isComparisonDue && !wasOnlyCompared
           ? LivenessAction.PROBE_OTHERS
           : LivenessAction.NONE;
@@ -186,6 +188,14 @@ public final class LivenessState {
   public void healthConfirmed() {
     silentFrom = ticksSinceProbe + limits.probeTimeoutTicks();
     isHealthChecked = false;
+  }
+
+  /**
+   * Sets whether requests to other members may fill a line that this one shares. That puts off only
+   * the disconnect, up to the limit for a lone endpoint.
+   */
+  public void setLineCrowded(boolean isCrowded) {
+    isLineCrowded = isCrowded;
   }
 
   /** Gives the probe no more time for the uploads ahead of it. */

@@ -59,6 +59,7 @@ final class SilenceDetector {
     LivenessState liveness = member.health().liveness();
     if (liveness.isProbing()) {
       liveness.observeEventLoop(member.pulse().pollStalled());
+      liveness.setLineCrowded(hasBacklogBeside(member.connection()));
     }
     switch (tick(member.connection(), isSaturated)) {
       case NONE -> {}
@@ -72,6 +73,12 @@ final class SilenceDetector {
     if (member.connection().isOpen() && liveness.tryStartHealthCheck()) {
       member.prober().healthCheck();
     }
+  }
+
+  private boolean hasBacklogBeside(EndpointConnection quiet) {
+    return members.stream()
+        .map(MonitoredConnection::connection)
+        .anyMatch(other -> other != quiet && other.isReady() && other.hasBacklog(other.now()));
   }
 
   private void probeAll() {

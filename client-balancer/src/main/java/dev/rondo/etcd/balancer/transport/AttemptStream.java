@@ -61,6 +61,7 @@ public final class AttemptStream extends ClientStreamTracer {
   private volatile Progress progress = Progress.STARTED;
   private volatile boolean hasRequest;
   private volatile boolean hasResponse;
+  private volatile long requestBytes; // 0 once they no longer count as on their way
   private volatile Uploads.@Nullable Upload upload; // null unless the request is large
   private volatile int allowance; // in ticks, for its request and the uploads ahead of that
   private volatile int receivingSince = -1; // when the current message began to arrive; -1 for none
@@ -155,7 +156,12 @@ public final class AttemptStream extends ClientStreamTracer {
     endUpload(/* isAnswered= */ false);
   }
 
+  long requestBytes() {
+    return requestBytes;
+  }
+
   private void endUpload(boolean isAnswered) {
+    requestBytes = 0;
     Uploads.Upload large = upload;
     if (large != null) {
       large.end(isAnswered);
@@ -268,6 +274,7 @@ public final class AttemptStream extends ClientStreamTracer {
       upload = health.uploads().start(bytes);
     }
     allowance = health.uploads().allowance();
+    requestBytes = bytes;
     hasRequest = true;
     if (isRemoved) {
       endAllowance();

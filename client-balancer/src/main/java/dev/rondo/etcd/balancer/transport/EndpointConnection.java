@@ -4,6 +4,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.health.BalancedRequests;
 import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.health.Uploads;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.login.Token;
 import io.grpc.ClientStreamTracer;
@@ -30,7 +31,9 @@ public final class EndpointConnection {
       Status.UNAVAILABLE.withDescription("gRPC ended its channel");
 
   /** A message that takes longer to arrive is assumed to saturate the network. */
-  private static final int LONG_TRANSFER_TICKS = LivenessSettings.ticks(Duration.ofMillis(200));
+  private static final Duration LONG_TRANSFER = Duration.ofMillis(200);
+
+  private static final int LONG_TRANSFER_TICKS = LivenessSettings.ticks(LONG_TRANSFER);
 
   /** So many responses through a balancer of three members are from the same once in 243 times. */
   private static final int RESPONSES_TO_TELL = 6;
@@ -226,6 +229,16 @@ public final class EndpointConnection {
       }
     }
     return false;
+  }
+
+  /** Returns whether so many bytes of requests are late that they may saturate the network. */
+  public boolean hasBacklog(int now) {
+    int late = health.liveness().within(LONG_TRANSFER, 3);
+    return attempts.stream()
+            .filter(attempt -> attempt.age(now) >= late)
+            .mapToLong(AttemptStream::requestBytes)
+            .sum()
+        > Uploads.MAX_SMALL_BYTES;
   }
 
   /** Returns whether a large message is being sent, or {@linkplain #isReceiving is arriving}. */

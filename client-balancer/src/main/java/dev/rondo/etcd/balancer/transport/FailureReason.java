@@ -169,11 +169,13 @@ public final class FailureReason {
 
   /**
    * Returns whether a call has ended as it does when a proxy cannot reach the member. Each {@code
-   * UNAVAILABLE} of etcd itself names a reason of its own.
+   * UNAVAILABLE} of etcd itself names a reason of its own, and so does a rate limit.
    */
   public static boolean isProxyError(Status status) {
     String description = Objects.requireNonNullElse(status.getDescription(), "");
-    return status.getCode() == Status.Code.UNAVAILABLE && !description.contains("etcdserver: ");
+    return status.getCode() == Status.Code.UNAVAILABLE
+        && !description.contains("etcdserver: ")
+        && !description.startsWith("HTTP status code 429");
   }
 
   /** Returns whether trailers with this status come from etcd. A proxy may report a timeout too. */

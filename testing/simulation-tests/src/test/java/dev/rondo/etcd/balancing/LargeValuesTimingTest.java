@@ -39,6 +39,25 @@ class LargeValuesTimingTest {
   }
 
   @Test
+  void aBurstOfWritesPutsOffTheDisconnectOfAQuietFollowerBySecondsOnly() {
+    setBandwidth(MEGABIT);
+    for (int i = 0; i < 600; i++) {
+      var unused = kv.async().put("key", "x".repeat(2_000));
+    }
+
+    process.link(cluster.followers().get(0)).block(); // as the queue of a shared line does
+    for (int i = 0; i < 3; i++) {
+      var unused = kv.async().get("key");
+    }
+
+    assertThat(
+            cluster.runUntil(
+                "it is disconnected",
+                () -> events.stream().anyMatch(ConnectionEvent.Disconnected.class::isInstance)))
+        .isBetween(Duration.ofSeconds(3), Duration.ofMillis(3_500));
+  }
+
+  @Test
   void anElectionEndsTheTimeForAValueOnAnUnknownLine() {
     KvClient once = kv.with(call -> call.exactlyOnce(true));
     once.put("key", "small");
