@@ -47,7 +47,7 @@ public final class LivenessState {
   private int othersRespondedAt = -1; // in ticks since the probe; -1 until one has
   private int stalledTicks; // since the probe; the event loop did not keep up in them
   private int stalledTicksInARow;
-  private boolean isLineCrowded; // by requests to other members
+  private boolean isLineCrowded;
   private int allowance; // for the uploads ahead of the probe
 
   public LivenessState(LivenessSettings limits) {
@@ -191,8 +191,8 @@ public final class LivenessState {
   }
 
   /**
-   * Sets whether requests to other members may fill a line that this one shares. That puts off only
-   * the disconnect, up to the limit for a lone endpoint.
+   * Sets whether the client's own requests may fill the line, whose queue then delays or drops
+   * packets. That puts off only the disconnect, up to the limit for a lone endpoint.
    */
   public void setLineCrowded(boolean isCrowded) {
     isLineCrowded = isCrowded;

@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.monitor;
 
 import dev.rondo.etcd.balancer.health.LivenessState;
 import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.health.Uploads;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
@@ -18,6 +19,8 @@ import java.util.Set;
  * <p>Runs in gRPC's synchronization context.
  */
 final class SilenceDetector {
+  /** At 1 Mbit/s, these take the usual timeout of a probe. */
+  private static final int CROWDING_BYTES = 64_000;
 
   private final Collection<MonitoredConnection> members; // a live view
   private final Set<EndpointConnection> responsive = new HashSet<>(); // since the last tick
@@ -59,7 +62,7 @@ final class SilenceDetector {
     LivenessState liveness = member.health().liveness();
     if (liveness.isProbing()) {
       liveness.observeEventLoop(member.pulse().pollStalled());
-      liveness.setLineCrowded(hasBacklogBeside(member.connection()));
+      liveness.setLineCrowded(isLineCrowded(member.connection()));
     }
     switch (tick(member.connection(), isSaturated)) {
       case NONE -> {}
@@ -75,10 +78,21 @@ final class SilenceDetector {
     }
   }
 
-  private boolean hasBacklogBeside(EndpointConnection quiet) {
-    return members.stream()
-        .map(MonitoredConnection::connection)
-        .anyMatch(other -> other != quiet && other.isReady() && other.hasBacklog(other.now()));
+  /**
+   * The large requests to the quiet member itself do not count, because they have their allowance.
+   */
+  private boolean isLineCrowded(EndpointConnection quiet) {
+    long bytes = 0;
+    for (MonitoredConnection member : members) {
+      EndpointConnection each = member.connection();
+      if (each.isReady()) {
+        bytes +=
+            each.lateRequestBytes()
+                .filter(size -> each != quiet || size <= Uploads.MAX_SMALL_BYTES)
+                .sum();
+      }
+    }
+    return bytes > CROWDING_BYTES;
   }
 
   private void probeAll() {

@@ -4,7 +4,6 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.health.BalancedRequests;
 import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
-import dev.rondo.etcd.balancer.health.Uploads;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.login.Token;
 import io.grpc.ClientStreamTracer;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -231,14 +231,12 @@ public final class EndpointConnection {
     return false;
   }
 
-  /** Returns whether so many bytes of requests are late that they may saturate the network. */
-  public boolean hasBacklog(int now) {
+  /** Returns the sizes of the requests that are late, as they would be on a saturated network. */
+  public LongStream lateRequestBytes() {
     int late = health.liveness().within(LONG_TRANSFER, 3);
     return attempts.stream()
-            .filter(attempt -> attempt.age(now) >= late)
-            .mapToLong(AttemptStream::requestBytes)
-            .sum()
-        > Uploads.MAX_SMALL_BYTES;
+        .filter(attempt -> attempt.age(now()) >= late)
+        .mapToLong(AttemptStream::requestBytes);
   }
 
   /** Returns whether a large message is being sent, or {@linkplain #isReceiving is arriving}. */

@@ -7,11 +7,14 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on simulated time that large values get their time, and a silent member no more. */
 class LargeValuesTimingTest {
@@ -38,14 +41,16 @@ class LargeValuesTimingTest {
     assertThat(events).noneMatch(ConnectionEvent.Disconnected.class::isInstance);
   }
 
-  @Test
-  void aBurstOfWritesPutsOffTheDisconnectOfAQuietFollowerBySecondsOnly() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aBurstOfWritesPutsOffTheDisconnectOfAQuietMemberBySecondsOnly(boolean isLeader) {
     setBandwidth(MEGABIT);
     for (int i = 0; i < 600; i++) {
       var unused = kv.async().put("key", "x".repeat(2_000));
     }
 
-    process.link(cluster.followers().get(0)).block(); // as the queue of a shared line does
+    SimulatedMember quiet = isLeader ? cluster.leader() : cluster.followers().get(0);
+    process.link(quiet).block(); // as the queue of a shared line does
     for (int i = 0; i < 3; i++) {
       var unused = kv.async().get("key");
     }
