@@ -56,7 +56,10 @@ final class FaultDraw {
   }
 
   private void silenceLeader() {
-    consensus.leader().ifPresent(loop.chance(0.4) ? injector::freeze : this::blockDuringRead);
+    consensus
+        .leader()
+        .ifPresent(
+            loop.chance(0.3) || run.surprisesWriter() ? injector::freeze : this::blockDuringRead);
   }
 
   /**
@@ -231,18 +234,29 @@ final class FaultDraw {
 
   private void backUp(Duration untilRestore) {
     ConsensusModel.Backup backup = consensus.backup();
-    strikeAfter(untilRestore, () -> restore(backup));
+    strikeAfter(
+        untilRestore,
+        () -> {
+          restore(backup);
+          lane.after(loop.millis(10, 2_000), this::healMembers);
+        });
   }
 
   private void restore(ConsensusModel.Backup backup) {
     run.reach("restore");
     injector.restore(backup);
     run.applications.forEach(Application::clusterRestored);
-    lane.after(loop.millis(10, 2_000), this::healMembers);
   }
 
   private void healMembers() {
     consensus.members().forEach(injector::heal);
+  }
+
+  /** Restores the cluster so quickly that a proxy can hide it from idle clients. */
+  void restoreAtOnce() {
+    restore(consensus.backup());
+    healMembers();
+    consensus.elect(loop.oneOf(consensus.members()));
   }
 
   /** Ends all faults. */

@@ -140,6 +140,11 @@ final class SeededRun {
     workloads.forEach(workload -> awaitNone("stored", workload::leftovers));
     context.setup.logins().ifPresent(logins -> watchAfterExpiry(logins.tokenTtl()));
 
+    if (loop.chance(0.5)) {
+      faults.restoreAtOnce();
+      cluster.advance(loop.millis(200, 2_000));
+      RecoveryCheck.run(context);
+    }
     applications.forEach(Application::close);
     awaitNone("connected", () -> applications.stream().filter(Application::isConnected).toList());
     awaitNone("leased", cluster.consensus()::leaseIds);

@@ -30,7 +30,7 @@ public final class SteadyPuts implements SeededWorkload {
   public SteadyPuts(RunContext run) {
     this.run = run;
     this.isWatched = run.loop.chance(run.silencesBusyLeader() ? 0.15 : 0.5);
-    this.beginsLate = run.silencesBusyLeader() && run.loop.chance(0.4);
+    this.beginsLate = run.silencesBusyLeader() && (run.loop.chance(0.2) || run.surprisesWriter());
     this.key = Bytes.utf8(isWatched ? DATA + KEY : KEY);
   }
 

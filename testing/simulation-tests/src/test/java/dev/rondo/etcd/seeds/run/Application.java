@@ -19,6 +19,7 @@ import dev.rondo.etcd.seeds.progress.Promise;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.network.Addressing;
+import dev.rondo.etcd.simulation.network.SimulatedFront;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -132,6 +133,11 @@ public final class Application {
     loop.note(process, event);
     run.reach(event.getClass().getSimpleName());
     run.check(!(event instanceof ConnectionEvent.ChannelReplaced), "gRPC has given up its channel");
+    run.check(
+        !(event instanceof ConnectionEvent.Connected made
+            && made.endpoint().toString().equals(SimulatedFront.RETIRED)),
+        "%s takes a proxy for a member",
+        process);
     if (event instanceof ConnectionEvent.Disconnected dropped && !isClosed) {
       harm.checkDropped(dropped);
     } else if (event instanceof ConnectionEvent.Rotated moved && !isClosed) {

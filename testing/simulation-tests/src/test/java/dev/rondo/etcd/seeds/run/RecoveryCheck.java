@@ -54,6 +54,8 @@ public final class RecoveryCheck {
     run.check(fresh.missing.isEmpty(), "a new client of %s cannot %s", application, fresh.missing);
     if (application.mustRefuseCluster()) {
       run.reach("refused cluster");
+      run.cluster.advance(
+          application.progress.usualTime()); // for the probe after the first response
       String reason = old.etcd.connection().outageReason().orElse("");
       run.check(
           reason.contains("allowNewCluster"),
@@ -79,7 +81,9 @@ public final class RecoveryCheck {
 
     Trial(Etcd etcd) {
       this.etcd = etcd;
-      Duration timeout = run.loop.millis(1_000, 10_000);
+      Duration timeout =
+          run.loop.oneOf(
+              List.of(Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofMinutes(1)));
       AsyncKvClient kv = etcd.kv().async().with(call -> call.timeout(timeout));
       AsyncLeaseClient leases = etcd.leases().async().with(call -> call.timeout(timeout));
       repeat("read", () -> kv.get(KEY));

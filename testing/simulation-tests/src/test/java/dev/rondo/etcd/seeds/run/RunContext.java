@@ -77,6 +77,11 @@ public final class RunContext {
     return seed % 7 == 4;
   }
 
+  /** Returns whether that leader surely freezes, and before the writer has learned its line. */
+  public boolean surprisesWriter() {
+    return seed % 21 == 18;
+  }
+
   /** Returns how the clients reach the members. Those of three seeds in seven have one address. */
   public Addressing front() {
     return switch ((int) (seed % 7)) {
