@@ -8,6 +8,7 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.kv.range.RangeReader.Page;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -55,9 +56,13 @@ public final class SlotFilter {
    * counts slots, and may be empty though it is not the last one.
    *
    * @param revision {@link Revision#NONE} for the newest
+   * @param timeout of the page, in place of that of the calls
    */
-  public CompletableFuture<Page> read(KeyRange rest, Revision revision, PageSize size) {
-    CompletableFuture<Page> page = reader.read(rest, revision, size, false);
+  public CompletableFuture<Page> read(
+      KeyRange rest, Revision revision, PageSize size, Duration timeout) {
+    Calls timed =
+        reader.calls().with(reader.calls().settings().with(call -> call.timeout(timeout)));
+    CompletableFuture<Page> page = reader.with(timed).read(rest, revision, size, false);
     KeyRange hole = slots;
     return hole == null
         ? page

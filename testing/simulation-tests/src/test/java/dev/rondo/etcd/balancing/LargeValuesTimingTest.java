@@ -2,17 +2,22 @@ package dev.rondo.etcd.balancing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
+import dev.rondo.etcd.simulation.member.ConsensusModel;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.testing.CapturedLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -27,6 +32,8 @@ class LargeValuesTimingTest {
   private final KvClient kv =
       KvClient.over(cluster.connect(process, Connection.builder().listener(events::add)))
           .with(call -> call.timeout(Duration.ofMinutes(1)));
+
+  @RegisterExtension final CapturedLog log = new CapturedLog();
 
   @AfterEach
   void close() {
@@ -60,6 +67,20 @@ class LargeValuesTimingTest {
                 "it is disconnected",
                 () -> events.stream().anyMatch(ConnectionEvent.Disconnected.class::isInstance)))
         .isBetween(Duration.ofSeconds(3), Duration.ofMillis(3_500));
+  }
+
+  @Test
+  void aCacheReloadsAValueThatTakesLongerThanTheTimeoutOfItsCalls() {
+    kv.put("key", MEGABYTE);
+    ConsensusModel.Backup backup = cluster.consensus().backup();
+    kv.delete("key");
+    KeyCache cache = kv.with(call -> call.timeout(Duration.ofMillis(500))).cache(KeyRange.all());
+    setBandwidth(10 * MEGABIT);
+
+    cluster.restore(backup);
+
+    assertThat(cluster.runUntil("it has the value", () -> cache.get("key").isPresent()))
+        .isLessThan(Duration.ofSeconds(15));
   }
 
   @Test

@@ -21,11 +21,14 @@ import org.jspecify.annotations.Nullable;
  * capacity after the last one. Accessed only by tasks of the {@link WatchManager}.
  */
 final class Resync {
+  private static final Duration LONG_TIMEOUT = Duration.ofMinutes(1);
+
   private final WatchManager manager;
   private final ResumableWatch watch;
   private final boolean isRestored;
   private final Backoff backoff;
   private PageSize size;
+  private Duration timeout; // of a page
   private @Nullable KeyRange rest; // not in the buffer yet; null after the last page
   private Revision revision = Revision.NONE; // NONE until the first page is in the buffer
   private RangeReader.@Nullable Page waiting; // for capacity
@@ -44,13 +47,15 @@ final class Resync {
     this.isRestored = isRestored;
     this.rest = watch.range();
     this.backoff = manager.newBackoff();
+    this.timeout = watch.reader().calls().settings().timeout();
     this.size = PageSize.first(watch.options().bufferEvents());
   }
 
   void start() {
     retryTimer = null;
     KeyRange next = Objects.requireNonNull(rest);
-    CompletableFuture<RangeReader.Page> page = watch.slotFilter().read(next, revision, size);
+    CompletableFuture<RangeReader.Page> page =
+        watch.slotFilter().read(next, revision, size, timeout);
     pendingPage = page;
     var unused =
         page.whenComplete(
@@ -102,6 +107,9 @@ final class Resync {
       watch.end(new WatchEnd.Refused(known));
     } else {
       if (code == Code.DEADLINE_EXCEEDED || code == Code.SERVER_DEADLINE_EXCEEDED) {
+        if (size.keys() == 1 && timeout.compareTo(LONG_TIMEOUT) < 0) {
+          timeout = timeout.multipliedBy(2); // or one large value would hold the watch up for good
+        }
         size = size.afterTimeout();
       }
       watch.loadFailed(known);
