@@ -284,7 +284,6 @@ public final class AttemptStream extends ClientStreamTracer {
   @Override
   public void inboundHeaders() {
     progress = Progress.ANSWERED;
-
     health.dataReceived();
   }
 

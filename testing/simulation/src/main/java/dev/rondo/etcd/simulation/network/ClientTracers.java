@@ -9,6 +9,7 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.ForwardingClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import java.lang.ref.WeakReference;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,8 @@ public final class ClientTracers implements ClientInterceptor {
   private static final Metadata.Key<String> NUMBER =
       Metadata.Key.of("simulated-call", Metadata.ASCII_STRING_MARSHALLER);
 
-  private final Map<String, CallAttempt> attempts = new HashMap<>(); // until a socket has them
+  // Weak, because some calls never reach a socket.
+  private final Map<String, WeakReference<CallAttempt>> attempts = new HashMap<>();
   private long calls;
 
   @Override
@@ -33,7 +35,7 @@ public final class ClientTracers implements ClientInterceptor {
       public void start(ClientCall.Listener<R> listener, Metadata headers) {
         if (attempt != null) {
           String number = Long.toString(calls++);
-          attempts.put(number, attempt);
+          attempts.put(number, new WeakReference<>(attempt));
           headers.put(NUMBER, number);
         }
         super.start(listener, headers);
@@ -43,7 +45,8 @@ public final class ClientTracers implements ClientInterceptor {
 
   /** Returns the tracer of the call with these headers, once; null for a probe. */
   @Nullable ClientStreamTracer take(Metadata headers) {
-    CallAttempt attempt = attempts.remove(headers.get(NUMBER));
+    WeakReference<CallAttempt> known = attempts.remove(headers.get(NUMBER));
+    CallAttempt attempt = known == null ? null : known.get();
     return attempt == null ? null : attempt.stream();
   }
 }

@@ -221,7 +221,8 @@ final class SimulatedSocket extends HandlerRegistry {
     private final ServerCall<MessageLite, MessageLite> call;
     private final String name;
     private final CallHeaders headers;
-    private final @Nullable ClientStreamTracer tracer;
+    private @Nullable ClientStreamTracer
+        tracer; // until the end: members keep this exchange for longer
     private @Nullable CallReceiver receiver; // from the first request on
     private boolean hasResponded;
     private boolean isLost; // with all its messages that are under way
@@ -255,6 +256,7 @@ final class SimulatedSocket extends HandlerRegistry {
         loop.note(link, name, "is cancelled");
       }
       open.remove(this);
+      tracer = null;
       abort();
     }
 
@@ -292,12 +294,12 @@ final class SimulatedSocket extends HandlerRegistry {
     }
 
     private void frameArrived(boolean isFirst) {
-      if (tracer != null && open.contains(this)) {
+      if (tracer != null) {
         if (isFirst) {
-          sendHeaders();
           tracer.inboundMessage(0);
         }
         tracer.inboundWireSize(FRAME_BYTES);
+        sendHeaders();
       }
     }
 
@@ -322,6 +324,7 @@ final class SimulatedSocket extends HandlerRegistry {
 
     private void close(Status status) {
       if (open.remove(this)) {
+        tracer = null;
         if (!status.isOk()) {
           loop.note(link, name, "<", status.getCode(), status.getDescription());
         }
