@@ -250,7 +250,7 @@ final class EndpointBalancer extends LoadBalancer {
 
   /** Identifies the members again, because a proxy may have kept their connections. */
   void storeReplaced() {
-    members().forEach(member -> member.prober().status());
+    members().forEach(member -> member.prober().freshStatus());
   }
 
   /** Handles a new token, with which members may report more. */

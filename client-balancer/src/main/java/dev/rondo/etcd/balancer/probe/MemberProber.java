@@ -187,6 +187,15 @@ public final class MemberProber {
   }
 
   /**
+   * As {@link #status}, also if one is in flight, which may wait with a token from before a
+   * restore.
+   */
+  public void freshStatus() {
+    isStatusInFlight = false;
+    status();
+  }
+
+  /**
    * Asks the member for its leader. Where that needs a token, no other request is sent first,
    * unless the member was a learner and may have been promoted.
    */
