@@ -213,6 +213,10 @@ public final class MemberProber {
    * nothing.
    */
   public void complete(MemberReport report) {
+    if (identity != null && identity.clusterId() != report.clusterId() && !report.hasLeaderInfo()) {
+      identity = report;
+      listener.onReport(report); // another cluster is not used while the token is awaited
+    }
     if (report.hasLeaderInfo()) {
       listener.onReport(report);
     } else if (!isStatusWithTokenInFlight && !connection.isEnded()) {
