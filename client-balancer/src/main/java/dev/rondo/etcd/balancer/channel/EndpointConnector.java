@@ -438,9 +438,7 @@ final class EndpointConnector implements ConnectAttempt.Owner {
       context
           .cluster()
           .reached(member.connection().member(), report.version(), members().size() == 1);
-    }
-    if (report.hasGoneBackFrom(member.report())) {
-      context.leaders().memberRestored();
+      context.leaders().memberChanged(member.report(), report);
     }
     member.accept(report);
     publishStatus();

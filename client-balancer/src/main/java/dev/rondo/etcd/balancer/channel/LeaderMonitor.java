@@ -125,9 +125,13 @@ final class LeaderMonitor {
     probeAll(); // the other members notice first if this one is down
   }
 
-  /** Handles a member that was restored from a backup, while a proxy has kept its connection. */
-  void memberRestored() {
-    tracker.termUnconfirmed();
+  /** Handles news from a member, which may have been restored while a proxy kept its connection. */
+  void memberChanged(@Nullable MemberReport earlier, MemberReport report) {
+    if (report.hasGoneBackFrom(earlier)) {
+      tracker.termUnconfirmed();
+    } else if (report.memberId() != 0) {
+      tracker.memberChanged();
+    }
   }
 
   /** Handles the Raft term in the response to a probe. */

@@ -13,7 +13,7 @@ final class LeaderTracker {
   private volatile long leaderId; // 0 while no member has reported a leader in this term
   private boolean isLost; // the leader was disconnected from this client
   private boolean isQuorumConfirmed; // a quorum has responded since, so the leader is alive
-  private boolean mayBeRestarted; // a member was disconnected since the last reset
+  private boolean mayBeRestarted; // a member was disconnected, or had news, since the last reset
   private boolean mayBeRestored; // from a backup, which may reset the term
   private volatile long probedTerm; // written by many threads; a race only costs a probe
 
@@ -75,6 +75,11 @@ final class LeaderTracker {
         && leaderId != 0
         && report.leaderId() != 0
         && report.leaderId() != leaderId;
+  }
+
+  /** Handles a member whose report has changed. A proxy may have hidden its restart. */
+  void memberChanged() {
+    mayBeRestarted = true;
   }
 
   /** Handles the disconnect of a member. */

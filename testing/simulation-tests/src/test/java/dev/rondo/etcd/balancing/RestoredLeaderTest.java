@@ -9,6 +9,7 @@ import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.NetworkLink;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -49,6 +50,22 @@ class RestoredLeaderTest {
       restoreWithLeader(cluster, cluster.members().get(1));
       late.heal();
       cluster.advance(Duration.ofSeconds(1));
+
+      assertThat(cluster.time(() -> kv.put("key", "after"))).isLessThan(Duration.ofMillis(100));
+    }
+  }
+
+  @Test
+  void alsoIfASidecarHasKeptAllConnections() {
+    try (SimulatedCluster cluster = new SimulatedCluster(1)) {
+      restoreWithLeader(cluster, cluster.members().get(0));
+      SimulatedProcess process = cluster.newProcess();
+      process.front().addSidecar();
+      KvClient kv = KvClient.over(cluster.connect(process, Connection.builder()));
+      cluster.advance(Duration.ofSeconds(1));
+
+      restoreWithLeader(cluster, cluster.members().get(1));
+      cluster.advance(Duration.ofMinutes(1)); // in which idle connections are probed
 
       assertThat(cluster.time(() -> kv.put("key", "after"))).isLessThan(Duration.ofMillis(100));
     }
