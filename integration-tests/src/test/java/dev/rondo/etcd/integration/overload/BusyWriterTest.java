@@ -1,4 +1,4 @@
-package dev.rondo.etcd.integration.failover;
+package dev.rondo.etcd.integration.overload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
