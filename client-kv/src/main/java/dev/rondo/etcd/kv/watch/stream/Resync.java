@@ -5,6 +5,8 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.Durations;
+import dev.rondo.etcd.balancer.internal.time.GrowingTimeout;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.kv.range.PageSize;
 import dev.rondo.etcd.kv.range.RangeReader;
@@ -27,8 +29,9 @@ final class Resync {
   private final ResumableWatch watch;
   private final boolean isRestored;
   private final Backoff backoff;
+  private final GrowingTimeout timeout; // of a page
   private PageSize size;
-  private Duration timeout; // of a page
+
   private @Nullable KeyRange rest; // not in the buffer yet; null after the last page
   private Revision revision = Revision.NONE; // NONE until the first page is in the buffer
   private RangeReader.@Nullable Page waiting; // for capacity
@@ -47,7 +50,8 @@ final class Resync {
     this.isRestored = isRestored;
     this.rest = watch.range();
     this.backoff = manager.newBackoff();
-    this.timeout = watch.reader().calls().settings().timeout();
+    Duration ofCalls = watch.reader().calls().settings().timeout();
+    this.timeout = new GrowingTimeout(ofCalls, Durations.max(ofCalls, LONG_TIMEOUT));
     this.size = PageSize.first(watch.options().bufferEvents());
   }
 
@@ -55,7 +59,7 @@ final class Resync {
     retryTimer = null;
     KeyRange next = Objects.requireNonNull(rest);
     CompletableFuture<RangeReader.Page> page =
-        watch.slotFilter().read(next, revision, size, timeout);
+        watch.slotFilter().read(next, revision, size, timeout.current());
     pendingPage = page;
     var unused =
         page.whenComplete(
@@ -102,13 +106,12 @@ final class Resync {
       rest = watch.range();
       revision = Revision.NONE;
       startLater();
-    } else if (attempts.preventsCreation(known)
-        || (code.text() != null && !code.isTransient() && !attempts.waitsForCredentials(code))) {
+    } else if (attempts.preventsCreation(known) || attempts.isLastingRefusal(code)) {
       watch.end(new WatchEnd.Refused(known));
     } else {
       if (code == Code.DEADLINE_EXCEEDED || code == Code.SERVER_DEADLINE_EXCEEDED) {
-        if (size.keys() == 1 && timeout.compareTo(LONG_TIMEOUT) < 0) {
-          timeout = timeout.multipliedBy(2); // or one large value would hold the watch up for good
+        if (size.keys() == 1) { // or one large value would hold the watch up for good
+          timeout.requestEnded(/* hasExpired= */ true);
         }
         size = size.afterTimeout();
       }

@@ -148,6 +148,14 @@ final class WatchAttempts {
     return !isHandedOut && calls.isFinal(failure);
   }
 
+  /** Returns whether etcd would refuse the next read as well. A wrong cluster is an outage. */
+  boolean isLastingRefusal(Code code) {
+    return code.text() != null
+        && !code.isTransient()
+        && code != Code.CLUSTER_ID_MISMATCH
+        && !waitsForCredentials(code);
+  }
+
   /** Returns whether the watch was running, and outlasts an error that a rotation may cause. */
   boolean waitsForCredentials(Code code) {
     boolean isTokenAwaited =

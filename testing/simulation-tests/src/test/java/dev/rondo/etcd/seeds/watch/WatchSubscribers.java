@@ -90,10 +90,7 @@ final class WatchSubscribers implements SeededWorkload {
               && failure instanceof EtcdException known
               && (known.code().category() == Code.Category.RETRY_LATER
                   || (known.code() == Code.CLUSTER_ID_MISMATCH && run.hasNewClusterId()));
-      run.check(
-          isNotCreated || application.mustRefuseCluster() || application.isClosed(),
-          "a subscription has failed: %s",
-          failure);
+      run.check(isNotCreated || application.isClosed(), "a subscription has failed: %s", failure);
     }
 
     @Override
