@@ -90,8 +90,7 @@ final class AttemptSender<Q, R> {
                 earlier,
                 avoided,
                 calls.pinned(),
-                calls.settings().isWaitForReady(),
-                GrpcCalls.knowing(token)),
+                calls.settings().isWaitForReady()),
             switch (rpc.kind()) {
               case READ, REPEATABLE -> CallAttempt.Kind.READ;
               case BLOCKING -> CallAttempt.Kind.BLOCKING;
@@ -149,9 +148,7 @@ final class AttemptSender<Q, R> {
 
   /** Sends a copy of the read in flight to another member. It does not count as an attempt. */
   void sendCopy(Hedge read, MemberKey late, @Nullable Token token, AttemptCallback<R> callback) {
-    var anywhereElse =
-        new PickRequest(
-            requiredMember(), attempts, Set.of(late), null, true, GrpcCalls.knowing(token));
+    var anywhereElse = new PickRequest(requiredMember(), attempts, Set.of(late), null, true);
     CallAttempt copy = new CallAttempt(anywhereElse, CallAttempt.Kind.READ);
     copy.setEvidence(rpc);
     copy.setOriginal(read);

@@ -35,7 +35,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -189,7 +188,8 @@ public record GrpcCalls(
 
   @Override
   public Optional<MemberKey> leader() {
-    return context.channel().leader().filter(knowing(currentToken()));
+    Token token = currentToken();
+    return context.channel().leader().filter(member -> token == null || token.isKnownAt(member));
   }
 
   @Override
@@ -201,11 +201,6 @@ public record GrpcCalls(
 
   private @Nullable Token currentToken() {
     return tokens == null ? null : tokens.current();
-  }
-
-  /** Selects the members that are expected to accept a token: all, if there is none. */
-  static Predicate<MemberKey> knowing(@Nullable Token token) {
-    return token == null ? member -> true : token::isKnownAt;
   }
 
   @Override

@@ -72,8 +72,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
     this.startPosition = calls.history().latest();
     this.attempt =
         new CallAttempt(
-            new PickRequest(
-                requiredMember(), 0, calls.avoided(), calls.pinned(), true, this::knowsToken),
+            new PickRequest(requiredMember(), 0, calls.avoided(), calls.pinned(), true),
             isDownload() ? CallAttempt.Kind.DOWNLOAD : CallAttempt.Kind.STREAM,
             null,
             calls.patience());
@@ -84,11 +83,6 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
 
   private boolean isDownload() {
     return rpc.method().getType() == MethodType.SERVER_STREAMING;
-  }
-
-  private boolean knowsToken(MemberKey member) {
-    SentToken sent = token;
-    return sent == null || sent.isKnownAt(member);
   }
 
   /**

@@ -19,10 +19,6 @@ final class SentToken {
     this.avoided = token.avoided();
   }
 
-  boolean isKnownAt(MemberKey member) {
-    return token.isKnownAt(member);
-  }
-
   /**
    * Handles a refusal, and discards the token unless it is worth another attempt.
    *

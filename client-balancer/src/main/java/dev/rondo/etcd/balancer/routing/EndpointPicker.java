@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.routing;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.latency.ReadPath;
+import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.MemberProbe;
@@ -88,20 +89,21 @@ public final class EndpointPicker extends SubchannelPicker {
       return PickResult.withDrop(outageStatus);
     }
     List<EndpointConnection> suitable = preferred(request.requiredMember(), request);
+    Token token = attempt.token();
     for (EndpointConnection connection : suitable) {
-      if (!request.knowsToken().test(connection.member())) {
-        return pick(attempt, knowingToken(suitable, request));
+      if (token != null && !token.isKnownAt(connection.member())) {
+        return pick(attempt, knowing(token, suitable, request));
       }
     }
     return pick(attempt, suitable);
   }
 
   /** Prefers members that know the token, even if they have to forward a write to the leader. */
-  private List<EndpointConnection> knowingToken(
-      List<EndpointConnection> suitable, PickRequest request) {
+  private List<EndpointConnection> knowing(
+      Token token, List<EndpointConnection> suitable, PickRequest request) {
     Predicate<EndpointConnection> isPreferred =
         connection ->
-            request.knowsToken().test(connection.member())
+            token.isKnownAt(connection.member())
                 && !request.avoided().contains(connection.member());
     return Stream.of(suitable, preferred(RequiredMember.VOTERS, request))
         .map(connections -> connections.stream().filter(isPreferred).toList())

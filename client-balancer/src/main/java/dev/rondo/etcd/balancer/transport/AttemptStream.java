@@ -67,8 +67,7 @@ public final class AttemptStream extends ClientStreamTracer {
   private volatile int receivingSince = -1; // when the current message began to arrive; -1 for none
   private volatile int lastPartAt; // when the latest part of a message arrived
   private volatile @Nullable OpenRequest openRequest; // of a long-lived stream
-  private volatile boolean isRemoved;
-  private volatile boolean hasTrailers;
+  private boolean hasTrailers; // used on the event loop
   private int evictions; // used in the synchronization context
   private int copies; // likewise
 
@@ -243,9 +242,8 @@ public final class AttemptStream extends ClientStreamTracer {
    * gRPC creates its stream and never closes it.
    */
   void remove() {
-    isRemoved = true;
-    endUpload(/* isAnswered= */ false);
     connection.remove(this);
+    endUpload(/* isAnswered= */ false);
   }
 
   @Override
@@ -276,7 +274,7 @@ public final class AttemptStream extends ClientStreamTracer {
     allowance = health.uploads().allowance();
     requestBytes = bytes;
     hasRequest = true;
-    if (isRemoved) {
+    if (upload != null && !connection.has(this)) { // it was removed meanwhile
       endAllowance();
     }
   }

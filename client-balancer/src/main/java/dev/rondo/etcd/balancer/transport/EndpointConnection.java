@@ -280,6 +280,10 @@ public final class EndpointConnection {
     return stream;
   }
 
+  boolean has(AttemptStream stream) {
+    return numbered.containsKey(stream.number());
+  }
+
   void remove(AttemptStream stream) {
     CallAttempt attempt = stream.attempt();
     if (numbered.remove(stream.number()) != null && attempt.kind() == CallAttempt.Kind.BLOCKING) {

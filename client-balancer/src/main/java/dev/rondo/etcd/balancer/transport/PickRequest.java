@@ -2,7 +2,6 @@ package dev.rondo.etcd.balancer.transport;
 
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,12 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param avoided members to skip as long as another one is connected; must not be modified
  * @param pinned the only endpoint or member that may be used, or null for any
  * @param waitsForReady whether the attempt waits while no endpoint can be reached
- * @param knowsToken whether a member is expected to accept the token of the attempt
  */
 public record PickRequest(
     RequiredMember requiredMember,
     int previousAttempts,
     Set<MemberKey> avoided,
     @Nullable Pin pinned,
-    boolean waitsForReady,
-    Predicate<MemberKey> knowsToken) {}
+    boolean waitsForReady) {}

@@ -20,8 +20,7 @@ class AttemptFailureTest {
     return AttemptFailure.of(
         status,
         new CallAttempt(
-            new PickRequest(RequiredMember.ANY, 0, Set.of(), null, true, endpoint -> true),
-            CallAttempt.Kind.READ));
+            new PickRequest(RequiredMember.ANY, 0, Set.of(), null, true), CallAttempt.Kind.READ));
   }
 
   @ParameterizedTest

@@ -57,7 +57,7 @@ class LostWriteDetectorTest {
   }
 
   private CallAttempt send(PendingWrite pending) {
-    var request = new PickRequest(RequiredMember.LEADER, 0, Set.of(), null, true, endpoint -> true);
+    var request = new PickRequest(RequiredMember.LEADER, 0, Set.of(), null, true);
     var attempt = new CallAttempt(request, CallAttempt.Kind.READ, pending, null);
     connection.start(attempt).outboundWireSize(100);
     return attempt;

@@ -196,7 +196,7 @@ class SlowMemberDetectorTest {
 
   @Test
   void probesThatQueueBehindALargeRequestChangeNoVerdict() {
-    var request = new PickRequest(RequiredMember.LEADER, 0, Set.of(), null, true, member -> true);
+    var request = new PickRequest(RequiredMember.LEADER, 0, Set.of(), null, true);
     a.start(new CallAttempt(request, CallAttempt.Kind.WRITE)).outboundWireSize(1 << 20);
     delays.put(a, 20);
 

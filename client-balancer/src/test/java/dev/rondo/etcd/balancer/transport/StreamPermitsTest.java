@@ -13,8 +13,7 @@ class StreamPermitsTest {
   private final StreamPermits permits = new StreamPermits(5); // of which calls may use two
 
   static CallAttempt attempt(Kind kind) {
-    return new CallAttempt(
-        new PickRequest(RequiredMember.ANY, 0, Set.of(), null, true, endpoint -> true), kind);
+    return new CallAttempt(new PickRequest(RequiredMember.ANY, 0, Set.of(), null, true), kind);
   }
 
   @Test
