@@ -20,9 +20,10 @@ import org.jspecify.annotations.Nullable;
  * for good.
  *
  * <p>A member that has answered a linearizable read has applied the index of every earlier token of
- * its cluster. So each round sends a request with the token. If that is late, such a read follows,
- * and then the same request without the token. The token is void if several rounds get through
- * while no request with it does. A cut or an overload holds up all of them alike.
+ * its cluster. So each round sends a request with the token. If that is late, the same request
+ * follows without the token, and then such a read. The token is void if several rounds get through
+ * while no request with it does. A cut or an overload holds up all of them alike, and so causes no
+ * read, whose refusal etcd may log.
  *
  * <p>Runs in gRPC's synchronization context.
  */
@@ -63,11 +64,7 @@ final class TokenCheck {
     }
 
     void round(int number) {
-      if (number > ROUNDS) {
-        sender.credentials().discard(token);
-        end();
-        return;
-      }
+
       sendEmptyTxn(
           token,
           response -> {
@@ -80,24 +77,31 @@ final class TokenCheck {
     }
 
     private void overtake(int number) {
+      sendEmptyTxn(
+          null,
+          twin -> {
+            if (twin.message() == null) {
+              end();
+            } else if (number < ROUNDS) {
+              read(number);
+            } else {
+              sender.credentials().discard(token);
+              end();
+            }
+          });
+    }
+
+    private void read(int number) {
       send(
           KVGrpc.getRangeMethod(),
           Rpcs.Kv.EMPTY_READ,
           Rpcs.Kv.GET.headers(),
           null,
-          read -> {
-            if (read.result() == ProbeResult.ANSWERED) {
-              sendEmptyTxn(
-                  null,
-                  twin -> {
-                    if (twin.message() == null) {
-                      end();
-                    } else {
-                      round(number + 1);
-                    }
-                  });
+          response -> {
+            if (response.result() == ProbeResult.ANSWERED) {
+              round(number + 1);
             } else { // a restored cluster has no leader at first
-              timers.schedule(() -> overtake(number), HEAD_START);
+              timers.schedule(() -> read(number), HEAD_START);
             }
           });
     }
