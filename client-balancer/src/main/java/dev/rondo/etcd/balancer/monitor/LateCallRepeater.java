@@ -40,6 +40,8 @@ final class LateCallRepeater {
   /** For this long a late call is worth a probe at each tick, and then at one in four. */
   private static final int PROBING_TICKS = LivenessSettings.ticks(Duration.ofSeconds(1));
 
+  private static final int MAX_READ_ALLOWANCE = LivenessSettings.ticks(Duration.ofSeconds(1));
+
   private static final Status ANSWERED =
       Status.CANCELLED.withDescription("a copy of the read was answered");
   private static final Status STUCK =
@@ -78,7 +80,7 @@ final class LateCallRepeater {
     for (AttemptStream call : connection.attempts()) {
       CallAttempt attempt = call.attempt();
       boolean isLogin = call.kind() == CallAttempt.Kind.LOGIN;
-      if (call.waited(tick) <= late || call.isEvicted() || !(call.mayMove(tick) || isLogin)) {
+      if (waited(call) <= late || call.isEvicted() || !(call.mayMove(tick) || isLogin)) {
         continue;
       }
       Hedge hedge = attempt.hedge();
@@ -91,6 +93,14 @@ final class LateCallRepeater {
         evictIfDue(member, balanced, call, Math.max(late, isLogin ? LoginPatience.MOVE / 2 : 0));
       }
     }
+  }
+
+  /** The uploads ahead of a read may be stuck at a faulty member, and a copy does no harm. */
+  private int waited(AttemptStream call) {
+    int now = context.clock().now();
+    return call.attempt().hedge() == null
+        ? call.waited(now)
+        : Math.max(call.waited(now), call.age(now) - MAX_READ_ALLOWANCE);
   }
 
   private void refill(int tick) {
@@ -108,9 +118,7 @@ final class LateCallRepeater {
     int pause = (hedge.isSmall() ? 1 : 2) * (late + (int) context.slowReads().average());
     int even = hedge.isSmall() ? EVEN_SMALL_COPIES : EVEN_LARGE_COPIES;
     int number = read.copies() + 1;
-    int overdue =
-        read.waited(context.clock().now())
-            - pause * (number + (LATER_COPIES - 1) * Math.max(0, number - even));
+    int overdue = waited(read) - pause * (number + (LATER_COPIES - 1) * Math.max(0, number - even));
     if (overdue > 0 && budget > 0 && (hedge.isSmall() || isFaultShown(member, balanced, overdue))) {
       budget--;
       read.copySent();
@@ -123,9 +131,7 @@ final class LateCallRepeater {
     int doublings =
         Math.max(0, call.attempt().request().previousAttempts() - EVEN_EVICTIONS + 2) / 2;
     double usual = (call.isWrite() ? context.slowWrites() : context.slowReads()).average();
-    int overdue =
-        call.waited(context.clock().now())
-            - ((2 * (late + (int) usual)) << Math.min(doublings, MAX_DOUBLINGS));
+    int overdue = waited(call) - ((2 * (late + (int) usual)) << Math.min(doublings, MAX_DOUBLINGS));
     if (overdue > 0 && isFaultShown(member, balanced, overdue)) {
       member.prober().skipTurns();
       call.evict(STUCK);
