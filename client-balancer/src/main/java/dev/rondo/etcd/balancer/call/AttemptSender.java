@@ -389,7 +389,7 @@ final class AttemptSender<Q, R> {
             Status.INTERNAL.withDescription("the server ended the call without an answer");
         callback.ended(null, AttemptFailure.of(empty, attempt));
       } else {
-        attempt.respondedBy(rpc.header().apply(response).getMemberId());
+        attempt.respondedBy(rpc.header().apply(response));
         MemberKey member = attempt.member();
         if (token != null && member != null) {
           token.acceptedBy(member);

@@ -306,7 +306,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
     ResponseHeader header = rpc.header().apply(message);
     calls.context().channel().observeTerm(header.getRaftTerm());
     calls.history().observe(startPosition, header, false);
-    attempt.respondedBy(header.getMemberId());
+    attempt.respondedBy(header);
     progress.received(header.getRevision());
     listener.onMessage(message);
   }

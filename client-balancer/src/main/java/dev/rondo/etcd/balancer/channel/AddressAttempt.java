@@ -34,6 +34,10 @@ final class AddressAttempt {
    */
   static final Duration TIMEOUT = Duration.ofSeconds(3);
 
+  /** The next attempt to connect decides whether that cluster is admitted. */
+  private static final ConnectFailure OTHER_CLUSTER =
+      ConnectFailure.of(FailureKind.OTHER, "the connection leads to another cluster now");
+
   private enum Phase {
     CONNECTING,
     /** The connection is up, and the member is not admitted yet. */
@@ -74,6 +78,8 @@ final class AddressAttempt {
     connection.detectBalancer(
         connector.mayHideMembers() && !connector.isConnected(),
         () -> context.synchronization().execute(() -> connector.balancesRequests(connection)));
+    connection.detectOtherCluster(
+        () -> context.synchronization().execute(() -> connector.drop(connection, OTHER_CLUSTER)));
     this.monitored =
         new MonitoredConnection(
             connection,

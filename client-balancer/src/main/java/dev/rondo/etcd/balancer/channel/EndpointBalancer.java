@@ -248,11 +248,6 @@ final class EndpointBalancer extends LoadBalancer {
     return connected.stream().map(ConnectedMember::connection).toList();
   }
 
-  /** Identifies the members again, because a proxy may have kept their connections. */
-  void storeReplaced() {
-    members().forEach(member -> member.prober().freshStatus());
-  }
-
   /** Handles a new token, with which members may report more. */
   void tokenChanged() {
     members().forEach(ConnectedMember::probeWithToken);

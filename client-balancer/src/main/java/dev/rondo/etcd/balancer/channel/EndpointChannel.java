@@ -38,9 +38,6 @@ public final class EndpointChannel extends Channel {
     this.settings = context.settings();
     this.endpoints = endpoints;
     this.keeper = new ChannelKeeper(context, cluster, this::endpoints);
-    cluster
-        .store()
-        .onReplaced(() -> keeper.current().balancer().run(EndpointBalancer::storeReplaced));
   }
 
   /** Starts to connect all endpoints. */

@@ -245,8 +245,7 @@ final class EndpointConnector implements ConnectAttempt.Owner {
   }
 
   private ConnectedMember add(MonitoredConnection made, @Nullable MemberReport report) {
-    ConnectedMember member =
-        new ConnectedMember(made, context, this::reportReceived, this::lostBehindProxy);
+    ConnectedMember member = new ConnectedMember(made, context, this::reportReceived, this::drop);
     context
         .cluster()
         .reached(
@@ -336,16 +335,15 @@ final class EndpointConnector implements ConnectAttempt.Owner {
    * flight may complete on it.
    */
   void lost(EndpointConnection gone) {
-    ConnectedMember member = pool.memberOf(gone).orElse(null);
-    if (member != null) {
-      disconnect(member, ConnectFailure.CONNECTION_LOST);
-      gone.drain(ConnectFailure.CONNECTION_LOST.status());
+    if (pool.memberOf(gone).isPresent()) {
+      drop(gone, ConnectFailure.CONNECTION_LOST);
     } else {
       gone.close();
     }
   }
 
-  private void lostBehindProxy(EndpointConnection gone, ConnectFailure why) {
+  /** Stops using a connection. Calls in flight may complete on it. */
+  void drop(EndpointConnection gone, ConnectFailure why) {
     pool.memberOf(gone)
         .ifPresent(
             member -> {
@@ -427,9 +425,8 @@ final class EndpointConnector implements ConnectAttempt.Owner {
     if (!members().contains(member)) {
       return;
     }
-    if (mismatch != null) { // it did not report at first, or it is a proxy with another target now
-      disconnect(member, ConnectFailure.of(mismatch.toStatus()));
-      member.connection().drain(ConnectFailure.CONNECTION_LOST.status());
+    if (mismatch != null) { // it did not report at first
+      drop(member.connection(), ConnectFailure.of(mismatch.toStatus()));
       return;
     }
     boolean isNews = !report.equals(member.report());

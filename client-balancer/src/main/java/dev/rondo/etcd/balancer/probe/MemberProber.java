@@ -187,15 +187,6 @@ public final class MemberProber {
   }
 
   /**
-   * As {@link #status}, also if one is in flight, which may wait with a token from before a
-   * restore.
-   */
-  public void freshStatus() {
-    isStatusInFlight = false;
-    status();
-  }
-
-  /**
    * Asks the member for its leader. Where that needs a token, no other request is sent first,
    * unless the member was a learner and may have been promoted.
    */
@@ -213,10 +204,7 @@ public final class MemberProber {
    * nothing.
    */
   public void complete(MemberReport report) {
-    if (identity != null && identity.clusterId() != report.clusterId() && !report.hasLeaderInfo()) {
-      identity = report;
-      listener.onReport(report); // another cluster is not used while the token is awaited
-    }
+
     if (report.hasLeaderInfo()) {
       listener.onReport(report);
     } else if (!isStatusWithTokenInFlight && !connection.isEnded()) {

@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
 import dev.rondo.etcd.wire.MemberListResponse;
 import dev.rondo.etcd.wire.RangeResponse;
+import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.StatusResponse;
 import dev.rondo.etcd.wire.TxnResponse;
 import io.grpc.Status;
@@ -32,16 +33,18 @@ record ProbeResponse<R>(@Nullable R message, Status status, Duration took) {
         : Code.of(status.getCode().value(), status.getDescription());
   }
 
-  /** Returns the ID of the member that has answered; 0 if the response has none. */
-  long memberId() {
+  /** Returns the header, which is empty if the response has none. */
+  ResponseHeader header() {
     if (message instanceof StatusResponse reply) {
-      return reply.getHeader().getMemberId();
+      return reply.getHeader();
     } else if (message instanceof RangeResponse range) {
-      return range.getHeader().getMemberId();
+      return range.getHeader();
     } else if (message instanceof TxnResponse txn) {
-      return txn.getHeader().getMemberId();
+      return txn.getHeader();
     }
-    return message instanceof MemberListResponse list ? list.getHeader().getMemberId() : 0;
+    return message instanceof MemberListResponse list
+        ? list.getHeader()
+        : ResponseHeader.getDefaultInstance();
   }
 
   boolean isAuthRefusal() {

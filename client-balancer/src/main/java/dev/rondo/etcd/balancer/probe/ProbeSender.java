@@ -99,7 +99,7 @@ public final class ProbeSender {
         scheduler.deadline(limit.toNanos()),
         (message, status) -> {
           var response = new ProbeResponse<R>(message, status, scheduler.since(start));
-          connection.respondedBy(response.memberId());
+          connection.respondedBy(response.header());
           if (FailureReason.isProxyError(status)) {
             connection.health().expectResponse();
           }

@@ -5,6 +5,7 @@ import dev.rondo.etcd.balancer.health.PendingWrite;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.login.Token;
+import dev.rondo.etcd.wire.ResponseHeader;
 import io.grpc.CallOptions;
 import io.grpc.Status;
 import java.time.Duration;
@@ -223,11 +224,11 @@ public final class CallAttempt {
     return last == null ? null : last.connection().health();
   }
 
-  /** Handles the member ID in the header of a response. */
-  public void respondedBy(long memberId) {
+  /** Handles the header of a response. */
+  public void respondedBy(ResponseHeader header) {
     AttemptStream last = stream;
     if (last != null) {
-      last.connection().respondedBy(memberId);
+      last.connection().respondedBy(header);
     }
   }
 

@@ -6,6 +6,7 @@ import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.login.Token;
+import dev.rondo.etcd.wire.ResponseHeader;
 import io.grpc.ClientStreamTracer;
 import io.grpc.LoadBalancer.PickResult;
 import io.grpc.LoadBalancer.Subchannel;
@@ -49,9 +50,11 @@ public final class EndpointConnection {
   private final Runnable onStreamFree;
   private volatile MemberKey member;
   private volatile Runnable onOtherMember = () -> {};
+  private volatile Runnable onOtherCluster = () -> {};
   private final AtomicInteger responsesToTell = new AtomicInteger();
   private final AtomicReference<@Nullable Token> doubtedToken = new AtomicReference<>();
   private volatile long firstMemberId; // in any response; 0 before one has named its member
+  private volatile long firstClusterId; // likewise
   private volatile StreamPermits permits = new StreamPermits(Integer.MAX_VALUE);
   private volatile @Nullable Status end; // why the connection has ended; null before
   private volatile boolean isOpen = true; // until the subchannel is shut down
@@ -103,8 +106,21 @@ public final class EndpointConnection {
     return responsesToTell.get() > 0;
   }
 
-  /** Handles the member ID in the header of a response; 0 if it has none. */
-  public void respondedBy(long memberId) {
+  /** Sets what runs, on any thread, when a response is from another cluster than the first. */
+  public void detectOtherCluster(Runnable action) {
+    onOtherCluster = action;
+  }
+
+  /** Checks who has sent a response, because a proxy may lead the connection elsewhere. */
+  public void respondedBy(ResponseHeader header) {
+    long clusterId = header.getClusterId();
+    if (firstClusterId == 0) {
+      firstClusterId = clusterId;
+    } else if (clusterId != firstClusterId && clusterId != 0) {
+      onOtherCluster.run();
+      return;
+    }
+    long memberId = header.getMemberId();
     if (memberId != 0 && mayBeBalancer()) {
       responsesToTell.decrementAndGet();
     }

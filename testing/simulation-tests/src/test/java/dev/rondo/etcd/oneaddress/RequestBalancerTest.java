@@ -6,12 +6,16 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.kv.cache.CacheState;
+import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.lease.LeaseClient;
@@ -236,7 +240,6 @@ class RequestBalancerTest {
 
   @Test
   void anotherClusterIsRefusedAlthoughTheConnectionHasNotBroken() {
-    kv.get("key");
     cluster.consensus().memberWasReplaced();
     cluster.restore(cluster.consensus().backup());
 
@@ -244,5 +247,33 @@ class RequestBalancerTest {
     cluster.advance(ofSeconds(1));
 
     assertThatThrownBy(() -> kv.get("key")).hasMessageContaining("allowNewCluster");
+  }
+
+  @Test
+  void aReadIsCopiedWhileALargeWriteIsStuckAtAFrozenMember() {
+    SimulatedMember frozen = cluster.followers().get(0);
+    process.front().offer(List.of(frozen));
+    frozen.freeze();
+    var unused = kv.async().put("large", "x".repeat(1_000_000));
+    var read = kv.async().get("key");
+    cluster.advance(ofMillis(10));
+
+    process.front().offer(List.of(cluster.leader()));
+
+    assertThat(cluster.time(() -> cluster.await(read))).isLessThan(ofMillis(1_500));
+  }
+
+  @Test
+  void aCacheWaitsWhileAnotherClusterIsRefused() {
+    KeyCache cache = kv.cache(KeyRange.all());
+    cluster.consensus().memberWasReplaced();
+
+    cluster.restore(cluster.consensus().backup());
+    cluster.advance(ofMinutes(1));
+
+    assertThat(status().lastFailure())
+        .map(EndpointFailure::code)
+        .contains(Code.CLUSTER_ID_MISMATCH);
+    assertThat(cache.state()).isEqualTo(CacheState.RELOADING);
   }
 }

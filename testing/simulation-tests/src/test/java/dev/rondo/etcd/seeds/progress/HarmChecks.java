@@ -42,10 +42,12 @@ public final class HarmChecks {
   /** Fails the run if the client has dropped a member that responds. */
   public void checkDropped(ConnectionEvent.Disconnected event) {
     List<LoggedFault> met = faultsAt(event.endpoint().toString(), cluster.loop().now());
+    boolean isOtherCluster =
+        event.failure().code() == Code.CLUSTER_ID_MISMATCH
+            || event.failure().reason().contains("another cluster");
     boolean isByDesign =
         event.endpoint().toString().equals(SimulatedFront.RETIRED)
-            || (event.failure().code() == Code.CLUSTER_ID_MISMATCH
-                && cluster.history().wasRestoredSince(0));
+            || (isOtherCluster && cluster.history().wasRestoredSince(0));
     if (!isByDesign && !explainDisconnect(met)) {
       fail("has dropped a member that responds", event, met);
     }
