@@ -24,6 +24,9 @@ final class ConnectedMember implements MemberProber.Listener {
   /** The interval at which a learner is probed, to detect its promotion to a voter. */
   private static final Duration LEARNER_PROBE_INTERVAL = Duration.ofSeconds(1);
 
+  /** A proxy that sheds load seldom refuses so many probes in a row. */
+  private static final int MAX_PROXY_ERRORS = 4;
+
   private static final ConnectFailure REPLACED =
       ConnectFailure.of(FailureKind.OTHER, "the member was replaced by another");
 
@@ -35,6 +38,7 @@ final class ConnectedMember implements MemberProber.Listener {
   private final BiConsumer<EndpointConnection, ConnectFailure> onGone;
   private volatile @Nullable MemberReport report; // null if it does not report, as some proxies do
   private @Nullable Timer promotionProbe;
+  private int proxyErrors; // since the last report
 
   /**
    * Creates a member that has not reported.
@@ -124,11 +128,10 @@ final class ConnectedMember implements MemberProber.Listener {
    */
   @Override
   public void onReport(MemberReport latest) {
+    proxyErrors = 0;
     if (connection.health().balanced() == null) {
       onReport.accept(this, latest);
-    } else if (latest.leaderId() != 0
-        || !latest.hasLeaderInfo()
-        || latest.clusterId() != context.cluster().id()) {
+    } else if (latest.leaderId() != 0 || !latest.hasLeaderInfo()) {
       onReport.accept(this, latest.ofAnyMember());
     }
   }
@@ -149,7 +152,12 @@ final class ConnectedMember implements MemberProber.Listener {
    */
   @Override
   public void onProxyError(Status status, long startNanos) {
-    if (connection.health().balanced() == null && !connection.hasAttemptFrom(startNanos)) {
+    if (connection.health().balanced() != null || connection.hasAttemptFrom(startNanos)) {
+      return;
+    }
+    if (++proxyErrors < MAX_PROXY_ERRORS) {
+      prober.status();
+    } else {
       onGone.accept(connection, ConnectFailure.of(status));
     }
   }

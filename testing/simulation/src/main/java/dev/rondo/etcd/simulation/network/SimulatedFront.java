@@ -44,6 +44,7 @@ public final class SimulatedFront {
   private int turn = -1; // -1 while the choice is random
   private int dialed;
   private boolean hasSidecar;
+  private Supplier<Status> admission = () -> Status.OK;
   private boolean hasRetiredEndpoint;
 
   /** Creates a front that offers all members. */
@@ -92,6 +93,11 @@ public final class SimulatedFront {
    */
   public void addSidecar() {
     hasSidecar = true;
+  }
+
+  /** Has a proxy of HTTP/2 refuse each request for which {@code verdicts} returns an error. */
+  public void shedLoad(Supplier<Status> verdicts) {
+    admission = verdicts;
   }
 
   public boolean hasSidecar() {
@@ -182,6 +188,10 @@ public final class SimulatedFront {
     @Override
     public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
         String name, @Nullable String authority) {
+      Status verdict = admission.get();
+      if (!verdict.isOk()) {
+        return SimulatedSocket.refusing(name, verdict, lane);
+      }
       Status refusal = hasSidecar ? NO_UPSTREAM : BAD_GATEWAY;
       List<NetworkLink> alive =
           targets.get().stream().filter(link -> !link.member.isDead()).toList();
