@@ -41,13 +41,15 @@ public final class HarmChecks {
 
   /** Fails the run if the client has dropped a member that responds. */
   public void checkDropped(ConnectionEvent.Disconnected event) {
+    boolean wasRestored = cluster.history().wasRestoredSince(0);
+    if (wasRestored && event.failure().reason().contains("leads to another cluster")) {
+      // the break that a proxy has hidden until now
+      faults.begin(FaultEffect.BROKEN, null, process).endAt(cluster.loop().now());
+    }
     List<LoggedFault> met = faultsAt(event.endpoint().toString(), cluster.loop().now());
-    boolean isOtherCluster =
-        event.failure().code() == Code.CLUSTER_ID_MISMATCH
-            || event.failure().reason().contains("another cluster");
     boolean isByDesign =
         event.endpoint().toString().equals(SimulatedFront.RETIRED)
-            || (isOtherCluster && cluster.history().wasRestoredSince(0));
+            || (wasRestored && event.failure().code() == Code.CLUSTER_ID_MISMATCH);
     if (!isByDesign && !explainDisconnect(met)) {
       fail("has dropped a member that responds", event, met);
     }
