@@ -79,7 +79,8 @@ public final class LivenessState {
   public int within(Duration limit, int roundTrips) {
     Duration one = roundTrip == null ? sharedDelay : Durations.max(roundTrip, sharedDelay);
     long trips = one.toNanos() * roundTrips; // multipliedBy is too slow for each tick
-    return Math.max(LivenessSettings.ticks(limit), LivenessSettings.ticks(Duration.ofNanos(trips)));
+    int roundedUp = LivenessSettings.ticks(LivenessSettings.TICK.plusNanos(trips - 1));
+    return Math.max(LivenessSettings.ticks(limit), roundedUp);
   }
 
   /**

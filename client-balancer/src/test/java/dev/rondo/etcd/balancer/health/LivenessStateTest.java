@@ -235,4 +235,11 @@ class LivenessStateTest {
 
     assertThat(liveness.tick(false, true, true, true, 40)).isEqualTo(DISCONNECT);
   }
+
+  @Test
+  void roundTripsAreRoundedUpToWholeTicks() {
+    liveness.observeRoundTrip(Duration.ofMillis(49));
+
+    assertThat(liveness.promptTicks()).isEqualTo(3);
+  }
 }
