@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.channel;
 
+import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.ConnectTimeout;
@@ -33,6 +34,8 @@ final class AddressAttempt {
    * connections but does not respond.
    */
   static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
 
   /** The next attempt to connect decides whether that cluster is admitted. */
   private static final ConnectFailure OTHER_CLUSTER =
@@ -159,6 +162,12 @@ final class AddressAttempt {
     if (phase == Phase.CONNECTING) {
       phase = Phase.IDENTIFYING;
       timeout.serverResponded();
+      probe();
+    }
+  }
+
+  private void probe() {
+    if (!isOver()) {
       long start = context.scheduler().nanoTime();
       monitored
           .prober()
@@ -186,6 +195,8 @@ final class AddressAttempt {
       fail(ConnectFailure.of(status));
     } else if (took.compareTo(limit) >= 0 || status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
       timedOut(); // the probe's own deadline, which counts all time, came first
+    } else if (Code.of(status.getCode().value(), status.getDescription()).isTransient()) {
+      context.timers().schedule(this::probe, PROBE_PAUSE); // it may be of another cluster
     } else {
       succeed(null, took); // a gRPC server that does not report its identity, such as a proxy
     }

@@ -1,19 +1,22 @@
 package dev.rondo.etcd.oneaddress;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
+import dev.rondo.etcd.simulation.network.Addressing;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests on simulated time that a sidecar which refuses some requests keeps its connections. */
+/** Tests on simulated time a client behind a sidecar that refuses some requests. */
 class SheddingProxyTest {
   @ParameterizedTest(name = "status {0} for {1} requests in a row")
   @CsvSource({"503, 3", "429, 20"})
@@ -35,6 +38,24 @@ class SheddingProxyTest {
       }
 
       assertThat(process.front().dialed()).isOne();
+    }
+  }
+
+  @Test
+  void aRefusedFirstProbeDoesNotLetAnotherClusterIn() {
+    try (SimulatedCluster cluster = new SimulatedCluster(1)) {
+      SimulatedProcess process = cluster.newProcess(Addressing.CONNECTIONS);
+      KvClient kv = KvClient.over(cluster.connect(process, Connection.builder()));
+      Status refusal = Status.UNAVAILABLE.withDescription("etcdserver: request timed out");
+      process.front().addSidecar();
+      process.front().shedLoad(() -> refusal);
+      cluster.consensus().memberWasReplaced();
+      cluster.restore(cluster.consensus().backup());
+      cluster.advance(Duration.ofSeconds(2));
+
+      process.front().shedLoad(() -> Status.OK);
+
+      assertThatThrownBy(() -> kv.put("key", "value")).hasMessageContaining("allowNewCluster");
     }
   }
 }
