@@ -245,7 +245,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
     if (health == null) {
       return OptionalLong.empty();
     }
-    return health.balanced() != null && canRequestProgress()
+    return health.balanced() != null && progressRequest != null
         ? progress.currentAt()
         : health.freshness().settledAt();
   }

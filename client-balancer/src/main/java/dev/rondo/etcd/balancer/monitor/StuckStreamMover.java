@@ -88,14 +88,15 @@ final class StuckStreamMover {
       AttemptStream.OpenRequest open = attempt.openRequest();
       return open == null ? -1 : tick - open.tick();
     }
-    if (!stream.canRequestProgress()) {
-      progress.stopComparing();
-      return -1;
-    }
+
     progress.tick(
         tick,
         member.prober().latestRevision(),
         balanced.withRevision(member.freshness().settledAt()));
+    if (!stream.canRequestProgress()) {
+      progress.stopComparing();
+      return -1;
+    }
     int behind = progress.behindTicks(tick);
     if (behind > 0 && (Integer.bitCount(behind) == 1 || behind % SECOND_TICKS == 0)) {
       stream.requestProgress(); // a healthy member may be a moment behind the first time

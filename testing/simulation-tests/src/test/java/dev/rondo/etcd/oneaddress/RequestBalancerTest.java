@@ -115,6 +115,22 @@ class RequestBalancerTest {
   }
 
   @Test
+  void aWatchFromTheFutureDoesNotMakeItsNeighbourLookCurrent() {
+    process.front().offer(cluster.followers());
+    Watch neighbour = kv.watch(KeyRange.key("other"), batch -> {});
+    var unused =
+        kv.watch(
+            KeyRange.key("later"), watch -> watch.startRevision(Revision.of(1_000)), batch -> {});
+    cluster.advance(ofSeconds(10));
+    assertThat(neighbour.staleness()).isLessThan(ofSeconds(2));
+
+    watched().lag(ofMinutes(10));
+    changeFor(ofSeconds(10));
+
+    assertThat(neighbour.staleness()).isGreaterThanOrEqualTo(ofSeconds(10));
+  }
+
+  @Test
   void aWatchFromTheFutureLeavesAHungMemberOnceItsRevisionIsReached() {
     List<WatchEvent> received = new ArrayList<>();
     process.front().offer(cluster.followers());
