@@ -176,7 +176,8 @@ class CacheTest {
     writes.forEach(CompletableFuture::join);
 
     List<KeyCache> caches = new ArrayList<>();
-    Duration load = Timed.timeOf(() -> caches.add(client.kv().cache(range())));
+    var patient = client.kv().with(call -> call.timeout(PATIENCE));
+    Duration load = Timed.timeOf(() -> caches.add(patient.cache(range())));
     try (KeyCache cache = caches.get(0)) {
       Revision last = put("%06d".formatted(KEYS / 2), "changed");
 
