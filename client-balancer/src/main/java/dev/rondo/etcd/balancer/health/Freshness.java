@@ -88,6 +88,11 @@ public final class Freshness {
     return probedAt;
   }
 
+  /** Returns whether the last probe that ended has failed at once. */
+  public boolean isRefusing() {
+    return isRefusing;
+  }
+
   /** Returns when the latest probe ended. */
   public long probeEndedAt() {
     return probeEndedAt;

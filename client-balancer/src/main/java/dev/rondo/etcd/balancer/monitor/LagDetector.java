@@ -97,7 +97,17 @@ final class LagDetector {
   /** Returns whether a probe waits for too long, and not behind a large response. */
   boolean isLate(MonitoredConnection member) {
     return member.freshness().awaitedTicks() >= lateTicks(member)
-        && !member.connection().isReceiving();
+        && !member.connection().isReceiving()
+        && !isJustAskedAgain(member);
+  }
+
+  /** An election fails the probe of a sound member. The pause until the next is not its fault. */
+  private boolean isJustAskedAgain(MonitoredConnection member) {
+    long waited = context.clock().nanoTime() - member.freshness().probedAt();
+    return member.freshness().isRefusing()
+        && !member.health().isLeaderless()
+        && member.health().quorum().isProbeInFlight()
+        && waited < lateTicks(member) * LivenessSettings.TICK.toNanos();
   }
 
   /** Returns whether the members have had time to recover from a stall that all of them shared. */

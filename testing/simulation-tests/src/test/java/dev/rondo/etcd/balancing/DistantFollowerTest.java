@@ -1,0 +1,48 @@
+package dev.rondo.etcd.balancing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.SimulatedProcess;
+import dev.rondo.etcd.simulation.member.SimulatedMember;
+import dev.rondo.etcd.simulation.network.NetworkLink;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests on simulated time a watch at a follower that is further away than the leader. */
+class DistantFollowerTest {
+  @ParameterizedTest
+  @ValueSource(ints = {900, 1_000, 1_100, 1_200, 1_300, 1_400})
+  void anElectionDoesNotMoveIt(int afterMillis) {
+    try (SimulatedCluster cluster = new SimulatedCluster(1)) {
+      SimulatedProcess process = cluster.newProcess();
+      SimulatedMember distant = cluster.followers().get(0);
+      SimulatedMember successor = cluster.followers().get(1);
+      process.link(distant).setLine(Duration.ofMillis(140), Integer.MAX_VALUE);
+      List<NetworkLink> near = List.of(process.link(cluster.leader()), process.link(successor));
+      List<ConnectionEvent> events = new ArrayList<>();
+      KvClient kv =
+          KvClient.over(cluster.connect(process, Connection.builder().listener(events::add)));
+      var unused = kv.watch(KeyRange.all(), batch -> {});
+      near.forEach(NetworkLink::block);
+      cluster.runUntil("the watch is there", () -> !distant.watchedKeys().isEmpty());
+      near.forEach(NetworkLink::heal);
+      cluster.advance(Duration.ofMinutes(3).plusMillis(afterMillis));
+      events.clear();
+
+      cluster.leader().kill();
+      cluster.advance(Duration.ofMillis(900));
+      cluster.consensus().elect(successor);
+      cluster.advance(Duration.ofSeconds(5));
+
+      assertThat(events).noneMatch(ConnectionEvent.Rotated.class::isInstance);
+    }
+  }
+}
