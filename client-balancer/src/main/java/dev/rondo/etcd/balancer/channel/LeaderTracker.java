@@ -53,7 +53,9 @@ final class LeaderTracker {
    * changed.
    */
   boolean reportReceived(MemberReport report) {
-    if ((mayBeRestored && report.term() <= term) || (mayBeRestarted && namesSecondLeader(report))) {
+    boolean namesLostLeader = isLost && report.term() == term && report.leaderId() == leaderId;
+    if ((mayBeRestored && report.term() <= term && !namesLostLeader)
+        || (mayBeRestarted && namesSecondLeader(report))) {
       mayBeRestarted = false; // or members that keep disagreeing would be probed without a pause
       reset();
     }

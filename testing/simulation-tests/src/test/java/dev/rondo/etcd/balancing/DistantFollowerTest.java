@@ -8,19 +8,23 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
+import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.simulation.member.ClusterSetup;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.NetworkLink;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests on simulated time a watch at a follower that is further away than the leader. */
+/** Tests on simulated time an election with followers that are far away. */
 class DistantFollowerTest {
   @ParameterizedTest
   @ValueSource(ints = {900, 1_000, 1_100, 1_200, 1_300, 1_400})
-  void anElectionDoesNotMoveIt(int afterMillis) {
+  void aWatchStaysAtItsFollower(int afterMillis) {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       SimulatedProcess process = cluster.newProcess();
       SimulatedMember distant = cluster.followers().get(0);
@@ -43,6 +47,27 @@ class DistantFollowerTest {
       cluster.advance(Duration.ofSeconds(5));
 
       assertThat(events).noneMatch(ConnectionEvent.Rotated.class::isInstance);
+    }
+  }
+
+  @Test
+  void aPutWaitsIfALeaderDiesThatOnlyItselfHasReported() {
+    var setup =
+        new ClusterSetup(
+            "3.6.5", 3, Integer.MAX_VALUE, Optional.empty(), Duration.ofMillis(100), 0);
+    try (SimulatedCluster cluster = new SimulatedCluster(new EventLoop(1), setup)) {
+      KvClient kv = KvClient.over(cluster.connect());
+      SimulatedMember next = cluster.followers().get(0);
+      cluster.consensus().elect(next);
+      for (int i = 0; i < 3; i++) {
+        kv.get(KeyRange.all(), get -> get.serializable()); // one of them shows the new term
+      }
+      cluster.advance(Duration.ofSeconds(1));
+
+      next.kill();
+      cluster.advance(Duration.ofMillis(100));
+
+      assertThat(cluster.time(() -> kv.put("key", "value"))).isLessThan(Duration.ofMillis(2_500));
     }
   }
 }
