@@ -88,7 +88,6 @@ final class StuckStreamMover {
       AttemptStream.OpenRequest open = attempt.openRequest();
       return open == null ? -1 : tick - open.tick();
     }
-
     progress.tick(
         tick,
         member.prober().latestRevision(),

@@ -204,7 +204,6 @@ public final class MemberProber {
    * nothing.
    */
   public void complete(MemberReport report) {
-
     if (report.hasLeaderInfo()) {
       listener.onReport(report);
     } else if (!isStatusWithTokenInFlight && !connection.isEnded()) {

@@ -64,7 +64,6 @@ final class TokenCheck {
     }
 
     void round(int number) {
-
       sendEmptyTxn(
           token,
           response -> {

@@ -31,7 +31,6 @@ final class Resync {
   private final Backoff backoff;
   private final GrowingTimeout timeout; // of a page
   private PageSize size;
-
   private @Nullable KeyRange rest; // not in the buffer yet; null after the last page
   private Revision revision = Revision.NONE; // NONE until the first page is in the buffer
   private RangeReader.@Nullable Page waiting; // for capacity
