@@ -136,7 +136,7 @@ final class AttemptFailure extends RuntimeException {
       return Code.INCOMPATIBLE_LIBRARY;
     }
     String description = status.getDescription();
-    Code code = Code.of(status.getCode().value(), description);
+    Code code = FailureReason.code(status);
     if (description == null || code.text() != null) {
       return code;
     }

@@ -1,6 +1,5 @@
 package dev.rondo.etcd.balancer.channel;
 
-import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.ConnectTimeout;
@@ -195,7 +194,7 @@ final class AddressAttempt {
       fail(ConnectFailure.of(status));
     } else if (took.compareTo(limit) >= 0 || status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
       timedOut(); // the probe's own deadline, which counts all time, came first
-    } else if (Code.of(status.getCode().value(), status.getDescription()).isTransient()) {
+    } else if (FailureReason.code(status).isTransient()) {
       context.timers().schedule(this::probe, PROBE_PAUSE); // it may be of another cluster
     } else {
       succeed(null, took); // a gRPC server that does not report its identity, such as a proxy

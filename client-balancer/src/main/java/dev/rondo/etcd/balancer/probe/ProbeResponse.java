@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.probe;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
+import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.wire.MemberListResponse;
 import dev.rondo.etcd.wire.RangeResponse;
 import dev.rondo.etcd.wire.ResponseHeader;
@@ -28,9 +29,7 @@ record ProbeResponse<R>(@Nullable R message, Status status, Duration took) {
 
   /** Returns the code of the failure. */
   Code code() {
-    return status.isOk()
-        ? Code.UNKNOWN
-        : Code.of(status.getCode().value(), status.getDescription());
+    return status.isOk() ? Code.UNKNOWN : FailureReason.code(status);
   }
 
   /** Returns the header, which is empty if the response has none. */

@@ -95,7 +95,7 @@ public final class FailureReason {
     if (isIncompatibleLibrary(status)) {
       return new EndpointFailure(Code.INCOMPATIBLE_LIBRARY, reason, cause);
     }
-    Code code = Code.of(status.getCode().value(), status.getDescription());
+    Code code = code(status);
     return new EndpointFailure(
         code.text() == null ? Code.UNAVAILABLE : code,
         isClosedWithoutResponse(status)
@@ -208,5 +208,10 @@ public final class FailureReason {
 
   private static String oneLine(String text) {
     return text.strip().replaceAll("\\s*\\R\\s*", "; ");
+  }
+
+  /** Returns the code for the status of a call that has failed. */
+  public static Code code(Status status) {
+    return Code.of(status.getCode().value(), status.getDescription());
   }
 }
