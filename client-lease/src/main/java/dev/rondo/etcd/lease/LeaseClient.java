@@ -130,11 +130,10 @@ public class LeaseClient {
    * Grants a lease and renews it until the returned handle is closed or the lease is lost. Closing
    * the handle revokes the lease.
    *
-   * <p>Renewals are sent after half of the time to live, plus up to a tenth of that at random;
-   * earlier if less than 750 ms would remain until the lease is at risk. All leases of a connection
-   * share one stream. If the stream breaks, or a response takes longer than half of the remaining
-   * time, the client opens a stream to another endpoint. So several endpoints are tried before the
-   * lease expires.
+   * <p>Renewals are sent within a third of the time to live; earlier if less than 750 ms would
+   * remain until the lease is at risk. All leases of a connection share one stream at the leader.
+   * If the stream breaks, or a response takes longer than another third, the client opens a stream
+   * to another endpoint. So several endpoints are tried before the lease expires.
    *
    * <p>If the grant takes more than half of the time to live, as during an outage, this call also
    * waits for the first renewal, within its timeout.

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Renews all leases of one connection.
  *
- * <p>They share one stream, except for those that may end or block it: a lease that this user may
- * not renew, or that has expired, which etcd answers only once it has revoked it. These share
- * another stream until a server has confirmed them. So a lease that cannot be renewed does not take
- * the others with it.
+ * <p>They share their streams, except for those that may end or block it: a lease that this user
+ * may not renew, or that has expired, which etcd answers only once it has revoked it. These share
+ * others until a server has confirmed them. So a lease that cannot be renewed does not take the
+ * others with it.
  *
  * <p>All state is confined to a {@link TaskLoop}.
  */
@@ -89,13 +89,6 @@ final class LeaseRenewer implements AutoCloseable {
   /** Returns whether the connection was closed, so that no lease is renewed any more. */
   boolean isClosed() {
     return isClosed;
-  }
-
-  /**
-   * Returns whether leases are renewed as early as other clients do, to outlast the same stalls.
-   */
-  boolean isEager() {
-    return calls.settings().isDropIn();
   }
 
   /**

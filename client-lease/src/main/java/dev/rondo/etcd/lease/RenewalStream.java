@@ -50,6 +50,11 @@ final class RenewalStream implements StreamListener<LeaseKeepAliveResponse> {
     return rpc.member().map(MemberKey::toString).orElse("no endpoint");
   }
 
+  /** See {@link RpcStream#maxParallel}. */
+  int maxParallel() {
+    return rpc.maxParallel();
+  }
+
   boolean isReady() {
     return rpc.isReady();
   }

@@ -5,7 +5,6 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamReopener;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
@@ -15,13 +14,14 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Renews leases over one stream after another.
+ * Renews leases at one member after another, and returns to the leader after a {@link LeaderTrial}.
  *
  * <p>When a stream ends, for whatever reason, another one is opened, and requests without a
  * response are sent again. The same happens when no response comes in time, but then the old stream
@@ -40,6 +40,7 @@ final class RenewalStreams {
   private final LeaseRenewer renewer;
   private final Calls calls;
   private final StreamReopener reopener; // a response counts as a success
+  private final LeaderTrial trial;
   private final Set<RenewedLease> due = new LinkedHashSet<>(); // to be renewed, but not sent yet
   private final Deque<RenewalStream> left = new ArrayDeque<>(); // for late responses
 
@@ -49,29 +50,41 @@ final class RenewalStreams {
    */
   private int window = Integer.MAX_VALUE;
 
-  private @Nullable RenewalStream stream;
-  private @Nullable MemberKey triedLeader; // the latest leader at which a stream was, or was opened
+  private @Nullable ParallelStreams current;
 
   /** Creates an owner of streams that opens none before {@link #start}. */
   RenewalStreams(LeaseRenewer renewer, Calls calls, StreamReopener reopener) {
     this.renewer = renewer;
     this.calls = calls;
     this.reopener = reopener;
+    this.trial = new LeaderTrial(renewer, this::newStream);
   }
 
   /** Opens a stream, unless there is one or it is about to be opened. */
   void start() {
-    if (stream == null && !reopener.isWaiting()) {
+    if (current == null && !reopener.isWaiting()) {
       open();
     }
   }
 
   /** Keeps a stream that was opened meanwhile, as happens when a lease is separated. */
   private void open() {
-    if (stream == null) {
-      stream = new RenewalStream(this, renewer, calls.avoiding(reopener.avoided()));
+    if (current == null) {
+      use(newStream(calls.avoiding(reopener.avoided())));
     }
     flush();
+  }
+
+  private RenewalStream newStream(Calls over) {
+    return new RenewalStream(this, renewer, over);
+  }
+
+  private void use(RenewalStream first) {
+    current = new ParallelStreams(first, renewer, this::newStream);
+  }
+
+  private List<RenewalStream> streams() {
+    return current == null ? List.of() : current.all();
   }
 
   private void openLater() {
@@ -81,35 +94,16 @@ final class RenewalStreams {
   /** Sends a renewal as soon as a stream is ready. */
   void send(RenewedLease lease) {
     due.add(lease);
-    followLeader();
     flush();
-  }
-
-  /**
-   * Moves an idle stream to a new leader, because a follower forwards renewals one at a time. Each
-   * leader is tried once, so that a stream does not return to one where it has failed.
-   */
-  private void followLeader() {
-    MemberKey current = stream == null ? null : stream.member().orElse(null);
-    MemberKey leader = calls.leader().orElse(null);
-    if (stream == null || current == null || leader == null || leader.equals(triedLeader)) {
-      return;
-    }
-    if (leader.equals(current)) {
-      triedLeader = leader;
-    } else if (stream.inFlight() == 0) {
-      triedLeader = leader;
-      stream.cancel("renewals move to the leader");
-      stream = null;
-      reopener.avoidNone();
-      open();
+    if (current != null) {
+      current.first().member().ifPresent(member -> trial.startIfDue(member, lease.id()));
     }
   }
 
   /** Sends another renewal of a lease whose last one was not answered yet. */
   void sendAgain(LeaseId id) {
-    if (stream != null && stream.isReady() && stream.isUnanswered(id)) {
-      stream.send(id);
+    if (current != null) {
+      current.awaiting(id).filter(RenewalStream::isReady).ifPresent(stream -> stream.send(id));
     }
   }
 
@@ -119,19 +113,21 @@ final class RenewalStreams {
   }
 
   /**
-   * Sends while the stream is ready. A request that the stream buffers would be recorded with a
-   * wrong time.
+   * Sends while a stream is ready. A request that the stream buffers would be recorded with a wrong
+   * time.
    */
   void flush() {
-    while (stream != null && stream.isReady() && !due.isEmpty()) {
+    while (current != null && !due.isEmpty()) {
       RenewedLease next = due.iterator().next();
-      boolean isInFlight = stream.isUnanswered(next.id());
-      if (!isInFlight && stream.inFlight() >= window) {
-        return;
-      }
-      // a repetition that just missed a proxy's answer is too old
-      if (!isInFlight || next.isRepeated()) {
-        stream.send(next.id());
+      if (current.awaiting(next.id()).isEmpty()) {
+        int inFlight = current.inFlight();
+        Optional<RenewalStream> free = current.next(Math.min(inFlight + due.size(), window));
+        if (free.isEmpty() || inFlight >= window) {
+          return;
+        }
+        free.get().send(next.id());
+      } else if (next.isRepeated()) {
+        sendAgain(next.id()); // a repetition that just missed a proxy's answer is too old
       }
       due.remove(next);
       next.sent();
@@ -140,7 +136,8 @@ final class RenewalStreams {
 
   /** Handles a renewal that was not confirmed in time. */
   void timedOut(RenewedLease lease) {
-    RenewalStream silent = stream;
+    RenewalStream silent =
+        current == null ? null : current.awaiting(lease.id()).orElse(current.first());
     if (silent == null || silent.member().isEmpty()) {
       // No endpoint is connected, so another stream would not help.
       if (lease.isConfirmed()) { // else nobody can read the reason, which is costly to describe
@@ -173,7 +170,7 @@ final class RenewalStreams {
   }
 
   void received(RenewalStream from, LeaseKeepAliveResponse answer) {
-    boolean isCurrent = from == stream;
+    boolean isCurrent = streams().contains(from);
     LeaseId id = LeaseId.of(answer.getID());
     Long sentAt = from.answered(id);
     if (sentAt == null) {
@@ -186,6 +183,11 @@ final class RenewalStreams {
       reopener.resetBackoff();
       reopener.avoidNone();
       window = (int) Math.min(2L * window, Integer.MAX_VALUE);
+    } else if (trial.succeedsWith(from)) {
+      log.debug("renewals move to the leader {}", from.where());
+      vacate().forEach(old -> old.cancel("renewals move to the leader"));
+      reopener.avoidNone();
+      use(from);
     }
     renewer.answered(id, answer, sentAt, from);
     flush();
@@ -214,8 +216,13 @@ final class RenewalStreams {
   }
 
   void ended(RenewalStream over, @Nullable EtcdException failure) {
-    if (over != stream) {
+    if (current == null || !streams().contains(over)) {
       left.remove(over);
+      return;
+    }
+    if ((failure == null || !mayConcernOneLease(failure.code())) && current.drop(over)) {
+      takeBack(over);
+      flush();
       return;
     }
     log.debug("the stream that renews leases ended at {}; reopening it", over.where(), failure);
@@ -285,29 +292,43 @@ final class RenewalStreams {
         null);
   }
 
-  /** Makes the renewals in flight due again, after unsent ones, and restarts their timeouts. */
-  private void leave(RenewalStream old, @Nullable EtcdException failure) {
-    stream = null;
-    old.member().ifPresent(reopener::avoid);
+  /** Leaves the member of a stream that has failed, and cancels the other streams there. */
+  private void leave(RenewalStream failed, @Nullable EtcdException failure) {
+    trial.cancel();
+    failed.member().ifPresent(reopener::avoid);
+    vacate().stream()
+        .filter(other -> other != failed)
+        .forEach(other -> other.cancel("renewals move to another member"));
+    if (failure != null) {
+      due.forEach(lease -> lease.unconfirmed(failure));
+    }
+  }
+
+  /** Stops using the current streams, and returns them. The timeouts of renewals start anew. */
+  private List<RenewalStream> vacate() {
+    List<RenewalStream> old = streams();
+    current = null;
+    old.forEach(this::takeBack);
+    due.forEach(RenewedLease::awaitResponse);
+    return old;
+  }
+
+  /** Makes the renewals in flight due again, after unsent ones. */
+  private void takeBack(RenewalStream old) {
     for (LeaseId id : old.unanswered()) {
       if (renewer.streams(id) == this) {
         due.addAll(renewer.handles(id));
       }
-    }
-    due.forEach(RenewedLease::awaitResponse);
-    if (failure != null) {
-      due.forEach(lease -> lease.unconfirmed(failure));
     }
   }
 
   /** Closes all streams. {@link #start} opens another one. */
   void end(String reason) {
     reopener.cancel();
+    trial.cancel();
     List<RenewalStream> open = new ArrayList<>(left);
-    if (stream != null) {
-      open.add(stream);
-      stream = null;
-    }
+    open.addAll(streams());
+    current = null;
     left.clear();
     due.clear();
     open.forEach(old -> old.cancel(reason));

@@ -51,14 +51,10 @@ final class RenewalTimer {
     isDue = false;
     long passed = renewer.now() - confirmedAt;
     long latest = RenewalPace.latest(ttl());
-    long usual =
-        renewer.isEager()
-            ? RenewalPace.afterRenewalIfEager(ttl())
-            : RenewalPace.afterRenewal(ttl());
     set(
         pace.isHurried()
             ? renewer.spread(RenewalPace.afterAnswer(ttl(), passed), latest - passed)
-            : renewer.spread(usual, latest) - passed,
+            : renewer.spread(RenewalPace.afterRenewal(ttl()), latest) - passed,
         this::renew);
   }
 

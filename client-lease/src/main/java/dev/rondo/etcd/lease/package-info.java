@@ -9,7 +9,7 @@
  * <ul>
  *   <li>Behind a {@code KeptLeaseHandle} is the state machine {@code RenewedLease}. {@code
  *       LeaseRenewer} decides which leases of a connection share a stream, and {@code
- *       RenewalStreams} renews them over one stream after another.
+ *       RenewalStreams} renews them at one member after another.
  *   <li>A {@code RegrantingLease} has one kept lease after another, and a {@code KeyBinding} for
  *       each bound key, which decides when the key is put again. {@code BoundKeyWatcher} says when
  *       to look.

@@ -59,6 +59,7 @@ final class FakeLeaseServer extends FakeCalls {
 
   boolean isConnected = true;
   boolean isReady = true;
+  int maxParallel = 1;
   boolean reportsOutage;
   long ttl = 12;
   private final FakeTime time;
@@ -187,6 +188,11 @@ final class FakeLeaseServer extends FakeCalls {
     public void cancel(String reason) {
       cancelled = reason;
       end(failure(Code.CANCELLED));
+    }
+
+    @Override
+    public int maxParallel() {
+      return maxParallel;
     }
 
     @Override

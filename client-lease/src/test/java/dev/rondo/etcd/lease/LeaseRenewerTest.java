@@ -11,7 +11,6 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.testing.CapturedLog;
@@ -31,11 +30,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaseRenewerTest {
+  /** When the response to the first renewal is late. */
+  private static final Duration LATE = DUE.plus(TTL.dividedBy(3));
+
   private final RenewerFixture given = new RenewerFixture();
   private final FakeLeaseServer server = given.server;
 
   @Test
-  void renewsAfterHalfOfTheTtl() {
+  void renewsAfterThreeTenthsOfTheTtl() {
     given.keep(LEASE);
 
     given.advance(DUE.minus(TICK));
@@ -48,9 +50,8 @@ class LeaseRenewerTest {
   }
 
   @Test
-  void renewsWithinAThirdOfTheTtlInPlaceOfAnotherClient() {
+  void theSpreadStaysWithinAThirdOfTheTtl() {
     var latest = new RenewerFixture(() -> 1);
-    latest.server.settings(CallSettings.builder().dropIn(true).build());
     latest.keep(LEASE);
 
     for (int renewals = 1; renewals <= 5; renewals++) {
@@ -71,7 +72,7 @@ class LeaseRenewerTest {
     assertThat(server.renewals()).hasSize(1);
     given.advance(TICK);
     assertThat(server.renewals()).hasSize(2);
-    given.advance(ofSeconds(15).minus(TICK));
+    given.advance(ofMillis(9_000).minus(TICK));
     assertThat(server.renewals()).hasSize(2);
     given.advance(TICK);
 
@@ -94,8 +95,8 @@ class LeaseRenewerTest {
     var lease = given.keep(LEASE);
     server.silence();
 
-    given.advance(ofSeconds(8)); // sent at 6
-    assertThat(lease.status().remaining()).isEqualTo(ofSeconds(4));
+    given.advance(DUE.plusSeconds(2));
+    assertThat(lease.status().remaining()).isEqualTo(ofSeconds(10).minus(DUE));
     server.stream().answer(LEASE, 12);
     given.run();
 
@@ -110,7 +111,7 @@ class LeaseRenewerTest {
     given.keep(LEASE);
     server.silence();
 
-    given.advance(ofSeconds(9).minus(TICK));
+    given.advance(LATE.minus(TICK));
 
     assertThat(server.renewals()).containsExactly(LEASE);
   }
@@ -198,7 +199,7 @@ class LeaseRenewerTest {
     given.keep(OTHER);
     var silent = server.stream();
 
-    given.advance(ofSeconds(9).minus(TICK));
+    given.advance(LATE.minus(TICK));
     assertThat(server.fakeLeaseStreams).hasSize(1);
     server.silent.retainAll(List.of(silent.endpoint));
     given.advance(TICK);
@@ -215,7 +216,7 @@ class LeaseRenewerTest {
     server.silent.addAll(List.of(FakeLeaseServer.A, FakeLeaseServer.B));
     var lease = given.keep(LEASE);
 
-    given.advance(ofMillis(10_500)); // 6 s until it is due, 3 s at the first, 1.5 s at the next
+    given.advance(LATE.plusMillis(2_200)); // the second member gets half of the time that is left
 
     assertThat(server.fakeLeaseStreams.stream().map(fakeLeaseStream -> fakeLeaseStream.endpoint))
         .containsExactly(FakeLeaseServer.A, FakeLeaseServer.B, FakeLeaseServer.C);
@@ -246,7 +247,7 @@ class LeaseRenewerTest {
     given.keep(OTHER);
     given.advance(ofMillis(100));
     given.keep(LeaseId.of(9));
-    given.advance(ofMillis(7_900));
+    given.advance(LATE.minusMillis(1_100));
     server.isReady = false;
 
     given.advance(ofMillis(1400));
@@ -301,7 +302,7 @@ class LeaseRenewerTest {
   void countsAnAnswerThatComesOnceAnotherMemberWasAsked() {
     server.silence();
     var lease = given.keep(LEASE);
-    given.advance(ofSeconds(9)); // sent at 6
+    given.advance(LATE);
     FakeLeaseServer.FakeLeaseStream late = server.fakeLeaseStreams.get(0);
     assertThat(server.open()).hasSize(2);
 
@@ -309,7 +310,7 @@ class LeaseRenewerTest {
     given.run();
 
     assertThat(lease.status().state()).isEqualTo(LeaseState.ACTIVE);
-    assertThat(lease.status().remaining()).isEqualTo(ofSeconds(9));
+    assertThat(lease.status().remaining()).isEqualTo(ofSeconds(8));
     assertThat(server.open()).as("the late one has nothing left to say").hasSize(1);
   }
 
@@ -474,14 +475,14 @@ class LeaseRenewerTest {
     var spread = new RenewerFixture(new Random(1)::nextDouble);
     LongStream.rangeClosed(1, 1000).mapToObj(LeaseId::of).forEach(spread::keep);
 
-    spread.advance(ofMillis(6_600));
+    spread.advance(ofMillis(3_960));
 
     assertThat(new HashSet<>(spread.server.renewals())).hasSize(1000);
     var byTenMillis =
         spread.server.received.stream()
             .collect(Collectors.groupingBy(it -> it.at().toMillis() / 10, Collectors.counting()));
-    assertThat(byTenMillis.keySet()).allMatch(slot -> slot >= 600 && slot <= 660);
-    assertThat(byTenMillis.values()).allMatch(count -> count < 40);
+    assertThat(byTenMillis.keySet()).allMatch(slot -> slot >= 360 && slot <= 396);
+    assertThat(byTenMillis.values()).allMatch(count -> count < 2 * 1000 / 36);
   }
 
   @ParameterizedTest
@@ -504,8 +505,8 @@ class LeaseRenewerTest {
 
     assertThat(many.server.fakeLeaseStreams).hasSize(1);
     assertThat(many.server.received)
-        .as("no more than two in the ttl of 12 s")
-        .hasSizeBetween(45_000, 50_000);
+        .as("about three in the ttl of 12 s")
+        .hasSizeBetween(75_000, 80_000);
     assertThat(many.heard).isEmpty();
   }
 

@@ -6,6 +6,7 @@ import static dev.rondo.etcd.lease.RenewerFixture.LEASE;
 import static dev.rondo.etcd.lease.RenewerFixture.OTHER;
 import static dev.rondo.etcd.lease.RenewerFixture.TICK;
 import static dev.rondo.etcd.lease.RenewerFixture.TTL;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -104,7 +105,7 @@ class RenewedLeaseTest {
     given.advance(ofSeconds(8));
     server.silent.clear();
 
-    given.advance(ofSeconds(1));
+    given.advance(ofMillis(1_800));
 
     assertThat(given.heard).containsExactly(LeaseState.AT_RISK, LeaseState.ACTIVE);
     assertThat(lease.status()).isEqualTo(new LeaseStatus(LeaseState.ACTIVE, TTL, Optional.empty()));
@@ -119,7 +120,7 @@ class RenewedLeaseTest {
 
     given.advance(DUE);
     assertThat(lease.status().reason()).as("the answer may come").isEmpty();
-    given.advance(ofSeconds(3));
+    given.advance(TTL.dividedBy(3));
     var noAnswer = lease.status().reason().orElseThrow();
     server.stream().end(failure(Code.NO_LEADER));
     given.run();
@@ -304,7 +305,7 @@ class RenewedLeaseTest {
   void warnsInTimeThoughNoServerCanBeReached() {
     var lease = given.keep(LEASE);
     lease.onNearExpiry(ofSeconds(2), () -> given.heard.add("stop"));
-    given.advance(ofSeconds(15)); // at 6, 9 and 15
+    given.advance(ofMillis(13_800)); // the fourth renewal
     assertThat(given.heard).as("it is renewed").isEmpty();
 
     server.silence();
@@ -402,7 +403,7 @@ class RenewedLeaseTest {
     given.advance(ofSeconds(8));
 
     server.silent.clear();
-    given.advance(ofSeconds(1));
+    given.advance(ofMillis(1_800));
 
     assertThat(given.heard).containsExactly(TTL, LeaseState.AT_RISK, LeaseState.ACTIVE, TTL);
   }

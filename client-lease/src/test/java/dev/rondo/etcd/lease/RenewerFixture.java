@@ -18,7 +18,7 @@ final class RenewerFixture {
   static final Duration TTL = Duration.ofSeconds(12);
 
   /** When a lease is renewed that was granted at the beginning. */
-  static final Duration DUE = Duration.ofSeconds(6);
+  static final Duration DUE = Duration.ofMillis(3_600);
 
   static final Duration TICK = Duration.ofMillis(1);
 

@@ -57,7 +57,7 @@ class SharedLeaseTest {
   void isNotAliveOnceItsTimeIsOver() {
     given.server.silence();
 
-    given.advance(DUE.plusSeconds(3));
+    given.advance(TTL.minusSeconds(3));
     assertThat(lease.status().state()).isEqualTo(LeaseState.AT_RISK);
     assertThat(lease.isAlive()).isTrue();
     given.advance(TTL.minus(DUE));

@@ -2,7 +2,6 @@ package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.channel.EndpointChannel;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.health.PendingWrite;
@@ -38,7 +37,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class AttemptSender<Q, R> {
   private static final int MAX_DOUBLINGS = 6;
-  private static final Duration LOGIN_PATIENCE = Duration.ofSeconds(4);
   private static final Duration LONE_LOGIN_PATIENCE = Duration.ofSeconds(30);
 
   private final GrpcCalls calls;
@@ -115,21 +113,11 @@ final class AttemptSender<Q, R> {
     }
   }
 
-  /**
-   * A login gets twice the time after each member that it has left, which may only be busy. It gets
-   * much more at the only connection, because the next one may lead to the same member.
-   */
+  /** Unless the monitor finds another member for it, a login would only be hashed twice. */
   private @Nullable Duration patience() {
-    if (rpc.kind() != Rpc.Idempotency.LOGIN) {
-      return calls.patience();
-    }
-    return (hasSeveralMembers() ? LOGIN_PATIENCE : LONE_LOGIN_PATIENCE)
-        .multipliedBy(1L << evictions);
-  }
-
-  private boolean hasSeveralMembers() {
-    EndpointChannel channel = calls.context().channel();
-    return channel.endpoints().size() > 1 || channel.members().size() > 1;
+    return rpc.kind() == Rpc.Idempotency.LOGIN
+        ? LONE_LOGIN_PATIENCE.multipliedBy(1L << evictions)
+        : calls.patience();
   }
 
   private boolean mayHedge() {

@@ -29,6 +29,7 @@ import dev.rondo.etcd.balancer.transport.Pin;
 import io.grpc.CallOptions;
 import io.grpc.Metadata;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -177,6 +178,7 @@ public record GrpcCalls(
   }
 
   private Calls at(Pin pin) {
+    context.channel().prepareFor(pin);
     return new GrpcCalls(context, settings, completionMode, pin, avoided, tokens, isFollowUp);
   }
 
@@ -184,6 +186,13 @@ public record GrpcCalls(
   public Calls avoiding(Set<MemberKey> members) {
     return new GrpcCalls(
         context, settings, completionMode, pinned, Set.copyOf(members), tokens, isFollowUp);
+  }
+
+  @Override
+  public Calls preferring(MemberKey member) {
+    Set<MemberKey> others = new HashSet<>(context.channel().members());
+    others.remove(member);
+    return avoiding(others);
   }
 
   @Override

@@ -14,6 +14,7 @@ import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.login.TokenSource;
+import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.MonitoredStream;
 import dev.rondo.etcd.balancer.transport.PickRequest;
@@ -254,6 +255,15 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   public long renewalCountsFrom(long sentAt) {
     MemberHealth health = attempt.health();
     return health == null ? sentAt : health.freshness().renewalCountsFrom(sentAt);
+  }
+
+  @Override
+  public int maxParallel() {
+    AttemptStream stream = attempt.stream();
+    if (stream == null || !calls.context().channel().mayBeFollower(stream.connection().member())) {
+      return 1;
+    }
+    return Math.max(1, stream.connection().maxStreams() / 8); // the rest is for calls and watches
   }
 
   @Override

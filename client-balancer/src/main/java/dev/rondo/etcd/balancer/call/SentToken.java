@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.call;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.login.Token;
+import dev.rondo.etcd.balancer.login.TokenSource;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -26,13 +27,23 @@ final class SentToken {
    * @return whether the token is kept
    */
   boolean refused(@Nullable MemberKey member, Code code, boolean backsOff) {
+    TokenSource tokens = Objects.requireNonNull(calls.tokens());
     if (member != null && code == Code.INVALID_AUTH_TOKEN) {
       boolean mayBeValidElsewhere = token.refusedBy(member);
-      if ((mayBeValidElsewhere && hasAlternativeTo(member)) || (backsOff && token.isYoung())) {
+      if (backsOff && token.isYoung()) {
+        return true;
+      }
+      if (token.mayBeForgottenBy(member)
+          && calls.pinned() == null
+          && calls.context().reachability().hasVoterBeyond(token.avoided())) {
+        tokens.replace(token);
+        return true;
+      }
+      if (mayBeValidElsewhere && hasAlternativeTo(member)) {
         return true;
       }
     }
-    Objects.requireNonNull(calls.tokens()).refused(token);
+    tokens.refused(token);
     return false;
   }
 

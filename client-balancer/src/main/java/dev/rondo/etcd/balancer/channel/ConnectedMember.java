@@ -184,6 +184,7 @@ final class ConnectedMember implements MemberProber.Listener {
 
   /** Sends the first probes after the member was identified. */
   void greet() {
+    prober.introduceToken(hasLeaderInfo());
     probeWithToken();
     prober.status(); // the first probe of a JVM loads classes, and does not show the distance
   }

@@ -13,8 +13,10 @@ sealed interface ConnectorPhase {
 
   record Connecting(ConnectAttempt attempt) implements ConnectorPhase {}
 
-  /** The endpoint could not be reached, and {@code retry} starts the next attempt. */
-  record BackingOff(Timer retry) implements ConnectorPhase {}
+  /**
+   * The endpoint could not be reached at {@code failedAt}. The next attempt follows {@code retry}.
+   */
+  record BackingOff(Timer retry, long failedAt) implements ConnectorPhase {}
 
   record Connected() implements ConnectorPhase {}
 

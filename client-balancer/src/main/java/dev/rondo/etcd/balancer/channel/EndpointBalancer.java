@@ -14,6 +14,7 @@ import dev.rondo.etcd.balancer.monitor.HealthMonitor;
 import dev.rondo.etcd.balancer.monitor.MonitorListener;
 import dev.rondo.etcd.balancer.probe.ProbeSender;
 import dev.rondo.etcd.balancer.routing.PickTargets;
+import dev.rondo.etcd.balancer.routing.RoutingRules;
 import dev.rondo.etcd.balancer.search.MemberSearch;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import io.grpc.LoadBalancer;
@@ -213,6 +214,29 @@ final class EndpointBalancer extends LoadBalancer {
   void lookAgain() {
     search.restart();
     updateSearch();
+  }
+
+  /** Ends long backoffs, because a call needs a member that is not connected. */
+  void retryOverdue() {
+    connectors.values().forEach(EndpointConnector::retryIfOverdue);
+  }
+
+  /** Returns how many sound voters are connected; 0 if the leader is known, and not connected. */
+  long servingVoters() {
+    long leader = leaders.leaderId();
+    return leader != 0 && !isConnectedTo(leader)
+        ? 0
+        : members()
+            .filter(
+                member ->
+                    member.isVoter()
+                        && RoutingRules.isSound(member.connection().health().verdict()))
+            .count();
+  }
+
+  /** Returns whether this member is connected, behind any endpoint. */
+  boolean isConnectedTo(long memberId) {
+    return memberKeys().stream().anyMatch(key -> key.memberId() == memberId);
   }
 
   /** See {@link MemberSearch#mayHideMembers}. */

@@ -6,6 +6,7 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.transport.ContextClassLoaderGuard;
 import dev.rondo.etcd.balancer.transport.FailureReason;
+import dev.rondo.etcd.balancer.transport.Pin;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -134,6 +135,19 @@ public final class EndpointChannel extends Channel {
   /** Looks for the members that are missing at once, because a call waits for one of them. */
   public void lookAgain() {
     keeper.current().balancer().run(EndpointBalancer::lookAgain);
+  }
+
+  /** Prepares for a pinned call, whose member may have come back during a long backoff. */
+  public void prepareFor(Pin pin) {
+    if (members().stream().noneMatch(pin::allows)) {
+      keeper.current().balancer().run(EndpointBalancer::retryOverdue);
+    }
+  }
+
+  /** Returns whether this member is a follower, or one of several whose leader is unknown. */
+  public boolean mayBeFollower(MemberKey member) {
+    long leader = cluster.leader().leaderId();
+    return leader == 0 ? hasChoice() : leader != member.memberId();
   }
 
   /** Returns the member to which all writes go; empty if there is none, or several. */

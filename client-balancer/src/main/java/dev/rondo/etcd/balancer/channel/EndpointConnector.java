@@ -50,6 +50,9 @@ final class EndpointConnector implements ConnectAttempt.Owner {
    */
   static final Duration MAX_BACKOFF = Duration.ofMillis(500);
 
+  /** While nobody misses a member, the delay is a third of the time that it is down, up to this. */
+  private static final Duration MAX_LONG_BACKOFF = Duration.ofSeconds(5);
+
   /**
    * The delay after a failed replacement. It may be long because the current connection still
    * works.
@@ -127,7 +130,7 @@ final class EndpointConnector implements ConnectAttempt.Owner {
 
   /** Returns whether this member is connected, behind any endpoint. */
   boolean isReachedAnywhere(long memberId) {
-    return balancer.memberKeys().stream().anyMatch(key -> key.memberId() == memberId);
+    return balancer.isConnectedTo(memberId);
   }
 
   /**
@@ -164,6 +167,15 @@ final class EndpointConnector implements ConnectAttempt.Owner {
   void retryNow() {
     if (connectorStatus.state() == State.DISCONNECTED) {
       connect();
+    }
+  }
+
+  /** Ends a long backoff, because a call needs this endpoint. */
+  void retryIfOverdue() {
+    if (phase instanceof BackingOff waiting
+        && context.scheduler().since(waiting.failedAt()).compareTo(MAX_BACKOFF) > 0) {
+      connect();
+      balancer.changed();
     }
   }
 
@@ -297,8 +309,26 @@ final class EndpointConnector implements ConnectAttempt.Owner {
     // All clients lose a member at once, and there is no hurry while others serve.
     boolean canWait = balancer.memberKeys().size() > 1;
     Duration delay = canWait ? backoff.longest() : backoff.next();
-    enter(new BackingOff(context.timers().schedule(this::connect, delay)));
+    long now = context.scheduler().nanoTime();
+    // an attempt at a silent member takes seconds by itself
+    long down = why.kind() == FailureKind.UNRESPONSIVE ? 0 : now - connectedUntil;
+    long latest = now + Math.min(down / 3, MAX_LONG_BACKOFF.toNanos());
+    backOff(delay, now, latest, balancer.servingVoters());
     balancer.changed();
+  }
+
+  /** Waits in short steps, so that the loss of one of the {@code serving} members ends the wait. */
+  private void backOff(Duration step, long failedAt, long latest, long serving) {
+    Runnable retry =
+        () -> {
+          boolean hasTime = latest - context.scheduler().nanoTime() >= MAX_BACKOFF.toNanos();
+          if (hasTime && balancer.servingVoters() >= Math.max(2, serving)) {
+            backOff(backoff.longest(), failedAt, latest, serving);
+          } else {
+            connect();
+          }
+        };
+    enter(new BackingOff(context.timers().schedule(retry, step), failedAt));
   }
 
   /**

@@ -8,7 +8,6 @@ import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.monitor.HealthMonitor;
 import dev.rondo.etcd.balancer.probe.MemberProber;
 import dev.rondo.etcd.balancer.probe.MemberReport;
-import dev.rondo.etcd.balancer.transport.AttemptStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -218,14 +217,7 @@ final class LeaderMonitor {
 
   /** A write in flight may have been lost, which shows only once the next leader is known. */
   private boolean isLeaderNeeded() {
-    for (ConnectedMember member : members.get()) {
-      for (AttemptStream attempt : member.connection().attempts()) {
-        if (attempt.isWrite()) {
-          return true;
-        }
-      }
-    }
-    return hasHeldCall.getAsBoolean();
+    return health.hasWrites() || hasHeldCall.getAsBoolean();
   }
 
   private void search() {

@@ -35,6 +35,11 @@ public final class LivenessState {
   /** While a probe waits behind uploads, the others are asked this often for a new leader. */
   private static final int LEADER_CHECK_TICKS = LivenessSettings.ticks(Duration.ofMillis(200));
 
+  /** If a leader continues after a pause, its followers may be the first to answer, by so much. */
+  private static final Duration HEAD_START = Duration.ofMillis(250);
+
+  private static final int NEVER = Integer.MAX_VALUE;
+
   private final LivenessSettings limits;
   private @Nullable Duration roundTrip; // the shortest so far; null before the first one
   private Duration sharedDelay = Duration.ZERO;
@@ -45,6 +50,7 @@ public final class LivenessState {
   private boolean isOnlyCompared; // it was probed for the sake of another member
   private boolean areOthersResponsive; // since the probe, and under the same conditions
   private int othersRespondedAt = -1; // in ticks since the probe; -1 until one has
+  private int bypassedFrom; // in ticks since the probe
   private int stalledTicks; // since the probe; the event loop did not keep up in them
   private int stalledTicksInARow;
   private boolean isLineCrowded;
@@ -160,6 +166,38 @@ public final class LivenessState {
   }
 
   /**
+   * As {@link #isOvertaken}, for a write: the cluster is also known to commit without this
+   * connection.
+   */
+  public boolean isBypassed() {
+    return isOvertaken()
+        && (ticksSinceProbe >= bypassedFrom
+            || stalledTicksInARow >= limits.loneProbeTimeoutTicks());
+  }
+
+  /** Returns whether another member has responded since the probe, but none has shown a quorum. */
+  public boolean awaitsQuorumElsewhere() {
+    return ticksSinceProbe >= promptTicks() + allowance
+        && othersRespondedAt >= 0
+        && bypassedFrom == NEVER;
+  }
+
+  /** Records that another connection has shown a quorum since the probe. */
+  public void quorumShownElsewhere() {
+    bypassedFrom = ticksSinceProbe + LivenessSettings.ticks(HEAD_START);
+  }
+
+  /** Records that another term has a leader. */
+  public void leaderElected() {
+    bypassedFrom = 0;
+  }
+
+  /** Returns the ticks since the probe; -1 if none is in flight. */
+  public int ticksSinceProbe() {
+    return ticksSinceProbe;
+  }
+
+  /**
    * Returns since when only this member is silent, in ticks since the probe. If a stall of all
    * members ends, one of them is first, and the others need their time after that.
    */
@@ -214,6 +252,7 @@ public final class LivenessState {
       areOthersResponsive = false;
       othersRespondedAt = -1;
       stalledTicks = 0;
+      bypassedFrom = NEVER;
       stalledTicksInARow = 0;
       allowance = 0;
     }

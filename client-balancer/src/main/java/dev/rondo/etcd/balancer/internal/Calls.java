@@ -89,6 +89,11 @@ public interface Calls {
   /** Returns calls whose streams avoid {@code members} while another one is connected. */
   Calls avoiding(Set<MemberKey> members);
 
+  /** As {@link #avoiding}, for all members but this one. */
+  default Calls preferring(MemberKey member) {
+    return this;
+  }
+
   /** Returns the leader, if that is connected and the policy prefers it. */
   Optional<MemberKey> leader();
 

@@ -67,6 +67,14 @@ public interface RpcStream<Q> {
     return sentAt;
   }
 
+  /**
+   * Returns over how many streams renewals may be spread at this member. That is one at the leader,
+   * which forwards nothing.
+   */
+  default int maxParallel() {
+    return 1;
+  }
+
   /** Returns the member; empty while the stream waits for a connected one. */
   Optional<MemberKey> member();
 }

@@ -66,6 +66,11 @@ public final class Account {
     return FileText.trim(user);
   }
 
+  /** Returns a number that tells most accounts apart, so that the password need not be kept. */
+  short checksum() {
+    return (short) (31 * user.hashCode() + Arrays.hashCode(password));
+  }
+
   void erase() {
     Arrays.fill(password, (byte) 0);
     if (trimmed != null) {

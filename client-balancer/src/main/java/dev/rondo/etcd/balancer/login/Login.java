@@ -15,13 +15,14 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Gets tokens: when a token is first needed, and whenever a server refuses the current one, for
- * example because it has expired.
+ * example because it has expired. One that only a restarted member refuses stays in use meanwhile.
  *
  * <p>At most one login is in flight, and all waiting calls share it. It has a timeout of its own,
  * so that a call with a short deadline does not end it for the others. Each login costs etcd a slow
@@ -38,6 +39,9 @@ public final class Login implements TokenSource {
 
   private static final Duration MIN_PAUSE = Duration.ofMillis(500);
   private static final Duration MAX_PAUSE = Duration.ofSeconds(8);
+
+  /** All clients find a restarted member at once, so they spread their logins over this time. */
+  private static final Duration SPREAD = Duration.ofSeconds(2);
 
   private final Authenticator authenticator;
   private final LoginRules rules;
@@ -56,6 +60,7 @@ public final class Login implements TokenSource {
   private long nextLoginAt; // at the earliest
   private @Nullable EtcdException refusal; // of the last login
 
+  private @Nullable Token outdated; // a successor is on its way
   private boolean isClosed;
 
   Login(Authenticator authenticator, LoginRules rules, Scheduler scheduler, Runnable onToken) {
@@ -71,6 +76,11 @@ public final class Login implements TokenSource {
   interface Authenticator {
     /** Requests a token; fails with an {@link EtcdException}. */
     CompletableFuture<Token> authenticate(Duration timeout);
+
+    /** Finds out whether the credentials differ from those of the last login, if that is cheap. */
+    default CompletableFuture<Boolean> hasChanged() {
+      return CompletableFuture.completedFuture(false);
+    }
 
     /** See {@link TokenSource#user}. */
     default Optional<String> user() {
@@ -103,7 +113,7 @@ public final class Login implements TokenSource {
       waiting.add(token);
     }
     var unused = token.whenComplete((found, failure) -> forget(token));
-    begin();
+    beginIfAwaited();
     return token;
   }
 
@@ -132,6 +142,19 @@ public final class Login implements TokenSource {
   }
 
   @Override
+  public void replace(Token token) {
+    synchronized (lock) {
+      if (current != token || outdated == token) {
+        return;
+      }
+      outdated = token;
+    }
+    scheduler.after(
+        Duration.ofNanos(scheduler.random().nextLong(SPREAD.toNanos())),
+        () -> begin(() -> current == token));
+  }
+
+  @Override
   public Optional<String> user() {
     return authenticator.user();
   }
@@ -141,21 +164,50 @@ public final class Login implements TokenSource {
     return rules.maxRenewals();
   }
 
-  /** Starts a login if somebody waits for one, delayed if the last one was too recent. */
-  private void begin() {
-    long pause;
+  private void beginIfAwaited() {
+    begin(() -> !waiting.isEmpty());
+  }
+
+  /** Starts a login if one is needed, delayed if the last one was too recent. */
+  private void begin(BooleanSupplier isNeeded) {
     synchronized (lock) {
-      if (isInFlight || waiting.isEmpty()) {
+      if (isInFlight || !isNeeded.getAsBoolean()) {
         return;
       }
       isInFlight = true;
+    }
+    authenticateAfterPause();
+  }
+
+  /** Other credentials end the pause after a refusal, and a close ends any. */
+  private void authenticateAfterPause() {
+    long pause;
+    boolean wasRefused;
+    synchronized (lock) {
       pause = nanosUntilNextLogin();
+      wasRefused = refusal != null;
     }
     if (pause <= 0) {
       authenticate();
+    } else if (wasRefused && pause > MIN_PAUSE.toNanos()) {
+      scheduler.after(MIN_PAUSE, this::checkCredentials);
     } else {
-      scheduler.after(Duration.ofNanos(pause), this::authenticate); // a close ends the wait
+      scheduler.after(Duration.ofNanos(pause), this::authenticate);
     }
+  }
+
+  private void checkCredentials() {
+    var unused =
+        authenticator
+            .hasChanged()
+            .whenComplete(
+                (hasChanged, failure) -> {
+                  if (failure == null && hasChanged) {
+                    authenticate();
+                  } else {
+                    authenticateAfterPause();
+                  }
+                });
   }
 
   private long nanosUntilNextLogin() {
@@ -164,6 +216,8 @@ public final class Login implements TokenSource {
 
   /** The pause grows if etcd may have hashed the password in vain. Called with the lock held. */
   private void pauseAfter(Code code) {
+    outdated = null; // the next refusal may ask again
+
     timeout.requestEnded(/* hasExpired= */ isTimeout(code));
     long grown = code == Code.AUTH_FAILED || isTimeout(code) ? backoff.next().toNanos() : 0;
     if (grown > 0 || isPermanent(code)) {
@@ -238,7 +292,7 @@ public final class Login implements TokenSource {
     if (isNews) {
       ConnectionLog.get().warn("calls wait for valid credentials: {}", failure.getMessage());
     }
-    begin();
+    beginIfAwaited();
   }
 
   private void fail(Throwable failure) {
@@ -255,6 +309,8 @@ public final class Login implements TokenSource {
     }
     log.debug("the login failed", failure);
     failed.forEach(each -> each.completeExceptionally(failure));
+    begin(
+        () -> current != null && failure instanceof EtcdException known && isTimeout(known.code()));
   }
 
   /** Ends the login, and returns the futures that the caller completes outside of the lock. */

@@ -11,24 +11,29 @@ import java.util.function.Supplier;
 final class RotatingAuthenticator<T> implements Login.Authenticator {
   private final CredentialsReader<T> reader;
   private final BiFunction<T, Duration, CompletableFuture<Token>> toToken;
+  private final boolean isFromFiles; // a supplier may be costly to ask
   private volatile Optional<String> user = Optional.empty();
+  private volatile short checksum; // of the last account
 
   private RotatingAuthenticator(
       Calls calls,
       Supplier<T> supplier,
+      boolean isFromFiles,
       BiFunction<T, Duration, CompletableFuture<Token>> toToken) {
     // not the application's executor, whose threads may all wait for this login
     this.reader =
         new CredentialsReader<>(supplier, calls.background().executor(), calls.scheduler());
     this.toToken = toToken;
+    this.isFromFiles = isFromFiles;
   }
 
   /** Returns an authenticator that logs in with each account once, and then erases it. */
   static Login.Authenticator ofAccounts(
-      Calls calls, Supplier<Account> accounts, String builderMethod) {
+      Calls calls, Supplier<Account> accounts, boolean isFromFiles, String builderMethod) {
     return new RotatingAuthenticator<>(
         calls,
         accounts,
+        isFromFiles,
         (account, timeout) -> {
           var once = new PasswordAuthenticator(calls, account, builderMethod);
           return once.authenticate(timeout).whenComplete((token, failure) -> once.close());
@@ -40,6 +45,7 @@ final class RotatingAuthenticator<T> implements Login.Authenticator {
     return new RotatingAuthenticator<>(
         calls,
         tokens,
+        /* isFromFiles= */ false,
         (text, timeout) ->
             CompletableFuture.completedFuture(Token.supplied(text, calls.scheduler())));
   }
@@ -52,8 +58,25 @@ final class RotatingAuthenticator<T> implements Login.Authenticator {
   private CompletableFuture<Token> logIn(T credentials, Duration timeout) {
     if (credentials instanceof Account account) {
       user = Optional.of(account.user());
+      checksum = account.checksum();
     }
     return toToken.apply(credentials, timeout);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> hasChanged() {
+    return isFromFiles
+        ? reader.read().thenApply(this::isNew)
+        : CompletableFuture.completedFuture(false);
+  }
+
+  private boolean isNew(T credentials) {
+    if (!(credentials instanceof Account account)) {
+      return false;
+    }
+    boolean isNew = account.checksum() != checksum;
+    account.erase();
+    return isNew;
   }
 
   @Override

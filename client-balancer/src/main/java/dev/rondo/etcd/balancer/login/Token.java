@@ -39,6 +39,7 @@ public final class Token {
   private final long createdAt;
   private final Set<MemberKey> accepting = ConcurrentHashMap.newKeySet();
   private final Map<MemberKey, Long> avoidedUntilAge = new ConcurrentHashMap<>();
+  private final Set<MemberKey> reconnected = ConcurrentHashMap.newKeySet(); // until they accept it
   private volatile boolean isVoid;
 
   private Token(String text, @Nullable MemberKey issuer, long youngNanos, Scheduler scheduler) {
@@ -97,6 +98,16 @@ public final class Token {
     return age() < youngNanos;
   }
 
+  /** Records a new connection to a member, which may have restarted. */
+  public void connectedTo(MemberKey member) {
+    reconnected.add(member);
+  }
+
+  /** Returns whether this member may have restarted, and lost a token that the others know. */
+  public boolean mayBeForgottenBy(MemberKey member) {
+    return reconnected.contains(member);
+  }
+
   /** Returns whether this member can be expected to know the token. */
   public boolean isKnownAt(MemberKey member) {
     return timeToReach(member).isZero() && !isAvoided(member);
@@ -115,6 +126,7 @@ public final class Token {
       accepting.add(member);
     }
     avoidedUntilAge.remove(member);
+    reconnected.remove(member);
   }
 
   /**

@@ -19,6 +19,9 @@ public sealed interface TokenSource permits StaticTokenSource, Login {
   /** Discards {@code token}, because a server refused it, unless there can be no other. */
   void refused(Token token);
 
+  /** Gets a successor for a token that one member has forgotten. It stays in use until then. */
+  default void replace(Token token) {}
+
   /** Returns how many times a call or stream may request a new token after a refusal. */
   int maxRenewals();
 

@@ -52,18 +52,20 @@ public record UserCredentials(
    */
   public static <T> UserCredentials passwordFrom(
       Supplier<T> supplier, Function<T, Account> toAccount) {
+    return rotating(() -> toAccount.apply(supplied(supplier.get())), /* isFromFiles= */ false);
+  }
+
+  private static UserCredentials rotating(Supplier<Account> accounts, boolean isFromFiles) {
     return login(
         PASSWORD,
         USER_FROM,
         LoginRules.ROTATING_PASSWORD,
-        calls ->
-            RotatingAuthenticator.ofAccounts(
-                calls, () -> toAccount.apply(supplied(supplier.get())), USER_FROM));
+        calls -> RotatingAuthenticator.ofAccounts(calls, accounts, isFromFiles, USER_FROM));
   }
 
   private static UserCredentials checked(Supplier<Account> files) {
     files.get().erase();
-    return passwordFrom(files, Function.identity());
+    return rotating(files, /* isFromFiles= */ true);
   }
 
   /** Returns credentials with a token that was issued elsewhere. */

@@ -47,6 +47,12 @@ final class CallMover {
       return;
     }
     for (AttemptStream call : connection.attempts()) {
+      if (call.kind() == CallAttempt.Kind.LOGIN
+          && LoginPatience.isOver(call, connection.health().liveness())
+          && targets.voters().stream()
+              .anyMatch(other -> !other.member().equals(connection.member()))) {
+        call.evict(SILENT);
+      }
       Traffic traffic = traffic(call, connection, tick);
       // A write that is given up is not retried, so it needs no leader, only a member that answers.
       RequiredMember required =

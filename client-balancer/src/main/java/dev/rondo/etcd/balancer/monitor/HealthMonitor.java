@@ -112,8 +112,22 @@ public final class HealthMonitor {
       if (hasLeader) {
         connection.endAllowances();
         connection.health().setLeaderless(false); // one that still sees none will say so again
+        connection.health().liveness().leaderElected();
+        connection.evictAttempts();
       }
     }
+  }
+
+  /** Returns whether a write is in flight, also at a member that was disconnected. */
+  public boolean hasWrites() {
+    for (EndpointConnection connection : connections) {
+      for (AttemptStream attempt : connection.attempts()) {
+        if (attempt.isWrite()) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private void resumeTicks() {

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.monitor;
 
 import dev.rondo.etcd.balancer.health.LivenessSettings;
+import dev.rondo.etcd.balancer.health.LivenessState;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
@@ -24,7 +25,19 @@ final class LoginPatience {
   /** The least number of ticks for which a member has failed to answer before a login leaves it. */
   static final int MOVE = LivenessSettings.ticks(Duration.ofMillis(500));
 
+  /** How long a member has to be silent before a login leaves it for another. */
+  private static final Duration SILENCE = Duration.ofMillis(1_500);
+
   private LoginPatience() {}
+
+  /**
+   * Returns whether a login has waited long enough at a silent member. It gets twice the time after
+   * each member that it has left, which may only be busy.
+   */
+  static boolean isOver(AttemptStream login, LivenessState liveness) {
+    return liveness.isOvertaken()
+        && liveness.isSilentFor(SILENCE.multipliedBy(1L << login.attempt().earlierEvictions()));
+  }
 
   /**
    * Returns the time until a login counts as a waiting call, for which its member is probed. Each

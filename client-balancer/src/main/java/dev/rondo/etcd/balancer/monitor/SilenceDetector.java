@@ -49,6 +49,26 @@ final class SilenceDetector {
     }
     for (MonitoredConnection member : members) {
       check(member, isSaturated);
+      LivenessState liveness = member.health().liveness();
+      if (liveness.awaitsQuorumElsewhere() && member.connection().hasPlainWrites()) {
+        seekQuorum(member, tick - liveness.ticksSinceProbe());
+      }
+    }
+  }
+
+  /**
+   * Finds out whether the cluster works without a member, which may be a leader that only pauses.
+   */
+  private void seekQuorum(MonitoredConnection silent, int since) {
+    for (MonitoredConnection other : members) {
+      if (other.equals(silent) || other.health().isLeaderless()) {
+        continue;
+      }
+      if (other.health().quorum().isSettledSince(since)) {
+        silent.health().liveness().quorumShownElsewhere();
+      } else {
+        other.prober().quorum();
+      }
     }
   }
 

@@ -308,6 +308,22 @@ public final class MemberProber {
     }
   }
 
+  /**
+   * Finds out whether a member that was just connected has forgotten the token, before a call does.
+   *
+   * @param isStatusPublic false if the request for its status will show that
+   */
+  public void introduceToken(boolean isStatusPublic) {
+    Token token = credentials.tokenFor(connection.member());
+    if (token == null || !token.isSimple()) {
+      return;
+    }
+    token.connectedTo(connection.member());
+    if (isStatusPublic && !token.isYoung() && !isLearner) {
+      send(KVGrpc.getTxnMethod(), EMPTY_TXN, token, WITH_TOKEN_TIMEOUT, response -> {});
+    }
+  }
+
   /** Checks whether it is this token that makes requests wait. */
   public void token(Token token) {
     if (canConfirmQuorum() && !credentials.isDiscarded(token)) {
@@ -326,7 +342,7 @@ public final class MemberProber {
         null,
         health.context().limits().maxProbeTimeout(),
         response -> {
-          if (HealthCheck.SERVING.equals(response.message())) {
+          if (response.message() != null) { // also NOT_SERVING, which it may say as it defragments
             inContext(health.liveness()::healthConfirmed);
           }
         });

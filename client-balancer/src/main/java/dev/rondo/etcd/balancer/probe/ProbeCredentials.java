@@ -7,6 +7,7 @@ import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.login.Login;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.login.TokenSource;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -14,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lends the token of the connection's user to probes. They cause no login unless a heartbeat needs
- * one, and do not repeat a token to a member that has refused it, because etcd logs each refusal.
- * Thread-safe.
+ * one or a member has restarted, and do not repeat a token to a member that has refused it, because
+ * etcd logs each refusal. Thread-safe.
  */
 public final class ProbeCredentials {
   private final Supplier<@Nullable TokenSource> tokens;
@@ -89,8 +90,14 @@ public final class ProbeCredentials {
 
   /** Handles a refusal. If the token has ended, the next call logs in without trying it. */
   void refused(Token token, MemberKey member) {
-    TokenSource source = tokens.get();
-    if (source != null && !token.refusedBy(member) && !token.isYoung()) {
+    TokenSource source = Objects.requireNonNull(tokens.get());
+    boolean mayBeValidElsewhere = token.refusedBy(member);
+    if (token.isYoung()) {
+      return;
+    }
+    if (token.mayBeForgottenBy(member)) {
+      source.replace(token);
+    } else if (!mayBeValidElsewhere) {
       source.refused(token);
     }
   }

@@ -97,7 +97,7 @@ public final class AttemptStream extends ClientStreamTracer {
     return connection.member();
   }
 
-  EndpointConnection connection() {
+  public EndpointConnection connection() {
     return connection;
   }
 

@@ -213,6 +213,12 @@ public final class EndpointConnection {
     return false;
   }
 
+  /** Returns whether a write that cannot be retried is among the attempts. */
+  public boolean hasPlainWrites() {
+    return attempts.stream()
+        .anyMatch(attempt -> attempt.kind() == CallAttempt.Kind.WRITE && attempt.isWrite());
+  }
+
   /** Ends the time that calls and probes were given for uploads. */
   public void endAllowances() {
     attempts.forEach(AttemptStream::endAllowance);
@@ -422,7 +428,9 @@ public final class EndpointConnection {
     }
     Duration patience = attempt.patience();
     if (patience == null) {
-      return !health.liveness().isOvertaken();
+      return !(attempt.isWrite()
+          ? health.liveness().isBypassed()
+          : health.liveness().isOvertaken());
     }
     return !health.liveness().isSilentFor(patience)
         || (attempt.kind() == CallAttempt.Kind.LOGIN && !health.liveness().isOvertaken());

@@ -72,17 +72,12 @@ public final class RenewalPace {
   }
 
   /**
-   * Returns how long after the last renewal the next one is due otherwise. For a short lease that
-   * is a tenth before the {@link #latest} time, so that there is room to spread renewals.
+   * Returns how long after the last renewal the next one is due otherwise. That is a tenth before a
+   * third of the time to live, or before the {@link #latest} time, so that there is room to spread
+   * renewals.
    */
   public static long afterRenewal(long ttl) {
-    long latest = latest(ttl);
-    return ttl / 2 < latest ? ttl / 2 : Math.max(ttl / 4, latest / 11 * 10);
-  }
-
-  /** As {@link #afterRenewal}, but within a third of the time to live, including the spread. */
-  public static long afterRenewalIfEager(long ttl) {
-    return Math.min(afterRenewal(ttl), ttl / 10 * 3);
+    return Math.max(ttl / 4, Math.min(ttl / 10 * 3, latest(ttl) / 11 * 10));
   }
 
   /** Returns how long after the last renewal the next one still has its time for a response. */

@@ -75,7 +75,7 @@ class LeaseScaleTest {
    * expire while its first renewal waits behind thousands of calls.
    */
   private static List<KeptLease> keepMany(Connection connection) {
-    var leases = LeaseClient.over(connection).async(); // all leases share one stream
+    var leases = LeaseClient.over(connection).async();
     var kv = KvClient.over(connection).async();
     var kept = new ArrayList<KeptLease>();
     for (int i = 0; i < LEASES; i += AT_A_TIME) {

@@ -143,12 +143,12 @@ class LeaseSurvivalTest {
       var seconds = (System.nanoTime() - start) / 1e9;
       var renewals = sent.count() - before;
 
-      var regular = 2 * seconds * (SHORT_LEASES / 5.0 + LONG_LEASES / 30.0);
+      var regular = seconds / 0.3 * (SHORT_LEASES / 5.0 + LONG_LEASES / 30.0);
       // Renewals go to the leader. Those that it leaves unanswered may go to both other members.
       int repeated = faultyMember == FaultyMember.LEADER ? 2 * SHORT_LEASES : 0;
       System.out.printf(
           "[figure] %s, %s %s for %d s, %d leases of 5 s and %d of 30 s: %d renewals sent in %.1f s"
-              + " (two for each lease and time to live are %.0f), %d lost, %d unconfirmed for a"
+              + " (the usual pace is %.0f), %d lost, %d unconfirmed for a"
               + " time%n",
           backend,
           faultyMember,

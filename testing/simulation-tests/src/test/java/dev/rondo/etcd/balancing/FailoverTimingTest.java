@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchEvent;
@@ -22,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -119,20 +122,48 @@ class FailoverTimingTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 5, 60, 600, 601, 602})
-  void aMemberIsUsedAgainSoonHoweverLongItWasDown(int seconds) {
+  @CsvSource({"1, 600", "2, 1000", "6, 2700", "60, 5100", "600, 5100", "602, 5100"})
+  void aMemberIsUsedAgainTheSoonerTheShorterItWasDown(int seconds, int millis) {
+    restartFollowerAfter(ofSeconds(seconds));
+
+    assertThat(untilConnected()).isLessThan(ofMillis(millis));
+  }
+
+  @Test
+  void aMemberThatWasDownForLongIsUsedAtOnceIfItLeads() {
+    cluster.consensus().elect(restartFollowerAfter(ofSeconds(60)));
+    kv.get("key");
+
+    assertThat(untilConnected()).isLessThan(ofMillis(600));
+  }
+
+  @Test
+  void aCallForAMemberThatWasDownForLongEndsThePause() {
+    SimulatedMember follower = restartFollowerAfter(ofSeconds(60));
+    cluster.advance(ofSeconds(1));
+    assertThat(events).isEmpty();
+
+    var status = MaintenanceClient.over(connection).status(Endpoint.parse(follower.endpoint()));
+
+    assertThat(status.header().memberId().value()).isEqualTo(follower.id());
+  }
+
+  /** The member is back at the worst moment, just after an attempt to connect. */
+  private SimulatedMember restartFollowerAfter(Duration down) {
     SimulatedMember follower = cluster.followers().get(0);
     follower.kill();
-    cluster.advance(ofSeconds(seconds));
-    events.clear();
-
+    cluster.advance(down);
+    int refusals = process.link(follower).refusals();
+    cluster.runUntil("a connection is refused", () -> process.link(follower).refusals() > refusals);
     follower.heal();
-    Duration took =
-        cluster.runUntil(
-            "it is connected",
-            () -> events.stream().anyMatch(ConnectionEvent.Connected.class::isInstance));
+    events.clear();
+    return follower;
+  }
 
-    assertThat(took).isLessThan(ofMillis(600));
+  private Duration untilConnected() {
+    return cluster.runUntil(
+        "it is connected",
+        () -> events.stream().anyMatch(ConnectionEvent.Connected.class::isInstance));
   }
 
   @Test

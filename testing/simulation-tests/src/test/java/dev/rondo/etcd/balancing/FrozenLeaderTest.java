@@ -3,13 +3,17 @@ package dev.rondo.etcd.balancing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on simulated time what callers see of a leader that stops responding. */
@@ -52,6 +56,42 @@ class FrozenLeaderTest {
 
       assertThat(cluster.leader()).isEqualTo(next);
       assertThat(took).isLessThan(ELECTION);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aPlainPutEndsWithTheElectionAndTheNextSucceedsAtOnce(PickPolicy policy) {
+    try (SimulatedCluster cluster = new SimulatedCluster(1)) {
+      KvClient kv =
+          KvClient.over(cluster.connect(cluster.newProcess(), Connection.builder().policy(policy)));
+      SimulatedMember frozen = cluster.leader();
+      frozen.freeze();
+      var puts = Stream.generate(() -> kv.async().put("key", "lost")).limit(6).toList();
+
+      cluster.runUntil(
+          "another leads",
+          () -> cluster.consensus().leader().filter(next -> !next.equals(frozen)).isPresent());
+      assertThat(puts).noneMatch(Future::isDone);
+      Duration untilFailure =
+          cluster.runUntil("a put has failed", () -> puts.stream().anyMatch(Future::isDone));
+
+      assertThat(untilFailure.plus(cluster.time(() -> kv.put("key", "next"))))
+          .isLessThan(Duration.ofMillis(200));
+    }
+  }
+
+  @Test
+  void aPlainPutEndsWithTheDisconnectIfOnlyThisClientHasLostTheLeader() {
+    try (SimulatedCluster cluster = new SimulatedCluster(1)) {
+      var process = cluster.newProcess();
+      KvClient kv = KvClient.over(cluster.connect(process, Connection.builder()));
+      process.link(cluster.leader()).block();
+
+      var put = kv.async().put("key", "lost");
+
+      assertThat(cluster.runUntil("the put has failed", put::isCompletedExceptionally))
+          .isLessThan(Duration.ofMillis(700));
     }
   }
 

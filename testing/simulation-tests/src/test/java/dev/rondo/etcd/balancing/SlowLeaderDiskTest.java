@@ -33,6 +33,18 @@ class SlowLeaderDiskTest {
   }
 
   @Test
+  void aPutWaitsForALeaderThatIsNotServingWhileItDefragments() {
+    try (SimulatedCluster cluster = new SimulatedCluster(1)) {
+      KvClient kv = KvClient.over(cluster.connect());
+      cluster.leader().defragment(Duration.ofSeconds(5));
+
+      Duration took = cluster.time(() -> kv.put("key", "value"));
+
+      assertThat(took).isBetween(Duration.ofSeconds(5), Duration.ofMillis(5_020));
+    }
+  }
+
+  @Test
   void theStatusWaitsForTheDiskOnlyUntilItIsHealed() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       SimulatedMember leader = cluster.leader();

@@ -18,6 +18,9 @@ import dev.rondo.etcd.simulation.network.Addressing;
 import dev.rondo.etcd.wire.AuthenticateRequest;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.StatusRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -27,6 +30,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests on simulated time what a client adds to the load while its login takes long. */
 class WaitingLoginTest {
@@ -164,7 +168,7 @@ class WaitingLoginTest {
   }
 
   @Test
-  void itLeavesTheOnlyMemberAfterHalfAMinuteOfSilenceIfABalancerHasAnother() {
+  void itLeavesASilentMemberOnceABalancerHasShownAnother() {
     SimulatedMember follower = cluster.followers().get(0);
     follower.load().setLoginWork(ofSeconds(1));
     SimulatedProcess process = cluster.newProcess(Addressing.CONNECTIONS);
@@ -175,7 +179,7 @@ class WaitingLoginTest {
     follower.freeze();
     process.front().offer(List.of(cluster.leader()));
 
-    assertThat(cluster.time(() -> cluster.await(read))).isBetween(ofSeconds(30), ofSeconds(35));
+    assertThat(cluster.time(() -> cluster.await(read))).isBetween(ofSeconds(3), ofSeconds(5));
   }
 
   @Test
@@ -185,5 +189,41 @@ class WaitingLoginTest {
     cluster.await(read(cluster.newProcess()));
 
     assertThat(logins).hasSize(1);
+  }
+
+  @Test
+  void aChangedPasswordFileEndsThePauseAfterARefusal(@TempDir Path folder) throws IOException {
+    Path file = Files.writeString(folder.resolve("password"), LoginSetup.WRONG_PASSWORD);
+    var builder =
+        Connection.builder().userFrom("shop", file).calls(call -> call.timeout(ofMinutes(2)));
+    var read = KvClient.over(cluster.newProcess().connect(builder)).async().get("key");
+    assertThat(cluster.runUntil("the pause is the longest", () -> logins.size() == 8))
+        .isGreaterThan(ofSeconds(15));
+
+    Files.writeString(file, "right");
+
+    assertThat(cluster.time(() -> cluster.await(read))).isLessThan(ofMillis(600));
+    assertThat(logins).hasSize(9);
+  }
+
+  @Test
+  void aTokenOutlastsARestartAlthoughItsSuccessorIsRefused(@TempDir Path folder)
+      throws IOException {
+    Path file = Files.writeString(folder.resolve("password"), "right");
+    KvClient kv =
+        KvClient.over(cluster.newProcess().connect(Connection.builder().userFrom("shop", file)));
+    kv.put("key", "value");
+    cluster.advance(ofSeconds(5));
+    Files.writeString(file, LoginSetup.WRONG_PASSWORD);
+
+    SimulatedMember follower = cluster.followers().get(0);
+    follower.kill();
+    follower.heal();
+
+    for (int second = 0; second < 100; second++) {
+      cluster.advance(ofSeconds(1));
+      assertThat(kv.get("key")).isPresent();
+    }
+    assertThat(logins).hasSizeBetween(2, 7);
   }
 }

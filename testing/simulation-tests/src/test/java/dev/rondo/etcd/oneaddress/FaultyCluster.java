@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /**
  * Three members with applications behind several fronts, which all live through the same faults.
@@ -69,8 +69,8 @@ final class FaultyCluster implements AutoCloseable {
 
   List<IdleApplication> start(Addressing front, int count) {
     List<IdleApplication> started =
-        Stream.generate(() -> new IdleApplication(cluster, front, this::builder))
-            .limit(count)
+        IntStream.range(0, count)
+            .mapToObj(i -> new IdleApplication(cluster, front, this::builder, (double) i / count))
             .toList();
     applications.addAll(started);
     return started;

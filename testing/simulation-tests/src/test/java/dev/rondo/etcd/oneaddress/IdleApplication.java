@@ -39,13 +39,14 @@ final class IdleApplication implements AutoCloseable {
   /** A read of a range, and how many of its requests went to one member. */
   record TracedRead(Duration took, long requests) {}
 
-  private static final Duration PAUSE = ofMillis(500);
+  private static final Duration INTERVAL = ofMillis(500);
   private static final KeyRange WATCHED = KeyRange.prefix("config/");
 
   final List<SimulatedProcess> processes = new ArrayList<>();
   final List<Throwable> failures = new ArrayList<>();
   private final SimulatedCluster cluster;
   private final Addressing front;
+  private final long phaseNanos;
   private final Supplier<ConnectionBuilder<Connection>> builder;
   private final List<Connection> connections = new ArrayList<>();
   private final Map<Role, Duration> longest = new EnumMap<>(Role.class);
@@ -55,8 +56,18 @@ final class IdleApplication implements AutoCloseable {
   private int events;
   private boolean isClosed;
 
+  /**
+   * Starts the clients.
+   *
+   * @param phase where in each interval it calls, from 0 to 1. A call waits the longer the earlier
+   *     in a fault it begins, so groups compare only if their phases are spread evenly
+   */
   IdleApplication(
-      SimulatedCluster cluster, Addressing front, Supplier<ConnectionBuilder<Connection>> builder) {
+      SimulatedCluster cluster,
+      Addressing front,
+      Supplier<ConnectionBuilder<Connection>> builder,
+      double phase) {
+    this.phaseNanos = (long) (phase * INTERVAL.toNanos());
     this.cluster = cluster;
     this.front = front;
     this.builder = builder;
@@ -88,7 +99,7 @@ final class IdleApplication implements AutoCloseable {
 
   private void repeat(Role role, Supplier<CompletableFuture<?>> call) {
     SimulatedProcess process = processes.get(processes.size() - 1);
-    process.after(cluster.loop().millis(1, 500), () -> repeat(process, role, call));
+    process.after(untilNextCall(), () -> repeat(process, role, call));
   }
 
   private void repeat(SimulatedProcess process, Role role, Supplier<CompletableFuture<?>> call) {
@@ -104,8 +115,13 @@ final class IdleApplication implements AutoCloseable {
                   if (failure != null && !isClosed) {
                     failures.add(failure);
                   }
-                  process.after(PAUSE, () -> repeat(process, role, call));
+                  process.after(untilNextCall(), () -> repeat(process, role, call));
                 });
+  }
+
+  private Duration untilNextCall() {
+    return INTERVAL.minusNanos(
+        Math.floorMod(cluster.loop().now() - phaseNanos, INTERVAL.toNanos()));
   }
 
   private void received(WatchEvent event) {

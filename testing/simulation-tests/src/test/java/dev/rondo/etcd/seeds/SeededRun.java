@@ -14,6 +14,7 @@ import dev.rondo.etcd.seeds.lease.LeaseHolders;
 import dev.rondo.etcd.seeds.lease.LockHolders;
 import dev.rondo.etcd.seeds.lease.RegisteredServices;
 import dev.rondo.etcd.seeds.lease.SteadyLeases;
+import dev.rondo.etcd.seeds.routine.RoutineRun;
 import dev.rondo.etcd.seeds.run.Application;
 import dev.rondo.etcd.seeds.run.RecoveryCheck;
 import dev.rondo.etcd.seeds.run.RunContext;
@@ -24,6 +25,7 @@ import dev.rondo.etcd.seeds.watch.PlainWatches;
 import dev.rondo.etcd.seeds.watch.WatchFollowers;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.simulation.loop.Trace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,14 +85,24 @@ final class SeededRun {
    * @throws AssertionError with the last events, if a check fails
    */
   RunContext run() {
-    LogInTrace.start(loop);
+    traced(loop, this::live);
+    return context;
+  }
+
+  /** Runs the seed's routine event, on a cluster of its own. */
+  void runRoutine() {
+    EventLoop own = new EventLoop(seed);
+    traced(own, () -> RoutineRun.run(seed, own));
+  }
+
+  private void traced(EventLoop events, Runnable life) {
+    LogInTrace.start(events);
     try {
-      live();
-      return context;
+      life.run();
     } catch (RuntimeException | AssertionError e) {
       String message =
           "seed %s: %s%n%nThe last events:%n%s%n%nTo replay it:%n  mvn -pl testing/simulation-tests -am test -Dtest=SeedsTest -Dsurefire.failIfNoSpecifiedTests=false -Drondo.seed=%1$s"
-              .formatted(seed, e.getMessage(), String.join("\n", lastEvents()));
+              .formatted(seed, e.getMessage(), String.join("\n", lastEvents(events.trace())));
       throw new AssertionError(message, e);
     } finally {
       LogInTrace.stop();
@@ -100,9 +112,9 @@ final class SeededRun {
   /**
    * Leaves out the probes. What is stuck has its cause before the wait for it, and not at its end.
    */
-  private List<String> lastEvents() {
+  private List<String> lastEvents(Trace trace) {
     List<String> events =
-        loop.trace().lines().stream()
+        trace.lines().stream()
             .takeWhile(line -> !isStuck || !line.endsWith(FAULTS_END))
             .filter(line -> !line.contains(" Status#"))
             .toList();

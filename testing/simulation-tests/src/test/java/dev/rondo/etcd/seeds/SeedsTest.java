@@ -41,6 +41,12 @@ class SeedsTest {
   }
 
   private static void runSeeds() {
-    seeds().forEach(seed -> new SeededRun(seed).run());
+    seeds()
+        .mapToObj(SeededRun::new)
+        .forEach(
+            run -> {
+              run.run();
+              run.runRoutine();
+            });
   }
 }

@@ -46,7 +46,7 @@ final class ManualTimes {
   static final long RECONNECT = 500;
 
   /** when-a-member-fails.md, Logins: a login leaves a silent member. */
-  private static final long SILENT_LOGIN = 4_000;
+  private static final long SILENT_LOGIN = 1_500;
 
   /** endpoints-tls-login.md, Login: the shortest and the longest pause after a timeout. */
   private static final long FIRST_LOGIN_PAUSE = 500;
@@ -71,8 +71,8 @@ final class ManualTimes {
   /** ARCHITECTURE.md, A watch event: the longest pause before a stream is opened again. */
   private static final long REOPEN = 1_000;
 
-  /** leases.md, Renewal: half of the time to live. The client adds up to a tenth to spread them. */
-  static final double RENEWAL_DUE = 0.5 * 1.1;
+  /** leases.md, Renewal: a third of the time to live, with the spread. */
+  static final double RENEWAL_DUE = 1.0 / 3;
 
   /** leases.md, Renewal: a response is late. That is a third of a time to live of up to 6 s. */
   private static final long LATE_RENEWAL = 2_000;

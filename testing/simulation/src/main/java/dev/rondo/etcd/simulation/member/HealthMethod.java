@@ -16,6 +16,7 @@ public final class HealthMethod {
           .build();
 
   static final Int32Value SERVING = Int32Value.of(1);
+  static final Int32Value NOT_SERVING = Int32Value.of(2);
 
   private HealthMethod() {}
 }

@@ -20,6 +20,7 @@ public final class MemberLoad {
   private Function<String, Duration> work = key -> Duration.ZERO;
   private Consumer<MessageLite> listener = request -> {};
   private Duration loginWork = Duration.ZERO;
+  private boolean ignoresRenewals;
   private long busyUntil;
   private int reads;
   private int probes;
@@ -41,6 +42,15 @@ public final class MemberLoad {
   /** Has each login take this time, without delaying other requests. */
   public void setLoginWork(Duration time) {
     loginWork = time;
+  }
+
+  /** Has the member answer no renewal that a client sends to it, but all other requests. */
+  public void setIgnoresRenewals(boolean given) {
+    ignoresRenewals = given;
+  }
+
+  boolean ignoresRenewals() {
+    return ignoresRenewals;
   }
 
   /** Calls {@code given} with each unary request that arrives, in place of an earlier listener. */

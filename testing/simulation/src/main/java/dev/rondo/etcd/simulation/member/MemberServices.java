@@ -76,7 +76,8 @@ final class MemberServices {
 
   CallReceiver open(MethodDescriptor<?, ?> method, CallHeaders headers, CallReply reply) {
     if (method.equals(HealthMethod.CHECK)) {
-      return request -> reply.finish(HealthMethod.SERVING);
+      return request ->
+          reply.finish(member.isDefragmenting() ? HealthMethod.NOT_SERVING : HealthMethod.SERVING);
     }
     if (method.getType().clientSendsOneMessage()) {
       return request ->
@@ -123,7 +124,10 @@ final class MemberServices {
     } else if (request instanceof MemberListRequest) {
       copy.tokens.checkIfStrict(headers);
       reply.finish(member.memberList());
-    } else if (request instanceof AuthenticateRequest) {
+    } else if (request instanceof AuthenticateRequest login) {
+      if (login.getPassword().equals(LoginSetup.WRONG_PASSWORD)) {
+        throw EtcdError.AUTH_FAILED.exception();
+      }
       member.propose(request, reply);
     } else if (StoreCopy.isCommand(request)) {
       copy.tokens.check(headers);
@@ -253,7 +257,7 @@ final class MemberServices {
     public void receive(MessageLite request) {
       renewals++;
       ids.add(((LeaseKeepAliveRequest) request).getID());
-      if (ids.size() == 1) {
+      if (ids.size() == 1 && !member.load().ignoresRenewals()) {
         next();
       }
     }

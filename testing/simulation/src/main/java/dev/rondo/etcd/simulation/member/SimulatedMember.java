@@ -60,6 +60,7 @@ public final class SimulatedMember {
 
   private Life life = Life.RUNNING;
   private boolean isIsolated;
+  private boolean isDefragmenting;
   private boolean isListed = true;
   private Duration lag = Duration.ZERO;
   private Duration diskDelay = Duration.ZERO;
@@ -146,6 +147,18 @@ public final class SimulatedMember {
     diskDelay = time;
   }
 
+  /**
+   * As {@link #slowDisk}, but health checks get {@code NOT_SERVING}, as etcd can be told to say.
+   */
+  public void defragment(Duration time) {
+    slowDisk(time);
+    isDefragmenting = true;
+  }
+
+  boolean isDefragmenting() {
+    return isDefragmenting;
+  }
+
   /** Has this member answer its clients this much later. */
   public void delayClients(Duration time) {
     loop.note(this, "answers clients late by", time);
@@ -208,6 +221,7 @@ public final class SimulatedMember {
     }
     life = Life.RUNNING;
     isIsolated = false;
+    isDefragmenting = false;
     diskDelay = Duration.ZERO;
     awaitingDisk.forEach(task -> whenRunning(() -> finishDiskWait(task)));
     lag = Duration.ZERO;

@@ -1,0 +1,62 @@
+package dev.rondo.etcd.lease;
+
+import dev.rondo.etcd.api.LeaseId;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.MemberKey;
+import java.time.Duration;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tries whether the leader answers renewals, while they go to another member. It gets a copy of
+ * one, so a leader that answers only probes costs no lease any time. Used by tasks only.
+ */
+final class LeaderTrial {
+  /** The least time between two trials, and so between two moves. */
+  private static final Duration PAUSE = Duration.ofSeconds(5);
+
+  private final LeaseRenewer renewer;
+  private final Function<Calls, RenewalStream> opener;
+  private @Nullable RenewalStream stream;
+  private long mayStartAt;
+
+  LeaderTrial(LeaseRenewer renewer, Function<Calls, RenewalStream> opener) {
+    this.renewer = renewer;
+    this.opener = opener;
+    this.mayStartAt = renewer.now();
+  }
+
+  /** Renews a lease at the leader too, unless {@code current} leads or a trial was recent. */
+  void startIfDue(MemberKey current, LeaseId id) {
+    boolean isElsewhere =
+        renewer.calls().leader().filter(leader -> !leader.equals(current)).isPresent();
+    if (isElsewhere && renewer.now() - mayStartAt >= 0) {
+      cancel();
+      mayStartAt = renewer.now() + PAUSE.toNanos();
+      stream = opener.apply(renewer.calls());
+      stream.send(id);
+    }
+  }
+
+  /**
+   * Handles a response. Returns whether it ends the trial, and the caller is to take its stream.
+   */
+  boolean succeedsWith(RenewalStream answering) {
+    if (answering != stream) {
+      return false;
+    }
+    if (!answering.member().equals(renewer.calls().leader())) {
+      cancel();
+      return false;
+    }
+    stream = null;
+    return true;
+  }
+
+  void cancel() {
+    if (stream != null) {
+      stream.cancel("renewals do not move to this member");
+      stream = null;
+    }
+  }
+}
