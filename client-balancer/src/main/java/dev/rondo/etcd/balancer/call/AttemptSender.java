@@ -190,7 +190,8 @@ final class AttemptSender<Q, R> {
       return null;
     }
     return switch (rpc.kind()) {
-      case READ, BLOCKING, LOGIN -> null;
+      case READ, BLOCKING -> null;
+      case LOGIN -> PendingWrite.lostWithLeaderOnly(losses);
       case REPEATABLE ->
           rpc.has(Rpc.Trait.OVERLAPPING_ATTEMPTS)
               ? PendingWrite.lostAtAnyTime(losses)

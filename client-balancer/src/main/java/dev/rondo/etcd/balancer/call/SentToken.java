@@ -33,13 +33,11 @@ final class SentToken {
       if (backsOff && token.isYoung()) {
         return true;
       }
-      if (token.mayBeForgottenBy(member)
-          && calls.pinned() == null
-          && calls.context().reachability().hasVoterBeyond(token.avoided())) {
+      if (token.mayBeForgottenBy(member) && hasOtherMember()) {
         tokens.replace(token);
         return true;
       }
-      if (mayBeValidElsewhere && hasAlternativeTo(member)) {
+      if (mayBeValidElsewhere && hasOtherMember() && !avoided.contains(member)) {
         return true;
       }
     }
@@ -47,9 +45,8 @@ final class SentToken {
     return false;
   }
 
-  private boolean hasAlternativeTo(MemberKey member) {
+  private boolean hasOtherMember() {
     return calls.pinned() == null
-        && !avoided.contains(member)
         && calls.context().reachability().isConnectedBeyond(token.avoided());
   }
 }

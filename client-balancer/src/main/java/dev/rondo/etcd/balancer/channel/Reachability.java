@@ -6,9 +6,7 @@ import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
-import dev.rondo.etcd.balancer.endpoint.ReachedMember;
 import dev.rondo.etcd.balancer.internal.MemberKey;
-import dev.rondo.etcd.balancer.routing.RoutingRules;
 import io.grpc.Status;
 import java.util.List;
 import java.util.Optional;
@@ -41,20 +39,6 @@ public final class Reachability {
   /** Returns whether a member is connected that is not in {@code visited}. */
   public boolean isConnectedBeyond(Set<MemberKey> visited) {
     return !visited.containsAll(channel.members());
-  }
-
-  /** Returns whether a retry can go to a voter that is not among these. */
-  public boolean hasVoterBeyond(Set<MemberKey> members) {
-    for (EndpointStatus status : channel.statuses()) {
-      for (ReachedMember member : status.members()) {
-        if (!member.isLearner()
-            && !RoutingRules.isOvertaken(member.verdict())
-            && !members.contains(new MemberKey(status.endpoint(), member.id().value()))) {
-          return true;
-        }
-      }
-    }
-    return false;
   }
 
   /** Returns whether the last attempt to connect has failed for every endpoint. */

@@ -11,7 +11,10 @@ public final class TokenRefusal {
    */
   public static final int MAX_TOKEN_RENEWALS = 10;
 
-  /** The limit for tokens from a file or a supplier, which may have a valid one at any time. */
+  /**
+   * The limit while a valid token may come at any time: from a file, a supplier, or a login in the
+   * background.
+   */
   public static final int UNLIMITED_RENEWALS = Integer.MAX_VALUE;
 
   private TokenRefusal() {}

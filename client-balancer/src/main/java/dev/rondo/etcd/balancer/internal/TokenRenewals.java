@@ -16,7 +16,8 @@ public final class TokenRenewals {
     if (!TokenRefusal.isTokenRefused(code) || count >= limit) {
       return false;
     }
-    count++;
+    // a long wait does not use up a limit that applies afterwards
+    count = limit == TokenRefusal.UNLIMITED_RENEWALS ? Math.min(count + 1, 2) : count + 1;
     return true;
   }
 

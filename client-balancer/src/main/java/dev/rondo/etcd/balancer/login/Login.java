@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.login;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
+import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.GrowingTimeout;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
@@ -161,7 +162,11 @@ public final class Login implements TokenSource {
 
   @Override
   public int maxRenewals() {
-    return rules.maxRenewals();
+    synchronized (lock) {
+      return current != null && current == outdated
+          ? TokenRefusal.UNLIMITED_RENEWALS
+          : rules.maxRenewals();
+    }
   }
 
   private void beginIfAwaited() {

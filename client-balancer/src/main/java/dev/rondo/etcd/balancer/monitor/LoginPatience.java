@@ -72,10 +72,20 @@ final class LoginPatience {
         && !health.quorum().isSettledSince(tick - login.age(tick));
   }
 
+  /**
+   * Returns whether an election may have dropped a login. Probes also overtake one that waits for
+   * its hash, but a member with such a queue is not prompt.
+   */
+  static boolean mayBeLost(AttemptStream login) {
+    return login.hasMetElection()
+        && login.connection().health().responseTime().isPromptSince(login.startNanos());
+  }
+
   /** Returns whether an attempt is a login that needs no tick until its next probe. */
   static boolean isQueued(AttemptStream attempt, int tick) {
     return attempt.kind() == CallAttempt.Kind.LOGIN
         && attempt.age(tick) > MOVE
-        && !attempt.isEvicted();
+        && !attempt.isEvicted()
+        && !mayBeLost(attempt);
   }
 }

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.monitor;
 import dev.rondo.etcd.balancer.health.HealthContext;
 import dev.rondo.etcd.balancer.health.PendingWrite;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
+import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import io.grpc.Status;
 import java.util.Collection;
@@ -54,6 +55,12 @@ final class LostWriteDetector {
     boolean isProbeDue = false;
     for (AttemptStream stream : connection.attempts()) {
       PendingWrite write = stream.attempt().write();
+      if (write != null && stream.kind() == CallAttempt.Kind.LOGIN) {
+        if (!connection.isEnded() && !LoginPatience.mayBeLost(stream)) {
+          continue;
+        }
+        write.leaderChanged(); // without a token, the client may learn of no leader
+      }
       if (write == null
           || !write.isOverdue(waited(stream, uploadTicks, tick), context.slowReads().ticks())) {
         continue;

@@ -58,6 +58,7 @@ public final class AttemptStream extends ClientStreamTracer {
   private final int number;
   private final int start; // in ticks
   private final long startNanos;
+  private final long startTerm;
   private volatile Progress progress = Progress.STARTED;
   private volatile boolean hasRequest;
   private volatile boolean hasResponse;
@@ -76,6 +77,7 @@ public final class AttemptStream extends ClientStreamTracer {
     this.connection = connection;
     this.health = connection.health();
     this.number = number;
+    this.startTerm = connection.term();
     this.start = connection.now();
     this.startNanos = health.context().clock().nanoTime();
   }
@@ -136,6 +138,11 @@ public final class AttemptStream extends ClientStreamTracer {
   /** Returns the ticks since the request should have arrived; negative before that. */
   public int waited(int now) {
     return age(now) - allowance;
+  }
+
+  /** Returns whether the member has shown a later Raft term since the attempt began. */
+  public boolean hasMetElection() {
+    return connection.term() > startTerm;
   }
 
   /** Returns whether a request was sent, and no response has begun to arrive. */

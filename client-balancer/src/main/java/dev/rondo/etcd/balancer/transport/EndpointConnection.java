@@ -55,6 +55,7 @@ public final class EndpointConnection {
   private final AtomicReference<@Nullable Token> doubtedToken = new AtomicReference<>();
   private volatile long firstMemberId; // in any response; 0 before one has named its member
   private volatile long firstClusterId; // likewise
+  private volatile long term; // of Raft; the highest in any response
   private volatile StreamPermits permits = new StreamPermits(Integer.MAX_VALUE);
   private volatile @Nullable Status end; // why the connection has ended; null before
   private volatile boolean isOpen = true; // until the subchannel is shut down
@@ -120,6 +121,9 @@ public final class EndpointConnection {
       onOtherCluster.run();
       return;
     }
+    if (header.getRaftTerm() > term) {
+      term = header.getRaftTerm();
+    }
     long memberId = header.getMemberId();
     if (memberId != 0 && mayBeBalancer()) {
       responsesToTell.decrementAndGet();
@@ -129,6 +133,10 @@ public final class EndpointConnection {
     } else if (memberId != firstMemberId && memberId != 0 && health.balanced() == null) {
       onOtherMember.run();
     }
+  }
+
+  long term() {
+    return term;
   }
 
   /** Records that the requests of this connection go to several members. */

@@ -226,4 +226,34 @@ class WaitingLoginTest {
     }
     assertThat(logins).hasSizeBetween(2, 7);
   }
+
+  @Test
+  void oneThatIsLostWithTheLeaderIsSentAgainBeforeEtcdsTimeout() {
+    SimulatedProcess process = cluster.newProcess();
+    SimulatedMember leader = cluster.leader();
+    process.link(leader).block();
+    cluster.members().forEach(member -> member.load().setLoginWork(ofMillis(80)));
+    CompletableFuture<?> read = read(process);
+    cluster.runUntil("the login has arrived", () -> !logins.isEmpty());
+
+    leader.kill();
+
+    assertThat(cluster.time(() -> cluster.await(read))).isLessThan(ofSeconds(5));
+    assertThat(logins).hasSize(2);
+  }
+
+  @Test
+  void itStaysInTheQueueOfABusyMemberDuringAnElection() {
+    for (SimulatedMember member : cluster.members()) {
+      member.delayClients(ofMillis(300));
+      member.load().setLoginWork(ofSeconds(20));
+    }
+    CompletableFuture<?> read = read(cluster.newProcess());
+    cluster.runUntil("the login has arrived", () -> !logins.isEmpty());
+
+    cluster.consensus().elect(cluster.followers().get(0));
+
+    cluster.await(read);
+    assertThat(logins).hasSize(1);
+  }
 }
