@@ -1,6 +1,8 @@
 package dev.rondo.etcd.balancer.channel;
 
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Timer;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** What an {@link EndpointConnector} is doing. Each phase has only what exists in it. */
@@ -14,9 +16,24 @@ sealed interface ConnectorPhase {
   record Connecting(ConnectAttempt attempt) implements ConnectorPhase {}
 
   /**
-   * The endpoint could not be reached at {@code failedAt}. The next attempt follows {@code retry}.
+   * The endpoint could not be reached. {@code retry} starts the next attempt, or extends the pause.
    */
-  record BackingOff(Timer retry, long failedAt) implements ConnectorPhase {}
+  record BackingOff(Timer retry, ConnectPause pause) implements ConnectorPhase {}
+
+  /**
+   * The pause after an attempt to connect. It may be long while nobody misses the member.
+   *
+   * @param down for how long the member had been down at its start
+   * @param servingVoters how many others served then
+   */
+  record ConnectPause(long start, Duration down, long servingVoters) {
+    private static final Duration MAX = Duration.ofSeconds(5);
+
+    boolean mayLast(Duration length, long servingNow) {
+      return servingNow >= Math.max(2, servingVoters)
+          && length.compareTo(Durations.min(down.dividedBy(3), MAX)) <= 0;
+    }
+  }
 
   record Connected() implements ConnectorPhase {}
 

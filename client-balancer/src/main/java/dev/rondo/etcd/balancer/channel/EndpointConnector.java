@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.channel.ConnectorPhase.BackingOff;
+import dev.rondo.etcd.balancer.channel.ConnectorPhase.ConnectPause;
 import dev.rondo.etcd.balancer.channel.ConnectorPhase.Connected;
 import dev.rondo.etcd.balancer.channel.ConnectorPhase.Connecting;
 import dev.rondo.etcd.balancer.channel.ConnectorPhase.Outdated;
@@ -45,13 +46,11 @@ final class EndpointConnector implements ConnectAttempt.Owner {
   private static final Logger log = ConnectionLog.get();
 
   /**
-   * The maximum delay after failed attempts, of which there are then no more than three per second.
-   * gRPC's own backoff of 1 s to 2 minutes is too long for a cluster that is available again.
+   * The maximum delay after failed attempts at a member that is needed, of which there are then no
+   * more than three per second. gRPC's own backoff of 1 s to 2 minutes is too long for a cluster
+   * that is available again.
    */
   static final Duration MAX_BACKOFF = Duration.ofMillis(500);
-
-  /** While nobody misses a member, the delay is a third of the time that it is down, up to this. */
-  private static final Duration MAX_LONG_BACKOFF = Duration.ofSeconds(5);
 
   /**
    * The delay after a failed replacement. It may be long because the current connection still
@@ -173,7 +172,7 @@ final class EndpointConnector implements ConnectAttempt.Owner {
   /** Ends a long backoff, because a call needs this endpoint. */
   void retryIfOverdue() {
     if (phase instanceof BackingOff waiting
-        && context.scheduler().since(waiting.failedAt()).compareTo(MAX_BACKOFF) > 0) {
+        && context.scheduler().since(waiting.pause().start()).compareTo(MAX_BACKOFF) > 0) {
       connect();
       balancer.changed();
     }
@@ -309,26 +308,29 @@ final class EndpointConnector implements ConnectAttempt.Owner {
     // All clients lose a member at once, and there is no hurry while others serve.
     boolean canWait = balancer.memberKeys().size() > 1;
     Duration delay = canWait ? backoff.longest() : backoff.next();
-    long now = context.scheduler().nanoTime();
     // an attempt at a silent member takes seconds by itself
-    long down = why.kind() == FailureKind.UNRESPONSIVE ? 0 : now - connectedUntil;
-    long latest = now + Math.min(down / 3, MAX_LONG_BACKOFF.toNanos());
-    backOff(delay, now, latest, balancer.servingVoters());
+    Duration down =
+        why.kind() == FailureKind.UNRESPONSIVE
+            ? Duration.ZERO
+            : context.scheduler().since(connectedUntil);
+    backOff(
+        delay, new ConnectPause(context.scheduler().nanoTime(), down, balancer.servingVoters()));
     balancer.changed();
   }
 
-  /** Waits in short steps, so that the loss of one of the {@code serving} members ends the wait. */
-  private void backOff(Duration step, long failedAt, long latest, long serving) {
-    Runnable retry =
-        () -> {
-          boolean hasTime = latest - context.scheduler().nanoTime() >= MAX_BACKOFF.toNanos();
-          if (hasTime && balancer.servingVoters() >= Math.max(2, serving)) {
-            backOff(backoff.longest(), failedAt, latest, serving);
-          } else {
-            connect();
-          }
-        };
-    enter(new BackingOff(context.timers().schedule(retry, step), failedAt));
+  private void backOff(Duration step, ConnectPause pause) {
+    enter(new BackingOff(context.timers().schedule(() -> stepEnded(pause), step), pause));
+  }
+
+  /** A long pause has short steps, so that the loss of another member ends it. */
+  private void stepEnded(ConnectPause pause) {
+    Duration step = backoff.longest();
+    if (pause.mayLast(
+        context.scheduler().since(pause.start()).plus(step), balancer.servingVoters())) {
+      backOff(step, pause);
+    } else {
+      connect();
+    }
   }
 
   /**

@@ -314,8 +314,9 @@ public final class Login implements TokenSource {
     }
     log.debug("the login failed", failure);
     failed.forEach(each -> each.completeExceptionally(failure));
-    begin(
-        () -> current != null && failure instanceof EtcdException known && isTimeout(known.code()));
+    if (failure instanceof EtcdException known && isTimeout(known.code())) {
+      begin(() -> current != null); // nobody else would repeat a login in the background
+    }
   }
 
   /** Ends the login, and returns the futures that the caller completes outside of the lock. */
