@@ -202,6 +202,12 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   }
 
   @Override
+  public String reportedVersion() {
+    MemberHealth health = attempt.health();
+    return health == null ? "" : health.version();
+  }
+
+  @Override
   public boolean isRenewal() {
     return rpc.kind() != Rpc.Idempotency.READ;
   }
@@ -236,7 +242,11 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   public void requestProgress() {
     Q request = progressRequest;
     if (request != null) {
-      whileOpen(() -> send(request));
+      whileOpen(
+          () -> {
+            listener.onProgressRequested();
+            send(request);
+          });
     }
   }
 
@@ -282,6 +292,15 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   @Override
   public void adviseMove(Runnable move) {
     whileOpen(() -> listener.onMoveAdvised(move));
+  }
+
+  @Override
+  public void planMove(Runnable move) {
+    if (progressRequest == null) {
+      move.run();
+    } else {
+      whileOpen(() -> listener.onMovePlanned(move));
+    }
   }
 
   /** The executor may run a task at once, which must not be in gRPC's synchronization context. */

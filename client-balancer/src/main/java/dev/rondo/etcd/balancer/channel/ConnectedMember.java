@@ -167,6 +167,7 @@ final class ConnectedMember implements MemberProber.Listener {
     report = latest;
     prober.setLearner(latest.isLearner());
     if (!latest.version().isEmpty()) {
+      connection.health().setVersion(latest.version());
       connection.health().freshness().setMayRenewWhenDeposed(latest.mayRenewWhenDeposed());
     }
     if (latest.hasLeaderInfo()) {

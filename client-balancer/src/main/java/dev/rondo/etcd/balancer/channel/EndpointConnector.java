@@ -241,8 +241,8 @@ final class EndpointConnector implements ConnectAttempt.Owner {
     if (before.isEmpty()) {
       context.channel().listener().onEvent(new ConnectionEvent.Connected(endpoint));
     }
-    balancer.changed(); // before drain(): evicted streams must find the new connection
-    before.forEach(old -> old.connection().drain(REPLACED));
+    balancer.changed(); // before retire(): evicted streams must find the new connection
+    before.forEach(old -> old.connection().retire(REPLACED));
     member.greet();
   }
 
@@ -367,8 +367,10 @@ final class EndpointConnector implements ConnectAttempt.Owner {
    * flight may complete on it.
    */
   void lost(EndpointConnection gone) {
-    if (pool.memberOf(gone).isPresent()) {
-      drop(gone, ConnectFailure.CONNECTION_LOST);
+    Optional<ConnectedMember> member = pool.memberOf(gone);
+    if (member.isPresent()) {
+      disconnect(member.get(), ConnectFailure.CONNECTION_LOST);
+      gone.retire(ConnectFailure.CONNECTION_LOST.status());
     } else {
       gone.close();
     }
@@ -486,7 +488,7 @@ final class EndpointConnector implements ConnectAttempt.Owner {
     pool.remove(last);
     leavePhase();
     phase = Resting.CLOSED; // the status stays, for callers that ask why their calls have failed
-    last.forEach(member -> member.connection().drain(REMOVED));
+    last.forEach(member -> member.connection().retire(REMOVED));
   }
 
   private void enter(ConnectorPhase next) {

@@ -37,6 +37,7 @@ public final class MemberHealth {
   private volatile boolean hasReceivedData;
   private volatile boolean isResponseDue; // although no call waits for it
   private volatile @Nullable Long leaderlessAt; // when the member last said that it sees none
+  private volatile String version = "";
   private volatile MemberVerdict judged = MemberVerdict.HEALTHY; // by all that needs ticks
   private boolean isVerdictNew;
   private long heardAt;
@@ -218,6 +219,15 @@ public final class MemberHealth {
   /** Returns whether a request of this client may keep the member from responding to others. */
   public boolean isDefragmenting() {
     return defragmentations.get() > 0;
+  }
+
+  /** Returns the member's version of etcd, to any thread; empty until it has reported one. */
+  public String version() {
+    return version;
+  }
+
+  public void setVersion(String reported) {
+    version = reported;
   }
 
   /**

@@ -75,6 +75,11 @@ public interface RpcStream<Q> {
     return 1;
   }
 
+  /** Returns the version that was last reported on the stream's connection; empty if none was. */
+  default String reportedVersion() {
+    return "";
+  }
+
   /** Returns the member; empty while the stream waits for a connected one. */
   Optional<MemberKey> member();
 }

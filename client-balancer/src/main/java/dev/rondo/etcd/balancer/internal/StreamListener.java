@@ -25,6 +25,18 @@ public interface StreamListener<R> {
     move.run();
   }
 
+  /**
+   * Called once when the connection is retired but may still work, if the stream has a {@linkplain
+   * RpcStream#setProgressRequest progress request}. {@code move} ends the stream with a failure. It
+   * ends anyway after half a second.
+   */
+  default void onMovePlanned(Runnable move) {
+    move.run();
+  }
+
+  /** Called before the balancer sends the progress request of the stream. */
+  default void onProgressRequested() {}
+
   /** Called for each message. {@link RpcStream#request} must be called to get more. */
   void onMessage(R message);
 

@@ -45,6 +45,9 @@ public final class AttemptStream extends ClientStreamTracer {
 
   private static final int GRACE_TICKS = 20;
 
+  /** The time for a planned move. It is short, because etcd's shutdown waits for the stream. */
+  private static final int MOVE_TICKS = LivenessSettings.ticks(Duration.ofMillis(500));
+
   /**
    * A message is stuck after a pause of this length, plus twice the time for which it was arriving.
    */
@@ -71,6 +74,7 @@ public final class AttemptStream extends ClientStreamTracer {
   private boolean hasTrailers; // used on the event loop
   private int evictions; // used in the synchronization context
   private int copies; // likewise
+  private int staysUntil; // likewise; the tick at which a planned move is enforced
 
   AttemptStream(CallAttempt attempt, EndpointConnection connection, int number) {
     this.attempt = attempt;
@@ -223,6 +227,19 @@ public final class AttemptStream extends ClientStreamTracer {
   int receivingTicks(int now) {
     int since = receivingSince;
     return since < 0 ? -1 : now - since;
+  }
+
+  /** Lets the owner of a long-lived stream choose when it is evicted, within a short time. */
+  void planMove(Status why) {
+    MonitoredStream stream = attempt.monitoredStream();
+    if (stream != null) {
+      staysUntil = connection.now() + MOVE_TICKS;
+      stream.planMove(() -> attempt.evict(why));
+    }
+  }
+
+  boolean isPreparingMove() {
+    return connection.now() < staysUntil && attempt.evictionReason() == null;
   }
 
   /**

@@ -354,6 +354,12 @@ public final class EndpointConnection {
     end(why, false);
   }
 
+  /** As {@link #drain}, for a connection that may still work. Streams can prepare their move. */
+  public void retire(Status why) {
+    attempts.forEach(attempt -> attempt.planMove(why));
+    drain(why);
+  }
+
   /** Ends a connection that has never been offered to attempts, and frees its socket at once. */
   public void discard(Status why) {
     drain(why);
@@ -418,7 +424,7 @@ public final class EndpointConnection {
     for (AttemptStream attempt : attempts) {
       if (isAwaiting(attempt)) {
         isAwaited = true;
-      } else if (attempt.kind() == CallAttempt.Kind.STREAM
+      } else if ((attempt.kind() == CallAttempt.Kind.STREAM && !attempt.isPreparingMove())
           || (isUnresponsive && attempt.kind() != CallAttempt.Kind.BLOCKING)) {
         attempt.evict(why);
       }

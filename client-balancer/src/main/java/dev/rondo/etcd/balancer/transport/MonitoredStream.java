@@ -24,6 +24,9 @@ public interface MonitoredStream {
   /** Tells the owner that another member would serve it better. {@code move} ends the stream. */
   void adviseMove(Runnable move);
 
+  /** Lets the owner prepare for the end of the connection. {@code move} ends the stream. */
+  void planMove(Runnable move);
+
   /** Called at each tick with whether the member is stale. */
   void setStale(boolean isStale);
 }

@@ -15,6 +15,7 @@ import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchState;
 import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.loop.EventLoop;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -199,22 +200,29 @@ class StayingWatchTest {
         .isBetween(ofSeconds(2), ofMillis(4_500));
   }
 
+  /** This version gets no progress request, whose response would show that it has caught up. */
   @Test
   void whileItCatchesUpOnALongPast() {
-    for (int i = 0; i < 1_000; i++) {
-      writer.put("other", "value");
+    try (var old = new SimulatedCluster(new EventLoop(1), "3.4.23")) {
+      SimulatedMember host = old.followers().get(0);
+      KvClient other = KvClient.over(old.connect());
+      TimedWatcher staying = TimedWatcher.at(host, old, Connection::builder);
+      for (int i = 0; i < 1_000; i++) {
+        other.put("other", "value");
+      }
+      host.lag(ofHours(1));
+      Watch resumed =
+          staying.kv.watch(
+              TimedWatcher.RANGE, options -> options.startRevision(Revision.of(2)), batch -> {});
+
+      other.put("other", "not applied");
+      old.advance(ofSeconds(4));
+      assertThat(staying.moves()).isZero();
+      old.advance(ofSeconds(4));
+
+      assertThat(staying.moves()).isOne();
+      assertThat(resumed.end()).isEmpty();
     }
-    follower.lag(ofHours(1)); // so no progress shows that the watch has caught up
-    Watch resumed =
-        watcher.kv.watch(
-            TimedWatcher.RANGE, options -> options.startRevision(Revision.of(2)), batch -> {});
-
-    writeFor(ofSeconds(4));
-    assertThat(watcher.moves()).isZero();
-    writeFor(ofSeconds(4));
-
-    assertThat(watcher.moves()).isOne();
-    assertThat(resumed.end()).isEmpty();
   }
 
   @Test

@@ -22,6 +22,7 @@ import dev.rondo.etcd.seeds.run.SeededWorkload;
 import dev.rondo.etcd.seeds.watch.CacheFollowers;
 import dev.rondo.etcd.seeds.watch.PersistentCaches;
 import dev.rondo.etcd.seeds.watch.PlainWatches;
+import dev.rondo.etcd.seeds.watch.QuietWatchCheck;
 import dev.rondo.etcd.seeds.watch.WatchFollowers;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.loop.EventLoop;
@@ -157,6 +158,7 @@ final class SeededRun {
       cluster.advance(loop.millis(200, 2_000));
       RecoveryCheck.run(context);
     }
+    QuietWatchCheck.run(context);
     applications.forEach(Application::close);
     awaitNone("connected", () -> applications.stream().filter(Application::isConnected).toList());
     awaitNone("leased", cluster.consensus()::leaseIds);

@@ -27,9 +27,13 @@ final class MemberFixes {
     this.manager = manager;
   }
 
-  /** Returns the fixes that the member is known to have so far. */
-  WatchFixes known() {
-    return known == null ? WatchFixes.NONE : known;
+  /**
+   * Returns whether the member is known to respond to progress requests in order.
+   *
+   * @param reportedVersion of the stream's connection, which counts until the member was asked
+   */
+  boolean isProgressOrdered(String reportedVersion) {
+    return (known == null ? WatchFixes.of(reportedVersion) : known).isProgressOrdered();
   }
 
   /**
@@ -73,6 +77,6 @@ final class MemberFixes {
     known = isRestricted ? WatchFixes.ALL : fixes;
     List<Consumer<WatchFixes>> all = List.copyOf(waiting);
     waiting.clear();
-    all.forEach(then -> then.accept(known()));
+    all.forEach(then -> then.accept(known == null ? WatchFixes.NONE : known));
   }
 }

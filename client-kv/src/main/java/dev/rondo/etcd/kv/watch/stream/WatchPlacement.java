@@ -22,15 +22,22 @@ final class WatchPlacement {
    *
    * @param id the id that the server has assigned
    * @param at the store's revision at the creation
+   * @param earlierRequests how many progress requests the stream had sent until then
    */
-  record Created(ResumableWatch watch, long id, Revision at, RevisionAssembler revisions)
+  record Created(
+      ResumableWatch watch, long id, Revision at, long earlierRequests, RevisionAssembler revisions)
       implements Stage {
     /**
      * Returns whether a progress notification for the whole stream includes this watch. If it was
-     * created at that revision, the notification may be meant for earlier watches only.
+     * created at that revision, the notification may be meant for earlier watches only, unless
+     * there have been more responses than earlier requests.
+     *
+     * @param responses to the progress requests of the stream, including this one
      */
-    boolean isIncludedInProgress(Revision revision) {
-      return at.compareTo(revision) < 0 || watch.next() == revision.value() + 1;
+    boolean isIncludedInProgress(Revision revision, long responses) {
+      return at.compareTo(revision) < 0
+          || watch.next() == revision.value() + 1
+          || responses > earlierRequests;
     }
   }
 

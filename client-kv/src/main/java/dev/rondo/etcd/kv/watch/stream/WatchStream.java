@@ -52,12 +52,15 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   private static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(1);
   private static final Duration CATCH_UP_INTERVAL = Duration.ofSeconds(1);
 
+  /** Between the progress requests before a move. etcd sends watches their past every 100 ms. */
+  private static final Duration MOVE_INTERVAL = Duration.ofMillis(200);
+
   private enum State {
     /** Accepts watches. */
     OPEN,
     /** Accepts no watches until the server responds to a creation. */
     HELD_UP,
-    /** Keeps its watches, but accepts no more: its token is outdated, or its end is held back. */
+    /** Keeps its watches, but accepts no more: its token is outdated, or it is about to end. */
     RETIRED,
     /** Has ended or was stopped, and ignores what still arrives. */
     OVER
@@ -78,6 +81,10 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   private OversizedMessageSearch.@Nullable Half half; // null if others may join
   private @Nullable Timer refreshProgress; // null until a watch was created
   private @Nullable Timer catchUpProgress; // null unless a watch is catching up
+  private @Nullable Timer moveProgress; // null unless a move is planned
+  private @Nullable Runnable plannedMove; // runs once all watches have their progress
+  private long progressRequests;
+  private long progressResponses; // etcd ignores some requests
   private long futureRevision; // of a watch; until then, etcd responds to no progress request
   private long memberId; // valid once a watch was created
 
@@ -251,6 +258,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     creationTimers.stop();
     Timer.stop(refreshProgress);
     Timer.stop(catchUpProgress);
+    Timer.stop(moveProgress);
   }
 
   @Override
@@ -279,6 +287,53 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   @Override
   public void onMoveAdvised(Runnable move) {
     MoveCheck.thenMove(manager, createdWatches().toList(), rpc.isStale(), move);
+  }
+
+  /** Quiet watches may be at compacted revisions, and only this member can advance them. */
+  @Override
+  public void onMovePlanned(Runnable move) {
+    if (created.isEmpty() || !isProgressOrdered()) {
+      move.run();
+      return;
+    }
+    state = State.RETIRED;
+    plannedMove = move;
+    askBeforeMove();
+  }
+
+  private void askBeforeMove() {
+    requestProgress();
+    moveProgress =
+        manager
+            .tasks()
+            .after(
+                MOVE_INTERVAL,
+                () -> {
+                  releaseCurrent();
+                  askBeforeMove();
+                });
+  }
+
+  /**
+   * Moves the watches that have all known changes ahead of those that need progress. etcd ignores
+   * progress requests until it has reached the start revision of each watch on the stream.
+   */
+  private void releaseCurrent() {
+    long latest = manager.calls().history().latest().revision();
+    if (createdWatches().allMatch(watch -> watch.next() > latest)) {
+      return;
+    }
+    for (WatchPlacement placement : List.copyOf(created.values())) {
+      if (placement.stage() instanceof Created known && known.watch().next() > latest) {
+        cancel(placement);
+        known.watch().streamEnded(null);
+      }
+    }
+  }
+
+  @Override
+  public void onProgressRequested() {
+    progressRequests++;
   }
 
   @Override
@@ -416,9 +471,14 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
         creations.usesRequestedIds() ? Rpcs.Watch.PROGRESS : null, futureRevision);
     if (refreshProgress == null) {
       scheduleRefreshProgress();
+      if (rpc.reportedVersion().isEmpty()) {
+        withFixes(known -> {}); // a member that shuts down can no longer be asked
+      }
     }
     Revision at = header.revision();
-    placement.moveTo(new Created(watch, id, at, new RevisionAssembler(watch, at, this::malformed)));
+    placement.moveTo(
+        new Created(
+            watch, id, at, progressRequests, new RevisionAssembler(watch, at, this::malformed)));
     watch.created(this, placement, header);
     if (!placement.hasLeft()
         && (watch.next() <= at.value() || manager.restoreCheck().doubts(watch))) {
@@ -429,12 +489,17 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     }
   }
 
-  /** etcd responds to a progress request only once it has sent all watches their past. */
+  /**
+   * etcd responds to a progress request only once it has sent all watches their past. A short past
+   * is worth one request too: a proxy may cut each stream before its first regular one.
+   */
   private void askWhetherCaughtUp() {
     catchUpProgress = null;
     if (createdWatches().anyMatch(watch -> watch.freshness().isCatchingUp(manager.now()))) {
       requestProgressIfOrdered();
       catchUpProgress = manager.tasks().after(CATCH_UP_INTERVAL, this::askWhetherCaughtUp);
+    } else if (createdWatches().anyMatch(watch -> watch.freshness().isFromThePast(watch.next()))) {
+      requestProgressIfOrdered();
     }
   }
 
@@ -475,9 +540,18 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     withFixes(
         known -> {
           if (known.isProgressOrdered() && !created.isEmpty()) {
-            rpc.send(Rpcs.Watch.PROGRESS);
+            requestProgress();
           }
         });
+  }
+
+  private void requestProgress() {
+    progressRequests++;
+    rpc.send(Rpcs.Watch.PROGRESS);
+  }
+
+  private boolean isProgressOrdered() {
+    return creations.usesRequestedIds() && fixes.isProgressOrdered(rpc.reportedVersion());
   }
 
   /**
@@ -496,14 +570,20 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   }
 
   private void progressOfAll(ResponseHeader header) {
-    if (!fixes.known().isProgressOrdered()) {
+    progressResponses = Math.min(progressResponses + 1, progressRequests);
+    if (!isProgressOrdered()) {
       return;
     }
     Revision revision = header.revision();
     for (WatchPlacement placement : List.copyOf(created.values())) {
-      if (placement.stage() instanceof Created known && known.isIncludedInProgress(revision)) {
+      if (placement.stage() instanceof Created known
+          && known.isIncludedInProgress(revision, progressResponses)) {
         known.revisions().progress(header);
       }
+    }
+    if (plannedMove != null
+        && createdWatches().allMatch(watch -> watch.next() > revision.value())) {
+      plannedMove.run();
     }
   }
 }

@@ -293,6 +293,21 @@ public final class FakeWatchServer extends FakeCalls {
     }
 
     @Override
+    public String reportedVersion() {
+      return tellsAdministratorsOnly ? "" : version;
+    }
+
+    /** Tells the client that the member shuts down. */
+    void planMove() {
+      tell(() -> listener.onMovePlanned(() -> end(failure(Code.UNAVAILABLE))));
+    }
+
+    /** Tells the client that its balancer has asked for progress. */
+    void progressRequested() {
+      tell(listener::onProgressRequested);
+    }
+
+    @Override
     public void send(WatchRequest message) {
       requests.add(message);
       if (isOver || silent.contains(endpoint) || down.contains(endpoint)) {

@@ -88,6 +88,11 @@ public final class FaultInjector {
     process.link(member).cut();
   }
 
+  public void goAway(SimulatedProcess process, SimulatedMember member) {
+    log.add(FaultEffect.BROKEN, member, process);
+    process.link(member).goAway();
+  }
+
   public void block(SimulatedProcess process, SimulatedMember member) {
     NetworkLink link = process.link(member);
     openAt(link).add(log.begin(FaultEffect.SILENT, member, process));

@@ -133,6 +133,11 @@ public final class NetworkLink {
     List.copyOf(sockets).forEach(SimulatedSocket::cut);
   }
 
+  /** Asks the client to leave all connections, as a member does that shuts down in order. */
+  public void goAway() {
+    sockets.forEach(SimulatedSocket::goAway);
+  }
+
   /** Ends the faults of this link. */
   public void heal() {
     if (isBlocked || faultRate > 0) {

@@ -136,6 +136,14 @@ final class SimulatedSocket extends HandlerRegistry {
     cut();
   }
 
+  /** Sends GOAWAY. A proxy does not pass that on. */
+  void goAway() {
+    if (server != null) {
+      loop.note(link, "sends GOAWAY");
+      toClient.send(latency(), server::stopListening);
+    }
+  }
+
   /** Breaks the connection. What is under way in each direction arrives, or does not. */
   void cut() {
     if (!isCut) {

@@ -52,7 +52,8 @@ final class SocketServer {
     return address;
   }
 
-  private void stopListening() {
+  /** Accepts no more calls, and tells the client so. Open calls go on. */
+  void stopListening() {
     server.shutdown();
   }
 
