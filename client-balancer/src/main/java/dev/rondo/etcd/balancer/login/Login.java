@@ -42,7 +42,7 @@ public final class Login implements TokenSource {
   private static final Duration MAX_PAUSE = Duration.ofSeconds(8);
 
   /** All clients find a restarted member at once, so they spread their logins over this time. */
-  private static final Duration SPREAD = Duration.ofSeconds(2);
+  private static final Duration SPREAD = Duration.ofSeconds(5);
 
   private final Authenticator authenticator;
   private final LoginRules rules;
