@@ -41,7 +41,7 @@ final class ParallelStreams {
     streams.add(first);
   }
 
-  /** Returns the stream that has chosen the member. */
+  /** Returns the oldest stream, whose member the others prefer. */
   RenewalStream first() {
     return streams.get(0);
   }
@@ -90,5 +90,10 @@ final class ParallelStreams {
   boolean drop(RenewalStream over) {
     mayGrowAt = renewer.now() + PAUSE.toNanos();
     return over != first() && streams.remove(over);
+  }
+
+  /** Goes on without a stream that one lease has ended. Returns false if there is no other. */
+  boolean replace(RenewalStream over) {
+    return streams.size() > 1 && streams.remove(over);
   }
 }

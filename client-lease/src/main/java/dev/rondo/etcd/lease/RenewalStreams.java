@@ -239,6 +239,20 @@ final class RenewalStreams {
       openLater();
       return;
     }
+    endedByLease(current, over, first, failure);
+  }
+
+  /** Handles a stream that a server has ended, probably because of its {@code first} renewal. */
+  private void endedByLease(
+      ParallelStreams streams, RenewalStream over, LeaseId first, EtcdException failure) {
+    if (failure.code() == Code.PERMISSION_DENIED
+        && !renewer.isSeparate(first)
+        && streams.replace(over)) {
+      takeBack(over);
+      renewer.separate(first);
+      flush();
+      return;
+    }
     leave(over, null);
     boolean canGoOn = refused(first, over.inFlight() == 1, failure);
     if (canGoOn && failure.code() == Code.PERMISSION_DENIED) {

@@ -48,6 +48,17 @@ class ParallelStreamsTest {
   }
 
   @Test
+  void aLeaseThatIsRefusedEndsOnlyItsOwnStream() {
+    List<FakeLeaseStream> before = server.open();
+
+    before.get(0).end(FakeLeaseServer.failure(Code.PERMISSION_DENIED));
+    given.run();
+
+    assertThat(server.open()).containsAll(before.subList(1, 10));
+    assertThat(inOpenStreams()).hasSize(LEASES).doesNotHaveDuplicates();
+  }
+
+  @Test
   void allLeaveAMemberThatDoesNotAnswer() {
     List<FakeLeaseStream> silent = server.open();
     server.silent.clear();
