@@ -3,6 +3,7 @@ package dev.rondo.etcd.benchmarks.failover;
 import dev.rondo.etcd.benchmarks.Child;
 import dev.rondo.etcd.benchmarks.Contestant;
 import dev.rondo.etcd.benchmarks.faults.TimedCall;
+import dev.rondo.etcd.testing.Command;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -151,6 +152,17 @@ public final class ClientProcess implements AutoCloseable {
    */
   public List<String> heard() throws IOException {
     return request("heard");
+  }
+
+  /** Freezes the process for {@code time}, as a long garbage collection does. */
+  public void pause(Duration time) throws InterruptedException {
+    long pid = child.process().pid();
+    Command.run("sh", "-c", "kill -s STOP " + pid);
+    try {
+      Thread.sleep(time.toMillis());
+    } finally {
+      Command.run("sh", "-c", "kill -s CONT " + pid);
+    }
   }
 
   /** Stops the callers. */

@@ -29,6 +29,7 @@ final class FrontedCluster implements AutoCloseable {
 
   private final EtcdCluster cluster;
   private final Map<FrontKind, Front> fronts = new EnumMap<>(FrontKind.class);
+  private boolean requiresLogin;
 
   private FrontedCluster(EtcdCluster cluster) {
     this.cluster = cluster;
@@ -54,7 +55,8 @@ final class FrontedCluster implements AutoCloseable {
     }
   }
 
-  private void requireLogin() {
+  /** Enables authentication. Clients that are created later log in with a password. */
+  void requireLogin() {
     try (Etcd etcd = anonymous().build()) {
       AuthClient auth = etcd.auth();
       auth.addUser(ROOT, ROOT);
@@ -65,6 +67,7 @@ final class FrontedCluster implements AutoCloseable {
       auth.grantRole(USER, USER);
       auth.enable();
     }
+    requiresLogin = true;
     cluster.logIn(ROOT, ROOT);
     cluster.members().forEach(EtcdMember::awaitApplied);
   }
@@ -78,7 +81,7 @@ final class FrontedCluster implements AutoCloseable {
   /** Returns a new client that has an endpoint for each member, and writes exactly once. */
   Etcd directClient() {
     ConnectionBuilder<Etcd> builder = anonymous().exactlyOnce();
-    return (cluster.certificates().isPresent() ? builder.user(ROOT, ROOT) : builder).build();
+    return (requiresLogin ? builder.user(ROOT, ROOT) : builder).build();
   }
 
   EtcdCluster cluster() {
@@ -91,7 +94,7 @@ final class FrontedCluster implements AutoCloseable {
     return new ClientAccess(
         front.map(one -> List.of(one.endpoint())).orElseGet(cluster::endpoints),
         front.flatMap(Front::dnsServer),
-        cluster.certificates().map(any -> USER),
+        requiresLogin ? Optional.of(USER) : Optional.empty(),
         cluster.certificates().map(Certificates::ca));
   }
 

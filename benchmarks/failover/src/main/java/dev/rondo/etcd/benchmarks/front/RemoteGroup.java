@@ -5,6 +5,7 @@ import dev.rondo.etcd.benchmarks.failover.ClientProcess;
 import dev.rondo.etcd.benchmarks.faults.ClientAccess;
 import dev.rondo.etcd.benchmarks.faults.TimedCall;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -27,6 +28,26 @@ record RemoteGroup(ClientProcess process, FrontKind front, String name) {
 
   void idle(int clients) throws IOException {
     send("idle", clients);
+  }
+
+  void open(int clients) throws IOException {
+    send("open", clients);
+  }
+
+  void keep(Duration ttl) throws IOException {
+    send("keep", ttl);
+  }
+
+  void holdAndWatch(Duration ttl) throws IOException {
+    send("hold-and-watch", ttl);
+  }
+
+  void readEvery(Duration interval) throws IOException {
+    send("read", interval);
+  }
+
+  void writeEvery(Duration interval) throws IOException {
+    send("write", interval);
   }
 
   /** Opens a client that reads once, if the contestant is Rondo. */

@@ -23,6 +23,8 @@ public final class ClientGroup {
   private final Queue<String> heard = new ConcurrentLinkedQueue<>();
   private final List<FaultCallers> callers = new ArrayList<>();
   private final List<FutureTask<TimedCall>> newcomers = new ArrayList<>();
+  private final List<PacedCalls> paced = new ArrayList<>();
+  private int keptLeases;
 
   ClientGroup(String name, ClientAccess access, GroupClient.GroupClientFactory factory) {
     this.name = name;
@@ -59,7 +61,9 @@ public final class ClientGroup {
               /* isSerializable= */ false));
     }
     for (int i = 0; i < count; i++) {
-      open().hold(leases(name) + i, locks(name) + i, TTL);
+      GroupClient holder = open();
+      holder.keep(leases(name) + i, TTL);
+      holder.hold(locks(name) + i, TTL);
     }
     for (int i = 0; i < count; i++) {
       watch(open(), i);
@@ -82,6 +86,35 @@ public final class ClientGroup {
       GroupClient client = open();
       client.calls().read(WATCHED_KEY);
       watch(client, i);
+    }
+  }
+
+  /** Gives each client one more lease. */
+  void keep(Duration ttl) throws Exception {
+    for (GroupClient client : clients) {
+      client.keep(leases(name) + keptLeases++, ttl);
+    }
+  }
+
+  /** Gives each client a lock and a watch. */
+  void holdAndWatch(Duration ttl) throws Exception {
+    int number = 0;
+    for (GroupClient client : clients) {
+      client.hold(locks(name) + number, ttl);
+      watch(client, number++);
+    }
+  }
+
+  /** Starts a call after each {@code interval}, until {@link #stop}. The clients take turns. */
+  void pace(TimedCall.CalledOperation operation, Duration interval) {
+    List<FaultTarget> targets = clients.stream().map(GroupClient::calls).toList();
+    paced.add(PacedCalls.start(targets, operation, interval));
+  }
+
+  /** Opens {@code count} clients that make no call yet. */
+  void open(int count) throws Exception {
+    for (int i = 0; i < count; i++) {
+      clients.add(factory.open(access));
     }
   }
 
@@ -135,6 +168,9 @@ public final class ClientGroup {
   List<TimedCall> stop() throws InterruptedException {
     List<TimedCall> calls = new ArrayList<>();
     for (FaultCallers each : callers) {
+      calls.addAll(each.stop());
+    }
+    for (PacedCalls each : paced) {
       calls.addAll(each.stop());
     }
     return calls;

@@ -7,8 +7,11 @@ public interface GroupClient {
   /** Returns its reads, writes and watches. */
   FaultTarget calls();
 
-  /** Keeps a lease with {@code key} on it, and holds {@code lock} with a second lease. */
-  void hold(String key, String lock, Duration ttl) throws Exception;
+  /** Keeps a lease with {@code key} on it. */
+  void keep(String key, Duration ttl) throws Exception;
+
+  /** Holds {@code lock} with a lease of its own. */
+  void hold(String lock, Duration ttl) throws Exception;
 
   /** Closes the client. */
   void close();

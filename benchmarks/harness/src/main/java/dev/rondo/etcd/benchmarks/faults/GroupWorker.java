@@ -1,6 +1,8 @@
 package dev.rondo.etcd.benchmarks.faults;
 
 import dev.rondo.etcd.benchmarks.Worker;
+import dev.rondo.etcd.benchmarks.faults.TimedCall.CalledOperation;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,10 @@ import java.util.logging.Logger;
  *   <li>{@code group NAME ACCESS}: creates a group without clients, for a {@link ClientAccess};
  *   <li>{@code work NAME COUNT}: opens that many clients for each role;
  *   <li>{@code idle NAME COUNT}: opens clients that read once, and then only watch;
+ *   <li>{@code open NAME COUNT}: opens clients that make no call yet;
+ *   <li>{@code keep NAME TTL}: gives each client one more lease;
+ *   <li>{@code hold-and-watch NAME TTL}: gives each client a lock and a watch;
+ *   <li>{@code read NAME INTERVAL}, {@code write NAME INTERVAL}: starts calls at a fixed rate;
  *   <li>{@code newcomer NAME}: opens a client that reads once, in the background;
  *   <li>{@code first-reads NAME}: returns the reads of the newcomers;
  *   <li>{@code heard NAME}: returns the client, the time and the value of each event;
@@ -65,6 +71,11 @@ public final class GroupWorker implements Worker.Service {
           groups.put(name, new ClientGroup(name, ClientAccess.parse(words[2]), factory));
       case "work" -> group(name).work(Integer.parseInt(words[2]));
       case "idle" -> group(name).idle(Integer.parseInt(words[2]));
+      case "open" -> group(name).open(Integer.parseInt(words[2]));
+      case "keep" -> group(name).keep(Duration.parse(words[2]));
+      case "hold-and-watch" -> group(name).holdAndWatch(Duration.parse(words[2]));
+      case "read" -> group(name).pace(CalledOperation.READ, Duration.parse(words[2]));
+      case "write" -> group(name).pace(CalledOperation.WRITE, Duration.parse(words[2]));
       case "newcomer" -> group(name).addNewcomer();
       case "close" -> {
         group(name).close();

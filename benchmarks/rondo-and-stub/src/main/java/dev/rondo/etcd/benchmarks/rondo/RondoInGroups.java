@@ -37,12 +37,19 @@ public final class RondoInGroups implements GroupClient {
   }
 
   @Override
-  public void hold(String key, String lock, Duration ttl) {
+  public void keep(String key, Duration ttl) {
     Connection connection = calls.connection();
     KeptLease lease = LeaseClient.over(connection).keep(ttl);
     KvClient.over(connection).put(key, "", put -> put.lease(lease.id()));
+  }
+
+  @Override
+  public void hold(String lock, Duration ttl) {
     var unused =
-        CoordinationClient.over(connection).withTtl(ttl).lock(lock).acquire(FaultTarget.LIMIT);
+        CoordinationClient.over(calls.connection())
+            .withTtl(ttl)
+            .lock(lock)
+            .acquire(FaultTarget.LIMIT);
   }
 
   @Override

@@ -46,13 +46,17 @@ public final class JetcdInGroups implements GroupClient {
   }
 
   @Override
-  public void hold(String key, String lock, Duration ttl) throws Exception {
-    PutOption leased = PutOption.builder().withLeaseId(keep(ttl)).build();
+  public void keep(String key, Duration ttl) throws Exception {
+    PutOption leased = PutOption.builder().withLeaseId(keptLease(ttl)).build();
     within(client.getKVClient().put(bytes(key), bytes(""), leased));
-    within(client.getLockClient().lock(bytes(lock), keep(ttl)));
   }
 
-  private long keep(Duration ttl) throws Exception {
+  @Override
+  public void hold(String lock, Duration ttl) throws Exception {
+    within(client.getLockClient().lock(bytes(lock), keptLease(ttl)));
+  }
+
+  private long keptLease(Duration ttl) throws Exception {
     long lease = within(client.getLeaseClient().grant(ttl.toSeconds())).getID();
     client.getLeaseClient().keepAlive(lease, Observers.observer(renewal -> {}));
     return lease;
