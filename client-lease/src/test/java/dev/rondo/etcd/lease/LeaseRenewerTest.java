@@ -72,7 +72,7 @@ class LeaseRenewerTest {
     assertThat(server.renewals()).hasSize(1);
     given.advance(TICK);
     assertThat(server.renewals()).hasSize(2);
-    given.advance(ofMillis(9_000).minus(TICK));
+    given.advance(ofSeconds(9).minus(TICK));
     assertThat(server.renewals()).hasSize(2);
     given.advance(TICK);
 
