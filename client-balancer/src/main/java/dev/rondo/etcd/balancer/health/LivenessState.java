@@ -47,6 +47,7 @@ public final class LivenessState {
   private int ticksSinceProbe = -1; // -1 while no probe is in flight
   private int silentFrom; // in ticks since the probe; each health check that succeeds puts it off
   private boolean isHealthChecked; // since silentFrom
+  private boolean isNotServing; // by its latest answer to one
   private boolean isOnlyCompared; // it was probed for the sake of another member
   private boolean areOthersResponsive; // since the probe, and under the same conditions
   private int othersRespondedAt = -1; // in ticks since the probe; -1 until one has
@@ -128,7 +129,7 @@ public final class LivenessState {
       if (areOthersResponsive && !isLineCrowded) {
         limit = Math.min(limit, aloneFrom() + within(limits.probeTimeout(), 2) + stalledTicks);
       }
-      if (ticksSinceProbe >= limit + allowance) {
+      if (ticksSinceProbe >= limit + allowance || (isNotServing && areOthersResponsive)) {
         return LivenessAction.DISCONNECT;
       }
       boolean isComparisonDue =
@@ -223,8 +224,14 @@ public final class LivenessState {
     return isDue;
   }
 
-  /** Records a health check that has succeeded. It counts for the timeout of a probe. */
-  public void healthConfirmed() {
+  /**
+   * Records the answer to a health check. It counts for the timeout of a probe.
+   *
+   * @param isServing false if the member sends clients away, as it may while it defragments. It is
+   *     then disconnected, but keeps the writes that it has
+   */
+  public void healthAnswered(boolean isServing) {
+    isNotServing = !isServing;
     silentFrom = ticksSinceProbe + limits.probeTimeoutTicks();
     isHealthChecked = false;
   }
@@ -253,6 +260,7 @@ public final class LivenessState {
       othersRespondedAt = -1;
       stalledTicks = 0;
       bypassedFrom = NEVER;
+      isNotServing = false;
       stalledTicksInARow = 0;
       allowance = 0;
     }

@@ -342,8 +342,9 @@ public final class MemberProber {
         null,
         health.context().limits().maxProbeTimeout(),
         response -> {
-          if (response.message() != null) { // also NOT_SERVING, which it may say as it defragments
-            inContext(health.liveness()::healthConfirmed);
+          if (response.message() != null) {
+            boolean isServing = HealthCheck.SERVING.equals(response.message());
+            inContext(() -> health.liveness().healthAnswered(isServing));
           }
         });
   }

@@ -33,14 +33,16 @@ class SlowLeaderDiskTest {
   }
 
   @Test
-  void aPutWaitsForALeaderThatIsNotServingWhileItDefragments() {
+  void aLeaderThatIsNotServingKeepsItsPutButGetsNoMore() {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
       KvClient kv = KvClient.over(cluster.connect());
       cluster.leader().defragment(Duration.ofSeconds(5));
 
-      Duration took = cluster.time(() -> kv.put("key", "value"));
+      var sent = kv.async().put("sent", "value");
+      cluster.advance(Duration.ofMillis(700));
 
-      assertThat(took).isBetween(Duration.ofSeconds(5), Duration.ofMillis(5_020));
+      assertThat(cluster.time(() -> kv.put("later", "value"))).isLessThan(Duration.ofMillis(100));
+      assertThat(cluster.time(() -> cluster.await(sent))).isGreaterThan(Duration.ofSeconds(4));
     }
   }
 
