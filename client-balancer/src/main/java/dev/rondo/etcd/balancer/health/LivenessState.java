@@ -51,7 +51,7 @@ public final class LivenessState {
   private boolean isOnlyCompared; // it was probed for the sake of another member
   private boolean areOthersResponsive; // since the probe, and under the same conditions
   private int othersRespondedAt = -1; // in ticks since the probe; -1 until one has
-  private int bypassedFrom; // in ticks since the probe
+  private int bypassedFrom = NEVER; // in ticks since the probe
   private int stalledTicks; // since the probe; the event loop did not keep up in them
   private int stalledTicksInARow;
   private boolean isLineCrowded;

@@ -60,7 +60,6 @@ public final class Login implements TokenSource {
   private boolean isInFlight; // or scheduled
   private long nextLoginAt; // at the earliest
   private @Nullable EtcdException refusal; // of the last login
-
   private @Nullable Token outdated; // a successor is on its way
   private boolean isClosed;
 
@@ -222,7 +221,6 @@ public final class Login implements TokenSource {
   /** The pause grows if etcd may have hashed the password in vain. Called with the lock held. */
   private void pauseAfter(Code code) {
     outdated = null; // the next refusal may ask again
-
     timeout.requestEnded(/* hasExpired= */ isTimeout(code));
     long grown = code == Code.AUTH_FAILED || isTimeout(code) ? backoff.next().toNanos() : 0;
     if (grown > 0 || isPermanent(code)) {

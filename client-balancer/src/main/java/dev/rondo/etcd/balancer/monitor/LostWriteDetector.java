@@ -55,8 +55,8 @@ final class LostWriteDetector {
     boolean isProbeDue = false;
     for (AttemptStream stream : connection.attempts()) {
       PendingWrite write = stream.attempt().write();
-      if (write != null && stream.kind() == CallAttempt.Kind.LOGIN) {
-        if (!connection.isEnded() && !LoginPatience.mayBeLost(stream)) {
+      if (write != null && stream.kind() == CallAttempt.Kind.LOGIN && !connection.isEnded()) {
+        if (!LoginPatience.mayBeLost(stream)) {
           continue;
         }
         write.leaderChanged(); // without a token, the client may learn of no leader
