@@ -146,7 +146,9 @@ class LeaseNeighboursTest {
           ids.stream().map(etcd.leases().async()::keep).toList();
 
       assertThat(kept).allMatch(lease -> lease.join().isAlive());
-      assertThat(streams.count()).isLessThan(10);
+      assertThat(streams.count())
+          .as("a few, and one for eight leases at each follower")
+          .isLessThan(10 + 2 * (ids.size() / 8));
     }
   }
 

@@ -24,6 +24,9 @@ public final class HarmChecks {
   /** For how long it counts that a member has seen no leader. */
   private static final long LEADERLESS = TimeUnit.SECONDS.toNanos(3);
 
+  /** A login in the background leaves the calls with a token from before a restore to be found. */
+  private static final long OLD_TOKEN = TimeUnit.MILLISECONDS.toNanos(ManualTimes.OLD_TOKEN);
+
   private static final Set<String> STREAMS = Set.of("watch", "lease keep-alive");
 
   private final SimulatedCluster cluster;
@@ -127,6 +130,8 @@ public final class HarmChecks {
         .filter(
             fault ->
                 fault.lastsUntil(from)
+                    || (fault.effect() == FaultEffect.OLD_TOKEN
+                        && fault.lastsUntil(from - OLD_TOKEN))
                     || (process.front().hasSidecar() && fault.effect() == FaultEffect.BROKEN))
         .filter(fault -> members.stream().anyMatch(fault::concerns))
         .toList();

@@ -101,7 +101,7 @@ final class ManualTimes {
   private static final long KNOWN_UPLOAD = 1_000;
 
   /** backup-and-restore.md, Logins: a token from before the restore is replaced. */
-  private static final long OLD_TOKEN = 5_000;
+  static final long OLD_TOKEN = 5_000;
 
   private final ClientTraits client;
   private final FaultLog faults;

@@ -61,15 +61,16 @@ public final class ProgressChecks {
     if (!call.operation().equals("login")) {
       return CallObservation.NONE;
     }
-    if (oldToken != null) {
-      oldToken.endAt(loop.now() + TimeUnit.MILLISECONDS.toNanos(ManualTimes.PROBE));
-    }
+    LoggedFault replaced = oldToken;
     LoggedFault login = faults.begin(FaultEffect.LOGIN, null, process);
     return end -> {
       boolean hasTimedOut = end.code().filter(Login::isTimeout).isPresent();
       long pause = hasTimedOut ? ManualTimes.loginPause(loginTimeouts++) : 0;
       if (end.failure().isEmpty()) {
         loginTimeouts = 0;
+      }
+      if (replaced != null) {
+        replaced.endAt(loop.now());
       }
       login.endAt(loop.now() + TimeUnit.MILLISECONDS.toNanos(pause));
       check(Promise.LOGIN, login.start());
