@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.health;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How long a member takes at present for a request that needs no work: the time of its latest
@@ -17,6 +18,7 @@ public final class ResponseTime {
   private final TickClock clock;
   private volatile long nanos;
   private volatile long probedAt;
+  private volatile @Nullable Long slowAt; // when a probe was last answered, but not promptly
   private volatile long hashingUntil;
 
   ResponseTime(TickClock clock) {
@@ -29,6 +31,9 @@ public final class ResponseTime {
   public void probeAnswered(Duration took) {
     nanos = took.toNanos();
     probedAt = clock.nanoTime();
+    if (took.compareTo(PROMPT) >= 0) {
+      slowAt = probedAt;
+    }
   }
 
   /** Records any other response. If that took longer, it may have been more work. */
@@ -51,6 +56,12 @@ public final class ResponseTime {
   /** Returns whether a probe was answered after this time, and the member is prompt. */
   public boolean isPromptSince(long nanoTime) {
     return probedAt - nanoTime >= 0 && nanos < PROMPT.toNanos();
+  }
+
+  /** Returns whether a probe was answered after this time, but not promptly. */
+  public boolean wasSlowSince(long nanoTime) {
+    Long last = slowAt;
+    return last != null && last - nanoTime >= 0;
   }
 
   /** Returns the time; 0 if it is not known. */

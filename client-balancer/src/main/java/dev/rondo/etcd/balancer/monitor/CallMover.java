@@ -47,10 +47,7 @@ final class CallMover {
       return;
     }
     for (AttemptStream call : connection.attempts()) {
-      if (call.kind() == CallAttempt.Kind.LOGIN
-          && LoginPatience.isOver(call, connection.health().liveness())
-          && targets.voters().stream()
-              .anyMatch(other -> !other.member().equals(connection.member()))) {
+      if (call.kind() == CallAttempt.Kind.LOGIN && LoginPatience.isOver(call, targets.voters())) {
         call.evict(SILENT);
       }
       Traffic traffic = traffic(call, connection, tick);

@@ -3,10 +3,12 @@ package dev.rondo.etcd.balancer.monitor;
 import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.LivenessState;
 import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.health.ResponseTime;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * How long a login may wait before the monitor acts.
@@ -28,15 +30,31 @@ final class LoginPatience {
   /** How long a member has to be silent before a login leaves it for another. */
   private static final Duration SILENCE = Duration.ofMillis(1_500);
 
+  /**
+   * The same while a fleet may be logging in, whose hashes can keep a member silent for seconds.
+   */
+  private static final Duration BUSY_SILENCE = Duration.ofSeconds(4);
+
   private LoginPatience() {}
 
   /**
    * Returns whether a login has waited long enough at a silent member. It gets twice the time after
    * each member that it has left, which may only be busy.
    */
-  static boolean isOver(AttemptStream login, LivenessState liveness) {
-    return liveness.isOvertaken()
-        && liveness.isSilentFor(SILENCE.multipliedBy(1L << login.attempt().earlierEvictions()));
+  static boolean isOver(AttemptStream login, List<EndpointConnection> voters) {
+    EndpointConnection here = login.connection();
+    List<ResponseTime> others =
+        voters.stream()
+            .filter(other -> !other.member().equals(here.member()))
+            .map(other -> other.health().responseTime())
+            .toList();
+    boolean isBusy =
+        here.health().heardAt() - login.startNanos() > FIRST_PROBE.toNanos()
+            || others.stream().anyMatch(other -> other.wasSlowSince(login.startNanos()));
+    Duration limit =
+        (isBusy ? BUSY_SILENCE : SILENCE).multipliedBy(1L << login.attempt().earlierEvictions());
+    LivenessState liveness = here.health().liveness();
+    return !others.isEmpty() && liveness.isOvertaken() && liveness.isSilentFor(limit);
   }
 
   /**

@@ -256,4 +256,22 @@ class WaitingLoginTest {
     cluster.await(read);
     assertThat(logins).hasSize(1);
   }
+
+  @Test
+  void itOutlastsThreeSecondsOfSilenceWhileTheOthersAreBusyToo() {
+    for (SimulatedMember member : cluster.members()) {
+      member.delayClients(ofMillis(300));
+      member.load().setLoginWork(ofSeconds(1));
+      member.fixElectionTimeout(50);
+    }
+    CompletableFuture<?> read = read(cluster.newProcess());
+    cluster.runUntil("the login has arrived", () -> !logins.isEmpty());
+
+    logins.get(0).freeze();
+    cluster.advance(ofSeconds(3));
+    logins.get(0).heal();
+
+    cluster.await(read);
+    assertThat(logins).hasSize(1);
+  }
 }

@@ -46,7 +46,7 @@ final class ManualTimes {
   static final long RECONNECT = 500;
 
   /** when-a-member-fails.md, Logins: a login leaves a silent member. */
-  private static final long SILENT_LOGIN = 1_500;
+  private static final long SILENT_LOGIN = 4_000;
 
   /** endpoints-tls-login.md, Login: the shortest and the longest pause after a timeout. */
   private static final long FIRST_LOGIN_PAUSE = 500;
