@@ -48,7 +48,10 @@ final class LocalRpc implements RaftServerRpc {
 
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-    return send(request.getServerRequest(), peer -> done(peer.server().requestVote(request)));
+    var vote = send(request.getServerRequest(), peer -> done(peer.server().requestVote(request)));
+    // Unlike etcd, Ratis ignores a vote that shows an empty log. There would be no second leader if
+    // the first one died before it had reached every member.
+    return vote.toBuilder().clearLastEntry().build();
   }
 
   @Override

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.etcd.companion.consensus.Configuration;
 import dev.rondo.etcd.companion.consensus.ConsensusTimings;
 import dev.rondo.etcd.companion.consensus.KnownLeader;
 import dev.rondo.etcd.companion.consensus.NotProposedException;
@@ -30,6 +31,23 @@ final class RaftElectionTest {
 
       assertThat(leader.isLeader()).isTrue();
       assertThat(cluster.members().stream().filter(id -> cluster.member(id).isLeader())).hasSize(1);
+    }
+  }
+
+  @Test
+  void theVoteOfAMemberThatTheFirstLeaderHasNeverReachedCounts() throws Exception {
+    try (var cluster = cluster()) {
+      var voters = Configuration.of(Set.of(1L, 2L, 3L));
+      cluster.start(1, voters);
+      cluster.start(2, voters);
+      cluster.propose(cluster.leaderId(), "under the first leader");
+      cluster.awaitLedgersOfSize(1);
+
+      cluster.kill(cluster.leaderId());
+      cluster.start(3, voters);
+
+      assertThat(cluster.leaderOf(cluster.members()).isLeader()).isTrue();
+      cluster.awaitLedgersOfSize(1);
     }
   }
 

@@ -72,7 +72,7 @@ final class TestCluster implements AutoCloseable {
     return start(member, new Configuration(known.voters(), plus(known.learners(), member)));
   }
 
-  private RatisConsensus start(long member, Configuration initial) {
+  RatisConsensus start(long member, Configuration initial) {
     initials.put(member, initial);
     return restart(member);
   }
