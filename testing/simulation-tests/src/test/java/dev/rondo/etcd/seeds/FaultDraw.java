@@ -59,7 +59,9 @@ final class FaultDraw {
     consensus
         .leader()
         .ifPresent(
-            loop.chance(0.3) || run.surprisesWriter() ? injector::freeze : this::blockDuringRead);
+            (loop.chance(0.3) && !run.cutsResponse()) || run.surprisesWriter()
+                ? injector::freeze
+                : this::blockDuringRead);
   }
 
   /**

@@ -29,8 +29,11 @@ public final class SteadyPuts implements SeededWorkload {
 
   public SteadyPuts(RunContext run) {
     this.run = run;
-    this.isWatched = run.loop.chance(run.silencesBusyLeader() ? 0.15 : 0.5);
-    this.beginsLate = run.silencesBusyLeader() && (run.loop.chance(0.2) || run.surprisesWriter());
+    this.isWatched = run.loop.chance(run.silencesBusyLeader() ? 0.15 : 0.5) && !run.cutsResponse();
+    this.beginsLate =
+        run.silencesBusyLeader()
+            && (run.loop.chance(0.2) || run.surprisesWriter())
+            && !run.cutsResponse();
     this.key = Bytes.utf8(isWatched ? DATA + KEY : KEY);
   }
 

@@ -20,6 +20,11 @@ public record ClientSetup(
   /** A follower forwards one renewal at a time. All of one client take no longer than this. */
   private static final Duration RENEWALS = Duration.ofMillis(400);
 
+  /** Each value takes 50 ms to arrive. */
+  static final ClientSetup SLOW_RESPONSES =
+      new ClientSetup(
+          /* hasSidecar= */ false, /* wasMemberReplaced= */ false, 100_000, 16 * MEGABIT);
+
   static ClientSetup draw(EventLoop loop, ClusterSetup cluster, boolean needsWriter) {
     int valueBytes =
         needsWriter || loop.chance(0.15)

@@ -47,7 +47,10 @@ public final class RunContext {
     this.loop = new EventLoop(seed);
     this.setup = ClusterDraw.draw(loop);
     this.cluster = new SimulatedCluster(loop, setup);
-    this.clients = ClientSetup.draw(loop, setup, silencesBusyLeader());
+    this.clients =
+        cutsResponse()
+            ? ClientSetup.SLOW_RESPONSES
+            : ClientSetup.draw(loop, setup, silencesBusyLeader());
     this.history = cluster.history();
     this.faults = new FaultLog(loop);
     this.injector = new FaultInjector(cluster, faults);
@@ -80,6 +83,13 @@ public final class RunContext {
   /** Returns whether that leader surely freezes, and before the writer has learned its line. */
   public boolean surprisesWriter() {
     return seed % 21 == 18;
+  }
+
+  /**
+   * Returns whether that leader is surely cut off during a read of a large value on a slow line.
+   */
+  public boolean cutsResponse() {
+    return seed % 42 == 25;
   }
 
   /** Returns how the clients reach the members. Those of three seeds in seven have one address. */
