@@ -8,6 +8,9 @@ import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamReopener;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
+import dev.rondo.etcd.lease.stream.LeaderTrial;
+import dev.rondo.etcd.lease.stream.ParallelStreams;
+import dev.rondo.etcd.lease.stream.RenewalStream;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * does not respond, that may be because of the first request without a response. See {@link
  * LeaseRenewer#separate}.
  */
-final class RenewalStreams {
+final class RenewalStreams implements RenewalStream.RenewalListener {
   private static final Logger log = LoggerFactory.getLogger(RenewalStreams.class);
 
   /** How many streams stay open for late responses. */
@@ -57,7 +60,7 @@ final class RenewalStreams {
     this.renewer = renewer;
     this.calls = calls;
     this.reopener = reopener;
-    this.trial = new LeaderTrial(renewer, this::newStream);
+    this.trial = new LeaderTrial(calls, this::newStream);
   }
 
   /** Opens a stream, unless there is one or it is about to be opened. */
@@ -76,11 +79,11 @@ final class RenewalStreams {
   }
 
   private RenewalStream newStream(Calls over) {
-    return new RenewalStream(this, renewer, over);
+    return new RenewalStream(this, renewer.tasks(), over);
   }
 
   private void use(RenewalStream first) {
-    current = new ParallelStreams(first, renewer, this::newStream);
+    current = new ParallelStreams(first, calls, this::newStream);
   }
 
   private List<RenewalStream> streams() {
@@ -116,7 +119,8 @@ final class RenewalStreams {
    * Sends while a stream is ready. A request that the stream buffers would be recorded with a wrong
    * time.
    */
-  void flush() {
+  @Override
+  public void flush() {
     while (current != null && !due.isEmpty()) {
       RenewedLease next = due.iterator().next();
       if (current.awaiting(next.id()).isEmpty()) {
@@ -169,7 +173,8 @@ final class RenewalStreams {
     }
   }
 
-  void received(RenewalStream from, LeaseKeepAliveResponse answer) {
+  @Override
+  public void received(RenewalStream from, LeaseKeepAliveResponse answer) {
     boolean isCurrent = streams().contains(from);
     LeaseId id = LeaseId.of(answer.getID());
     Long sentAt = from.answered(id);
@@ -215,7 +220,8 @@ final class RenewalStreams {
     from.cancel("malformed answer");
   }
 
-  void ended(RenewalStream over, @Nullable EtcdException failure) {
+  @Override
+  public void ended(RenewalStream over, @Nullable EtcdException failure) {
     if (current == null || !streams().contains(over)) {
       left.remove(over);
       return;

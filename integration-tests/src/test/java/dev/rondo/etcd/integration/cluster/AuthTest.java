@@ -387,6 +387,10 @@ class AuthTest {
       var calls =
           IntStream.range(0, 200).mapToObj(i -> alice.kv().async().put("a/" + i, "y")).toList();
       calls.forEach(CompletableFuture::join);
+      await("the restarted member serves, after a login in the background")
+          .until(
+              () ->
+                  alice.kv().get(KeyRange.prefix("a/")).header().memberId().value() == member.id());
 
       assertThat(logins.count()).isEqualTo(2);
       for (int i = 0; i < 200; i++) {

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.lease;
+package dev.rondo.etcd.lease.stream;
 
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.internal.Calls;
@@ -15,7 +15,7 @@ import java.util.function.Function;
  * renewal of a stream per round trip to the leader, so it gets more streams while renewals queue.
  * Used by tasks only.
  */
-final class ParallelStreams {
+public final class ParallelStreams {
   /** With members 10 ms apart, so many carry 3,000 renewals a second. */
   private static final int MAX_STREAMS = 64;
 
@@ -28,34 +28,33 @@ final class ParallelStreams {
   /** No stream is added for this long after one has ended, because a proxy may limit them. */
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  private final LeaseRenewer renewer;
+  private final Calls calls;
   private final Function<Calls, RenewalStream> opener;
   private final List<RenewalStream> streams = new ArrayList<>(); // never empty
   private long mayGrowAt;
 
-  ParallelStreams(
-      RenewalStream first, LeaseRenewer renewer, Function<Calls, RenewalStream> opener) {
-    this.renewer = renewer;
+  public ParallelStreams(RenewalStream first, Calls calls, Function<Calls, RenewalStream> opener) {
+    this.calls = calls;
     this.opener = opener;
-    this.mayGrowAt = renewer.now();
+    this.mayGrowAt = calls.scheduler().nanoTime();
     streams.add(first);
   }
 
   /** Returns the oldest stream, whose member the others prefer. */
-  RenewalStream first() {
+  public RenewalStream first() {
     return streams.get(0);
   }
 
-  List<RenewalStream> all() {
+  public List<RenewalStream> all() {
     return Collections.unmodifiableList(streams);
   }
 
-  int inFlight() {
+  public int inFlight() {
     return streams.stream().mapToInt(RenewalStream::inFlight).sum();
   }
 
   /** Returns the stream in which a renewal of this lease has no response. */
-  Optional<RenewalStream> awaiting(LeaseId id) {
+  public Optional<RenewalStream> awaiting(LeaseId id) {
     return streams.stream().filter(stream -> stream.isUnanswered(id)).findFirst();
   }
 
@@ -64,7 +63,7 @@ final class ParallelStreams {
    *
    * @param load how many renewals are due or in flight
    */
-  Optional<RenewalStream> next(int load) {
+  public Optional<RenewalStream> next(int load) {
     resize(load);
     int share = Math.max(MAX_QUEUE, load / streams.size() + 1); // or the first to be ready gets all
     return streams.stream()
@@ -74,8 +73,8 @@ final class ParallelStreams {
 
   private void resize(int load) {
     int wanted = Math.min(1 + load / MAX_QUEUE, Math.min(first().maxParallel(), MAX_STREAMS));
-    while (streams.size() < wanted && renewer.now() - mayGrowAt >= 0) {
-      streams.add(opener.apply(renewer.calls().preferring(first().member().orElseThrow())));
+    while (streams.size() < wanted && calls.scheduler().nanoTime() - mayGrowAt >= 0) {
+      streams.add(opener.apply(calls.preferring(first().member().orElseThrow())));
     }
     while (streams.size() > wanted && isIdle(streams.get(streams.size() - 1))) {
       streams.remove(streams.size() - 1).cancel("fewer streams are enough");
@@ -83,17 +82,18 @@ final class ParallelStreams {
   }
 
   private boolean isIdle(RenewalStream stream) {
-    return stream.inFlight() == 0 && !stream.hasAnsweredSince(renewer.now() - MAX_IDLE.toNanos());
+    return stream.inFlight() == 0
+        && !stream.hasAnsweredSince(calls.scheduler().nanoTime() - MAX_IDLE.toNanos());
   }
 
   /** Goes on without a stream that has ended. Returns false if that is the first one. */
-  boolean drop(RenewalStream over) {
-    mayGrowAt = renewer.now() + PAUSE.toNanos();
+  public boolean drop(RenewalStream over) {
+    mayGrowAt = calls.scheduler().nanoTime() + PAUSE.toNanos();
     return over != first() && streams.remove(over);
   }
 
   /** Goes on without a stream that one lease has ended. Returns false if there is no other. */
-  boolean replace(RenewalStream over) {
+  public boolean replace(RenewalStream over) {
     return streams.size() > 1 && streams.remove(over);
   }
 }

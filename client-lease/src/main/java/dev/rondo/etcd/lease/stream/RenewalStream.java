@@ -1,4 +1,4 @@
-package dev.rondo.etcd.lease;
+package dev.rondo.etcd.lease.stream;
 
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.LeaseId;
@@ -7,6 +7,7 @@ import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
+import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
 import java.util.ArrayDeque;
@@ -17,14 +18,24 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A stream to one endpoint, and the renewals that were sent over it. Used by tasks only. */
-final class RenewalStream implements StreamListener<LeaseKeepAliveResponse> {
+public final class RenewalStream implements StreamListener<LeaseKeepAliveResponse> {
+  /** The owner of streams, which is called in its tasks. */
+  public interface RenewalListener {
+    /** Sends what is due, because a stream has become ready. */
+    void flush();
+
+    void received(RenewalStream from, LeaseKeepAliveResponse answer);
+
+    void ended(RenewalStream over, @Nullable EtcdException failure);
+  }
+
   /**
    * How many responses are requested in advance. Limits the memory that a faulty server can fill.
    */
   private static final int MAX_PENDING_RESPONSES = 64;
 
-  private final RenewalStreams owner;
-  private final LeaseRenewer renewer;
+  private final RenewalListener owner;
+  private final Calls calls;
   private final RpcStream<LeaseKeepAliveRequest> rpc;
 
   /** When the renewals without a response were sent, by lease, those that wait longest first. */
@@ -33,20 +44,20 @@ final class RenewalStream implements StreamListener<LeaseKeepAliveResponse> {
   private long lastResponse; // when it came
   private long lastAnswered; // when the latest renewal with a response was sent
 
-  RenewalStream(RenewalStreams owner, LeaseRenewer renewer, Calls calls) {
+  public RenewalStream(RenewalListener owner, TaskLoop tasks, Calls calls) {
     this.owner = owner;
-    this.renewer = renewer;
-    this.lastResponse = renewer.now();
+    this.calls = calls;
+    this.lastResponse = calls.scheduler().nanoTime();
     this.lastAnswered = lastResponse;
-    this.rpc = calls.open(Rpcs.Lease.KEEP_ALIVE, renewer.tasks(), this);
+    this.rpc = calls.open(Rpcs.Lease.KEEP_ALIVE, tasks, this);
     rpc.request(MAX_PENDING_RESPONSES);
   }
 
-  Optional<MemberKey> member() {
+  public Optional<MemberKey> member() {
     return rpc.member();
   }
 
-  String where() {
+  public String where() {
     return rpc.member().map(MemberKey::toString).orElse("no endpoint");
   }
 
@@ -55,39 +66,39 @@ final class RenewalStream implements StreamListener<LeaseKeepAliveResponse> {
     return rpc.maxParallel();
   }
 
-  boolean isReady() {
+  public boolean isReady() {
     return rpc.isReady();
   }
 
-  void send(LeaseId id) {
-    unanswered.computeIfAbsent(id, sent -> new ArrayDeque<>()).add(renewer.now());
+  public void send(LeaseId id) {
+    unanswered.computeIfAbsent(id, sent -> new ArrayDeque<>()).add(calls.scheduler().nanoTime());
     rpc.send(LeaseKeepAliveRequest.newBuilder().setID(id.value()).build());
   }
 
-  void cancel(String reason) {
+  public void cancel(String reason) {
     rpc.cancel(reason);
   }
 
   /** Returns the leases whose renewals have no response, the one that waits longest first. */
-  Iterable<LeaseId> unanswered() {
+  public Iterable<LeaseId> unanswered() {
     return unanswered.keySet();
   }
 
-  int inFlight() {
+  public int inFlight() {
     return unanswered.size();
   }
 
-  boolean isUnanswered(LeaseId id) {
+  public boolean isUnanswered(LeaseId id) {
     return unanswered.containsKey(id);
   }
 
   /** Returns the lease whose renewal waits longest for a response. */
-  Optional<LeaseId> first() {
+  public Optional<LeaseId> first() {
     return unanswered.keySet().stream().findFirst();
   }
 
   /** Returns when the renewal was sent that a response for this lease is for; null if none was. */
-  @Nullable Long answered(LeaseId id) {
+  public @Nullable Long answered(LeaseId id) {
     Deque<Long> sent = unanswered.get(id);
     if (sent == null) {
       return null;
@@ -96,7 +107,7 @@ final class RenewalStream implements StreamListener<LeaseKeepAliveResponse> {
     if (sent.isEmpty()) {
       unanswered.remove(id);
     }
-    lastResponse = renewer.now();
+    lastResponse = calls.scheduler().nanoTime();
     if (sentAt - lastAnswered > 0) {
       lastAnswered = sentAt;
     }
@@ -105,17 +116,17 @@ final class RenewalStream implements StreamListener<LeaseKeepAliveResponse> {
   }
 
   /** See {@link RpcStream#renewalCountsFrom}. */
-  long countsFrom(long sentAt) {
+  public long countsFrom(long sentAt) {
     return rpc.renewalCountsFrom(sentAt);
   }
 
   /** Waits for no more responses for this lease. Returns whether it waits for none at all. */
-  boolean forget(LeaseId id) {
+  public boolean forget(LeaseId id) {
     unanswered.remove(id);
     return unanswered.isEmpty();
   }
 
-  boolean hasAnsweredSince(long time) {
+  public boolean hasAnsweredSince(long time) {
     return lastResponse - time > 0;
   }
 
@@ -123,7 +134,7 @@ final class RenewalStream implements StreamListener<LeaseKeepAliveResponse> {
    * Returns whether the server has answered renewals that were sent after that of this lease. Etcd
    * answers in order; its gRPC proxy does not.
    */
-  boolean hasSkipped(LeaseId id) {
+  public boolean hasSkipped(LeaseId id) {
     Deque<Long> sent = unanswered.get(id);
     return sent != null && lastAnswered - sent.element() > 0;
   }

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.lease;
+package dev.rondo.etcd.lease.stream;
 
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.balancer.internal.Calls;
@@ -11,29 +11,28 @@ import org.jspecify.annotations.Nullable;
  * Tries whether the leader answers renewals, while they go to another member. It gets a copy of
  * one, so a leader that answers only probes costs no lease any time. Used by tasks only.
  */
-final class LeaderTrial {
+public final class LeaderTrial {
   /** The least time between two trials, and so between two moves. */
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
-  private final LeaseRenewer renewer;
+  private final Calls calls;
   private final Function<Calls, RenewalStream> opener;
   private @Nullable RenewalStream stream;
   private long mayStartAt;
 
-  LeaderTrial(LeaseRenewer renewer, Function<Calls, RenewalStream> opener) {
-    this.renewer = renewer;
+  public LeaderTrial(Calls calls, Function<Calls, RenewalStream> opener) {
+    this.calls = calls;
     this.opener = opener;
-    this.mayStartAt = renewer.now();
+    this.mayStartAt = calls.scheduler().nanoTime();
   }
 
   /** Renews a lease at the leader too, unless {@code current} leads or a trial was recent. */
-  void startIfDue(MemberKey current, LeaseId id) {
-    boolean isElsewhere =
-        renewer.calls().leader().filter(leader -> !leader.equals(current)).isPresent();
-    if (isElsewhere && renewer.now() - mayStartAt >= 0) {
+  public void startIfDue(MemberKey current, LeaseId id) {
+    boolean isElsewhere = calls.leader().filter(leader -> !leader.equals(current)).isPresent();
+    if (isElsewhere && calls.scheduler().nanoTime() - mayStartAt >= 0) {
       cancel();
-      mayStartAt = renewer.now() + PAUSE.toNanos();
-      stream = opener.apply(renewer.calls());
+      mayStartAt = calls.scheduler().nanoTime() + PAUSE.toNanos();
+      stream = opener.apply(calls);
       stream.send(id);
     }
   }
@@ -41,11 +40,11 @@ final class LeaderTrial {
   /**
    * Handles a response. Returns whether it ends the trial, and the caller is to take its stream.
    */
-  boolean succeedsWith(RenewalStream answering) {
+  public boolean succeedsWith(RenewalStream answering) {
     if (answering != stream) {
       return false;
     }
-    if (!answering.member().equals(renewer.calls().leader())) {
+    if (!answering.member().equals(calls.leader())) {
       cancel();
       return false;
     }
@@ -53,7 +52,7 @@ final class LeaderTrial {
     return true;
   }
 
-  void cancel() {
+  public void cancel() {
     if (stream != null) {
       stream.cancel("renewals do not move to this member");
       stream = null;
