@@ -171,8 +171,15 @@ class ApplicationCodeTest {
   @EnumSource
   void callbacksThatNeverEndHoldUpNoOtherCall(ExecutorKind executorKind) {
     Etcd client = client(executor(executorKind));
+    Thread test = Thread.currentThread(); // runs a callback itself if the response was quicker
+    Runnable callback =
+        () -> {
+          if (!Thread.currentThread().equals(test)) {
+            block();
+          }
+        };
     for (int i = 0; i < 20; i++) {
-      var unused = client.kv().async().get(prefix + "a").thenRun(this::block);
+      var unused = client.kv().async().get(prefix + "a").thenRun(callback);
     }
 
     assertAllClientsWork();
