@@ -161,7 +161,7 @@ public final class LivenessState {
    */
   public boolean isOvertaken() {
     return isProbing()
-        && (stalledTicksInARow >= limits.loneProbeTimeoutTicks()
+        && (hasEventLoopStopped()
             || (othersRespondedAt >= 0
                 && ticksSinceProbe >= aloneFrom() + limits.probeTimeoutTicks()));
   }
@@ -171,9 +171,11 @@ public final class LivenessState {
    * connection.
    */
   public boolean isBypassed() {
-    return isOvertaken()
-        && (ticksSinceProbe >= bypassedFrom
-            || stalledTicksInARow >= limits.loneProbeTimeoutTicks());
+    return isOvertaken() && (ticksSinceProbe >= bypassedFrom || hasEventLoopStopped());
+  }
+
+  private boolean hasEventLoopStopped() {
+    return stalledTicksInARow >= limits.loneProbeTimeoutTicks();
   }
 
   /** Returns whether another member has responded since the probe, but none has shown a quorum. */

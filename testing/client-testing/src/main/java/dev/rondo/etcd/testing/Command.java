@@ -21,6 +21,11 @@ public final class Command {
    * {@code kill}.
    */
   public static void signal(Process process, String name) {
+    signal(process.toHandle(), name);
+  }
+
+  /** As {@link #signal(Process, String)}, for a handle. */
+  public static void signal(ProcessHandle process, String name) {
     run("sh", "-c", "kill -" + name + " " + process.pid());
   }
 

@@ -15,7 +15,6 @@ import dev.rondo.etcd.simulation.member.ClusterSetup;
 import dev.rondo.etcd.simulation.member.LoginSetup;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.Addressing;
-import dev.rondo.etcd.wire.AuthenticateRequest;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.StatusRequest;
 import java.io.IOException;
@@ -28,7 +27,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,21 +40,7 @@ class WaitingLoginTest {
       new SimulatedCluster(
           new EventLoop(1), new ClusterSetup("3.7.4", 3, Integer.MAX_VALUE, Optional.of(LOGINS)));
 
-  private final List<SimulatedMember> logins = new ArrayList<>(); // who has got them
-
-  @BeforeEach
-  void countLogins() {
-    for (SimulatedMember member : cluster.members()) {
-      member
-          .load()
-          .onRequest(
-              request -> {
-                if (request instanceof AuthenticateRequest) {
-                  logins.add(member);
-                }
-              });
-    }
-  }
+  private final List<SimulatedMember> logins = cluster.recordLogins();
 
   private static Connection connect(SimulatedProcess process) {
     var builder = Connection.builder().user("shop", "password".toCharArray());

@@ -9,6 +9,7 @@ import dev.rondo.etcd.simulation.member.ConsensusModel;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.member.StoreHistory;
 import dev.rondo.etcd.simulation.network.Addressing;
+import dev.rondo.etcd.wire.AuthenticateRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,6 +76,24 @@ public final class SimulatedCluster implements AutoCloseable {
   public List<SimulatedMember> followers() {
     SimulatedMember leader = leader();
     return members().stream().filter(member -> !member.equals(leader)).toList();
+  }
+
+  /**
+   * Returns a list to which each login adds its member. Replaces earlier listeners for requests.
+   */
+  public List<SimulatedMember> recordLogins() {
+    List<SimulatedMember> logins = new ArrayList<>();
+    for (SimulatedMember member : members()) {
+      member
+          .load()
+          .onRequest(
+              request -> {
+                if (request instanceof AuthenticateRequest) {
+                  logins.add(member);
+                }
+              });
+    }
+    return logins;
   }
 
   /** Returns what was really committed. */

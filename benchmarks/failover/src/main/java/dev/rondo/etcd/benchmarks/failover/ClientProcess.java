@@ -156,12 +156,11 @@ public final class ClientProcess implements AutoCloseable {
 
   /** Freezes the process for {@code time}, as a long garbage collection does. */
   public void pause(Duration time) throws InterruptedException {
-    long pid = child.process().pid();
-    Command.run("sh", "-c", "kill -s STOP " + pid);
+    Command.signal(child.process(), "STOP");
     try {
       Thread.sleep(time.toMillis());
     } finally {
-      Command.run("sh", "-c", "kill -s CONT " + pid);
+      Command.signal(child.process(), "CONT");
     }
   }
 

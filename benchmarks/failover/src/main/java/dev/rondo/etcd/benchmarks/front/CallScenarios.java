@@ -1,5 +1,6 @@
 package dev.rondo.etcd.benchmarks.front;
 
+import dev.rondo.etcd.benchmarks.Spread;
 import dev.rondo.etcd.benchmarks.faults.TimedCall;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
@@ -41,9 +42,8 @@ final class CallScenarios {
     double[] waits =
         freezes.stream()
             .mapToDouble(freeze -> secondsToFirst(TimedCall::hasSucceeded, freeze, calls))
-            .sorted()
             .toArray();
-    turn.reportDecimal("until a put succeeds, median, s", waits[waits.length / 2]);
+    turn.reportDecimal("until a put succeeds, median, s", Spread.of(waits).median());
     turn.reportCalls(calls);
   }
 

@@ -114,7 +114,7 @@ public final class ClientGroup {
   /** Opens {@code count} clients that make no call yet. */
   void open(int count) throws Exception {
     for (int i = 0; i < count; i++) {
-      clients.add(factory.open(access));
+      open();
     }
   }
 

@@ -15,8 +15,6 @@ import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.Addressing;
 import dev.rondo.etcd.simulation.network.NetworkLink;
-import dev.rondo.etcd.wire.AuthenticateRequest;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -32,7 +30,7 @@ final class RestartEvents {
     List<Runnable> checks =
         Stream.generate(() -> startService(run, cluster)).limit(CLIENTS).toList();
     cluster.advance(run.loop.millis(3_000, 5_000));
-    List<SimulatedMember> logins = recordLogins(cluster);
+    List<SimulatedMember> logins = cluster.recordLogins();
     // as in the queue behind a fleet, so that a call that waits for a login is too late
     cluster.members().forEach(member -> member.load().setLoginWork(ofMillis(3_100)));
 
@@ -66,7 +64,7 @@ final class RestartEvents {
 
   static void firstLoginMeetsFrozenMember(RoutineRun run) {
     SimulatedCluster cluster = run.startCluster(/* needsLogins= */ true);
-    List<SimulatedMember> logins = recordLogins(cluster);
+    List<SimulatedMember> logins = cluster.recordLogins();
     cluster.members().forEach(member -> member.load().setLoginWork(ofMillis(80)));
     SimulatedProcess process = run.newProcess(cluster);
     CompletableFuture<?> read = run.connect(process).kv().async().get("key");
@@ -106,21 +104,5 @@ final class RestartEvents {
     cluster.leader().kill();
     cluster.advance(ofMillis(600));
     assertThat(link.connections()).as("connections after the loss of another member").isOne();
-  }
-
-  /** Returns a list to which each login adds its member. */
-  private static List<SimulatedMember> recordLogins(SimulatedCluster cluster) {
-    List<SimulatedMember> logins = new ArrayList<>();
-    for (SimulatedMember member : cluster.members()) {
-      member
-          .load()
-          .onRequest(
-              request -> {
-                if (request instanceof AuthenticateRequest) {
-                  logins.add(member);
-                }
-              });
-    }
-    return logins;
   }
 }
