@@ -19,12 +19,10 @@ public final class ResponseTime {
   private volatile long nanos;
   private volatile long probedAt;
   private volatile @Nullable Long slowAt; // when a probe was last answered, but not promptly
-  private volatile long hashingUntil;
 
   ResponseTime(TickClock clock) {
     this.clock = clock;
     this.probedAt = clock.nanoTime();
-    this.hashingUntil = probedAt;
   }
 
   /** Records a probe that the member has answered without its peers. */
@@ -41,16 +39,6 @@ public final class ResponseTime {
     if (tookNanos < nanos) {
       nanos = tookNanos;
     }
-  }
-
-  /** Records a successful login. */
-  public void loggedIn(long tookNanos) {
-    hashingUntil = clock.nanoTime() + tookNanos;
-  }
-
-  /** Returns how long the latest login took, less the time since; negative after that. */
-  public long hashingNanos() {
-    return hashingUntil - clock.nanoTime();
   }
 
   /** Returns whether a probe was answered after this time, and the member is prompt. */

@@ -78,13 +78,6 @@ public final class LatencyComparison {
     members.forEach(MemberLatency::forgetReads);
   }
 
-  /** Forgets stalls that several members share, because they say nothing about one of them. */
-  public static void forgetSharedStalls(Collection<MemberLatency> members) {
-    if (members.stream().filter(MemberLatency::hasStalled).count() > 1) {
-      members.forEach(MemberLatency::forgetStalls);
-    }
-  }
-
   /** Returns whether the recent reads of one member in turn were all late beside another's. */
   public static boolean isSuggestedByReads(Collection<MemberLatency> members) {
     return differ(members, MemberLatency::quickestOfFewReads, STALLED)

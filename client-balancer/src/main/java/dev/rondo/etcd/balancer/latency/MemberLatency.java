@@ -9,13 +9,10 @@ import org.jspecify.annotations.Nullable;
  * context, except for {@link #readCompleted}, {@link #isSlow} and {@link #slowBy}.
  */
 public final class MemberLatency {
-  private static final int STALLS_IN_A_ROW = 3;
 
   private final QuickestRead ofFew = new QuickestRead(4);
   private final QuickestRead ofMany = new QuickestRead(64);
   private volatile @Nullable Duration slowBy; // null while the member is in turn
-  private boolean isStalling;
-  private int stalls; // since the last comparison, or the last stall of another member
   private @Nullable TimedProbe latestProbe;
   private long earlierProbeNanos; // of the probe before the latest; 0 if that was refused
 
@@ -39,24 +36,6 @@ public final class MemberLatency {
   void forgetReads() {
     ofFew.forget();
     ofMany.forget();
-    forgetStalls();
-  }
-
-  /** Records whether a read waits for very long now, and returns whether that keeps happening. */
-  public boolean observeStall(boolean isWaiting) {
-    if (isWaiting && !isStalling) {
-      stalls++;
-    }
-    isStalling = isWaiting;
-    return isWaiting && stalls >= STALLS_IN_A_ROW;
-  }
-
-  boolean hasStalled() {
-    return stalls > 0;
-  }
-
-  void forgetStalls() {
-    stalls = 0;
   }
 
   /** Records that a probe begins. */

@@ -28,9 +28,6 @@ final class LagDetector {
 
   private static final Duration MAX_RECHECK_PAUSE = Duration.ofSeconds(1);
 
-  /** After a stall of all members, those that are not the first to answer get this much time. */
-  private static final int MAX_GRACE_TICKS = LivenessSettings.ticks(Duration.ofMillis(200));
-
   /**
    * A member that lets a probe wait for this long may be silent, which is then checked at
    * intervals. A disconnect ends streams that could have stayed, so it should not come any sooner.
@@ -45,7 +42,6 @@ final class LagDetector {
   private final Collection<MonitoredConnection> members; // a live view
   private @Nullable Round round; // null between two
   private long unansweredAt; // when a round last ended without an answer
-  private int settledAt; // the tick from which streams may act on the latest round
   private Duration usual = Duration.ZERO; // how long a confirmation may take without being late
 
   LagDetector(HealthContext context, Collection<MonitoredConnection> members) {
@@ -108,11 +104,6 @@ final class LagDetector {
         && !member.health().isLeaderless()
         && member.health().quorum().isProbeInFlight()
         && waited < lateTicks(member) * LivenessSettings.TICK.toNanos();
-  }
-
-  /** Returns whether the members have had time to recover from a stall that all of them shared. */
-  boolean isSettled(int tick) {
-    return tick >= settledAt;
   }
 
   private boolean isPrompt(MonitoredConnection member) {
@@ -188,7 +179,7 @@ final class LagDetector {
         voters.stream().filter(member -> member.freshness().isCurrentAt(open.nanoTime())).toList();
     if (!answered.isEmpty()) {
       round = null;
-      settledAt = Math.max(settledAt, tick + Math.min(tick - open.tick() - 1, MAX_GRACE_TICKS));
+
       conclude(voters, answered);
     } else if (voters.stream().noneMatch(member -> member.health().quorum().isProbeInFlight())) {
       round = null;

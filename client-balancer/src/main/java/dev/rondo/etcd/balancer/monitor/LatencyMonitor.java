@@ -25,7 +25,6 @@ import java.util.function.Consumer;
  * <p>Runs in gRPC's synchronization context, except for the methods of {@link ReadObserver}.
  */
 final class LatencyMonitor implements ReadObserver {
-  private static final Duration STALL = Duration.ofMillis(100);
 
   private final ContextTimers timers;
   private final BiConsumer<EndpointConnection, ReadPath> probe;
@@ -104,21 +103,11 @@ final class LatencyMonitor implements ReadObserver {
       boolean isAnyLate = false;
       for (EndpointConnection connection : detector.connections()) {
         isAnyLate |= hedgeLateReads(connection, path);
-        isAnyLate |= stallsAgain(connection, path);
+
         limitRoundTrip(connection, path);
       }
       detector.check(isAnyLate, local.hasSlowMember());
     }
-  }
-
-  /** Frequent stalls are a part of the 99th percentile, so none of them counts as late. */
-  private boolean stallsAgain(EndpointConnection connection, ReadPath path) {
-    long limit = timers.scheduler().nanoTime() - STALL.toNanos();
-    boolean isWaiting = false;
-    for (AttemptStream stream : connection.attempts()) {
-      isWaiting |= stream.isReadWaitingSince(path, limit);
-    }
-    return connection.health().latency(path).observeStall(isWaiting);
   }
 
   /** The probes of a JVM that is starting overstate the distance, which delays a failover. */

@@ -8,9 +8,6 @@ import java.util.Collection;
 /**
  * The delay that all members have in common, because the cluster, the network or this process is
  * overloaded. It says nothing against any of them, and each probe would add to it.
- *
- * <p>A slow login shows that a fleet is logging in, which the other members may need as long again
- * for. That time counts too, or the member that is done first would get the watches of all clients.
  */
 final class SharedDelay {
   private static final Duration MAX = Duration.ofSeconds(1);
@@ -20,16 +17,16 @@ final class SharedDelay {
   /** Returns the delay, usually that of the quickest member; zero unless there are several. */
   static Duration of(Collection<EndpointConnection> connections) {
     long quickest = Long.MAX_VALUE;
-    long hashing = 0;
+
     int members = 0;
     for (EndpointConnection connection : connections) {
       if (connection.isReady() && connection.health().balanced() == null) {
         quickest = Math.min(quickest, presentNanos(connection.health()));
-        hashing = Math.max(hashing, connection.health().responseTime().hashingNanos());
+
         members++;
       }
     }
-    long nanos = Math.min(Math.max(quickest, hashing), MAX.toNanos());
+    long nanos = Math.min(quickest, MAX.toNanos());
     return members > 1 ? Duration.ofNanos(nanos) : Duration.ZERO;
   }
 

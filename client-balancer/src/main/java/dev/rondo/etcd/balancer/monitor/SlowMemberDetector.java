@@ -105,7 +105,7 @@ final class SlowMemberDetector {
    * @param isAnyDistant whether a member is slow on the local path
    */
   void check(boolean isReadLate, boolean isAnyDistant) {
-    LatencyComparison.forgetSharedStalls(members);
+
     boolean isInDoubt =
         isReadLate
             || (hasNewMember && isAnyDistant && schedule.readsSinceComparison() > 0)

@@ -83,7 +83,7 @@ final class StreamMover {
     Episode episode =
         episodes.computeIfAbsent(member.connection(), absent -> new Episode(tick, patience));
     if (tick - episode.start < episode.patience
-        || !isStillLate(member, tick)
+        || !isStillLate(member)
         || !mustLeave(member, stream)) {
       return;
     }
@@ -105,10 +105,9 @@ final class StreamMover {
   }
 
   /** A verdict outlasts the stall that has caused it, and this client may have caused the stall. */
-  private boolean isStillLate(MonitoredConnection member, int tick) {
+  private boolean isStillLate(MonitoredConnection member) {
     MemberHealth health = member.health();
     return (health.verdict() == MemberVerdict.SILENT || lag.isLate(member))
-        && lag.isSettled(tick)
         && !health.liveness().isEventLoopStalled();
   }
 

@@ -372,9 +372,7 @@ public final class AttemptStream extends ClientStreamTracer {
     }
     long end = context.clock().nanoTime();
     health.responseTime().responded(end - startNanos);
-    if (kind() == CallAttempt.Kind.LOGIN) {
-      health.responseTime().loggedIn(end - startNanos);
-    }
+
     if (attempt.confirmsRevision()) {
       health.freshness().callSucceeded(startNanos, end);
     }

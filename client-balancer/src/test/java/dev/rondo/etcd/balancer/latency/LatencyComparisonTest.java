@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests each rule by which probes and reads make a member slow, or quick again. */
 class LatencyComparisonTest {
@@ -208,19 +206,5 @@ class LatencyComparisonTest {
     compare(takes(1), takes(1), takes(1));
 
     assertThat(LatencyComparison.isSuggestedByReads(members)).isFalse();
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void theThirdStallRaisesADoubtUnlessAnotherMemberStallsToo(boolean isShared) {
-    boolean isRecurring = false;
-    for (int i = 0; i < 3; i++) {
-      isRecurring = a.observeStall(true);
-      b.observeStall(isShared);
-      LatencyComparison.forgetSharedStalls(members);
-      members.forEach(member -> member.observeStall(false));
-    }
-
-    assertThat(isRecurring).isEqualTo(!isShared);
   }
 }
