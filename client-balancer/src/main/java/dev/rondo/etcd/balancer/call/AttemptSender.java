@@ -10,6 +10,7 @@ import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
+import dev.rondo.etcd.balancer.limits.Limits.MoveLimits;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.Hedge;
@@ -36,7 +37,6 @@ import org.jspecify.annotations.Nullable;
  * read and cancel.
  */
 final class AttemptSender<Q, R> {
-  private static final int MAX_DOUBLINGS = 6;
   private static final Duration LONE_LOGIN_PATIENCE = Duration.ofSeconds(30);
 
   private final GrpcCalls calls;
@@ -49,7 +49,7 @@ final class AttemptSender<Q, R> {
   private volatile @Nullable ObservedAttempt observed; // the latest; null without observers
   private volatile int attempts;
   private volatile int losses; // attempts that were taken for lost
-  private volatile int evictions; // counted up to MAX_DOUBLINGS
+  private volatile int evictions;
   private volatile FailedAttempts failures = FailedAttempts.NONE;
   private volatile @Nullable Predicate<Code> retryLimit; // null until a failure has counted
   private volatile boolean isRetryLimitReached;
@@ -365,7 +365,7 @@ final class AttemptSender<Q, R> {
     @Override
     public void onClose(Status status, Metadata trailers) {
       if (attempt == currentAttempt && attempt.evictionReason() != null) {
-        evictions = Math.min(attempt.earlierEvictions() + 1, MAX_DOUBLINGS);
+        evictions = Math.min(attempt.earlierEvictions() + 1, MoveLimits.MAX_DOUBLINGS);
       }
       if (attempt.isLost()) {
         int before = losses;

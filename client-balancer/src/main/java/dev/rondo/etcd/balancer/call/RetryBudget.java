@@ -1,6 +1,10 @@
 package dev.rondo.etcd.balancer.call;
 
+import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.limits.Budget;
+import dev.rondo.etcd.balancer.limits.Limits.MoveLimits;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,31 +21,25 @@ import java.util.concurrent.CompletableFuture;
  * two tokens, so the queue is empty a few round trips after the cluster has recovered.
  */
 public final class RetryBudget {
-  private static final double CAPACITY = 1_000;
-  private static final double PER_SECOND = 200;
-  private static final double PER_SUCCESS = 2;
-  private static final Duration PERIOD = Duration.ofMillis(50);
+  private static final int PER_SUCCESS = 2;
 
   private final Scheduler scheduler;
   private final Queue<CompletableFuture<Void>> waiting = new ArrayDeque<>(); // guarded by this
-  private double tokens = CAPACITY; // guarded by this
-  private long refilled; // guarded by this
+  private final Budget budget;
   private boolean isTimerRunning; // guarded by this
   private volatile boolean isFull = true;
 
   /** Creates a full budget. */
   public RetryBudget(Scheduler scheduler) {
     this.scheduler = scheduler;
-    this.refilled = scheduler.nanoTime();
+    this.budget = new Budget(MoveLimits.RETRIES, scheduler::nanoTime);
   }
 
   /** Returns a future that completes when there is a token, or after {@code limitNanos}. */
   CompletableFuture<Void> acquire(long limitNanos) {
     CompletableFuture<Void> turn;
     synchronized (this) {
-      refill();
-      if (waiting.isEmpty() && tokens >= 1) {
-        tokens--;
+      if (waiting.isEmpty() && budget.trySpend()) {
         isFull = false;
         return CompletableFuture.completedFuture(null);
       }
@@ -63,29 +61,21 @@ public final class RetryBudget {
     }
   }
 
-  private void release(double gained) {
+  private void release(int gained) {
     List<CompletableFuture<Void>> turns = new ArrayList<>();
     synchronized (this) {
-      refill();
-      tokens = Math.min(CAPACITY, tokens + gained);
-      while (tokens >= 1 && !waiting.isEmpty()) {
+      budget.earn(gained);
+      while (budget.tokens() > 0 && !waiting.isEmpty()) {
         CompletableFuture<Void> next = waiting.remove();
         if (!next.isDone()) {
           turns.add(next);
-          tokens--;
+          budget.spend(1);
         }
       }
-      isFull = tokens >= CAPACITY;
+      isFull = budget.tokens() >= MoveLimits.RETRIES.max();
       startTimer();
     }
     turns.forEach(turn -> turn.complete(null));
-  }
-
-  /** Called with the lock held. */
-  private void refill() {
-    long now = scheduler.nanoTime();
-    tokens = Math.min(CAPACITY, tokens + PER_SECOND * (now - refilled) / 1e9);
-    refilled = now;
   }
 
   /** Called with the lock held. */
@@ -93,7 +83,7 @@ public final class RetryBudget {
     if (isTimerRunning || waiting.isEmpty()) {
       return;
     }
-    scheduler.after(PERIOD, this::onTimer);
+    scheduler.after(Duration.ofNanos(TICK), this::onTimer);
     isTimerRunning = true;
   }
 

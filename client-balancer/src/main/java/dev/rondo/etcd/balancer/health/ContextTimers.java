@@ -14,4 +14,9 @@ public record ContextTimers(Executor context, Scheduler scheduler) {
   public Timer schedule(Runnable task, Duration delay) {
     return scheduler.after(delay.toNanos(), context, task);
   }
+
+  /** Runs {@code task} after this many nanoseconds. */
+  public Timer schedule(Runnable task, long delay) {
+    return scheduler.after(delay, context, task);
+  }
 }

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.health;
 
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
+import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,6 +1,8 @@
 package dev.rondo.etcd.balancer.health;
 
 import dev.rondo.etcd.balancer.internal.time.Durations;
+import dev.rondo.etcd.balancer.limits.LivenessSettings;
+import dev.rondo.etcd.balancer.limits.Uploads;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -302,5 +304,9 @@ public final class LivenessState {
   /** Returns whether a probe is in flight. */
   public boolean isProbing() {
     return ticksSinceProbe >= 0;
+  }
+
+  long roundTrip() {
+    return Math.max(roundTrip == null ? 0 : roundTrip.toNanos(), sharedDelay.toNanos());
   }
 }

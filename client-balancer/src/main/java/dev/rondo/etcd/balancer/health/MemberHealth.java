@@ -1,10 +1,14 @@
 package dev.rondo.etcd.balancer.health;
 
+import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.latency.MemberLatency;
 import dev.rondo.etcd.balancer.latency.ReadObserver;
 import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
+import dev.rondo.etcd.balancer.limits.Limits;
+import dev.rondo.etcd.balancer.limits.Uploads;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -282,5 +286,38 @@ public final class MemberHealth {
   /** Returns when {@link #takeDataReceived} was last true. */
   public long heardAt() {
     return heardAt;
+  }
+
+  /** Returns the limits for this member at present. */
+  public Limits limits() {
+    BalancedRequests known = balanced;
+    return new Limits(
+        context.limits(),
+        liveness.roundTrip(),
+        known == null ? freshness.took().toNanos() : known.answerTime(),
+        (long) (context.slowReads().average() * TICK),
+        (long) (context.slowWrites().average() * TICK));
+  }
+
+  /** Returns whether the connection leads to a balancer of requests. */
+  public boolean isBalancer() {
+    return balanced != null;
+  }
+
+  /** Returns whether it leads to one that may give a new stream to another member. */
+  public boolean balancesStreams() {
+    BalancedRequests known = balanced;
+    return known != null && !known.isProxy();
+  }
+
+  /** Returns whether probes have just shown that some members behind it fail while others work. */
+  public boolean hasFaultyMember() {
+    BalancedRequests known = balanced;
+    return known != null && known.hasFaultyMember();
+  }
+
+  /** Returns whether the member is known to have all that was committed before this time. */
+  public boolean isCurrentAt(long time) {
+    return freshness.isCurrentAt(time);
   }
 }

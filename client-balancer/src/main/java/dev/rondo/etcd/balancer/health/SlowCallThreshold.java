@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.health;
 
+import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import java.time.Duration;
 
 /**

@@ -1,6 +1,9 @@
 package dev.rondo.etcd.balancer.health;
 
-import java.time.Duration;
+import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+
+import dev.rondo.etcd.balancer.limits.Limits;
+import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
@@ -11,19 +14,14 @@ import java.util.OptionalLong;
  * synchronization context.
  */
 public final class StreamProgress {
-  private static final int STALE_TICKS = LivenessSettings.ticks(Duration.ofSeconds(2));
-
-  /** A stream that needed a request to show its progress gets no other one for this long. */
-  private static final int PAUSE_TICKS = LivenessSettings.ticks(Duration.ofMillis(500));
-
   private volatile long revision;
   private volatile OptionalLong currentAt = OptionalLong.empty();
+
   private long target; // the revision to reach
   private OptionalLong targetTime = OptionalLong.empty(); // all before it is in the target
-  private int behindSince = -1; // -1 while the stream has reached the target
-  private int advancedAt;
+  private long behindFor = -TICK; // negative until the next target is set
+  private long stillFor;
   private long revisionAtLastTick;
-  private int nextTargetAt;
 
   /** Records the revision in the header of a message. Called one at a time. */
   public void received(long headerRevision) {
@@ -46,45 +44,47 @@ public final class StreamProgress {
    * Counts a tick.
    *
    * @param latest the highest revision in any response
-   * @param confirmedAt a time before which no change is missing from that revision, if one is known
+   * @param canAsk whether the server would answer a progress request. If not, the stream is never
+   *     behind
    */
-  public void tick(int now, long latest, OptionalLong confirmedAt) {
+  public void tick(MemberHealth balancer, long latest, boolean canAsk) {
     long reached = revision;
-    if (behindSince < 0 && now >= nextTargetAt) {
+    behindFor += TICK;
+    if (behindFor == 0) {
       target = latest;
-      targetTime = confirmedAt;
-      behindSince = now;
-      advancedAt = now;
+      targetTime =
+          Objects.requireNonNull(balancer.balanced())
+              .withRevision(balancer.freshness().settledAt());
     }
-    advancedAt = reached > revisionAtLastTick ? now : advancedAt;
+    stillFor = behindFor <= 0 || reached > revisionAtLastTick ? 0 : stillFor + TICK;
     revisionAtLastTick = reached;
-    if (behindSince >= 0 && reached >= Math.min(target, latest)) { // a restore lowers the latest
-      nextTargetAt = behindSince == now ? now : now + PAUSE_TICKS;
-      behindSince = -1;
+    if (behindFor >= 0 && reached >= Math.min(target, latest)) { // a restore lowers the latest
+      behindFor = behindFor == 0 ? -TICK : -Limits.LATE; // a pause between progress requests
       currentAt = targetTime.isPresent() ? targetTime : currentAt;
+    } else if (!canAsk) {
+      behindFor = -TICK;
     }
-  }
-
-  /** Stops comparing, because the stream can no longer show its progress. */
-  public void stopComparing() {
-    behindSince = -1;
-  }
-
-  /** Returns for how many ticks the stream has not reached a revision; -1 if it has. */
-  public int behindTicks(int now) {
-    return behindSince < 0 ? -1 : now - behindSince;
   }
 
   /**
-   * Returns for how many ticks the stream has been behind without reason; -1 if it is not. One that
+   * Returns whether to request progress now. A healthy member may be a moment behind the first
+   * time.
+   */
+  public boolean isRequestDue() {
+    return behindFor > 0
+        && (Long.bitCount(behindFor / TICK) == 1 || behindFor % Limits.REPEAT == 0);
+  }
+
+  /**
+   * Returns for how long the stream has been behind without reason; -1 if it is not. One that
    * advances gets seconds, because this client may be what holds it up.
    */
-  public int stuckTicks(int now) {
-    return behindSince < 0 ? -1 : Math.max(now - advancedAt, now - behindSince - STALE_TICKS);
+  public long stuckFor() {
+    return behindFor < 0 ? -1 : Math.max(stillFor, behindFor - Limits.STALE);
   }
 
   /** Returns whether the stream has been behind for seconds. */
-  public boolean isStale(int now) {
-    return behindTicks(now) >= STALE_TICKS;
+  public boolean isStale() {
+    return behindFor >= Limits.STALE;
   }
 }

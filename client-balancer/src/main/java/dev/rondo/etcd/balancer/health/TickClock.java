@@ -1,6 +1,9 @@
 package dev.rondo.etcd.balancer.health;
 
+import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+
 import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -51,6 +54,11 @@ public final class TickClock {
   /** Returns the current tick. Called on any thread. */
   public int now() {
     return now;
+  }
+
+  /** Returns the time in the ticks that have counted since this one. Called on any thread. */
+  public long since(int tick) {
+    return (now - tick) * TICK;
   }
 
   /** Returns the reading of the clock behind the ticks. Called on any thread. */

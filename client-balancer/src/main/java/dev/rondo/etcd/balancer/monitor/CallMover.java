@@ -1,111 +1,167 @@
 package dev.rondo.etcd.balancer.monitor;
 
+import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
-import dev.rondo.etcd.balancer.health.HealthContext;
-import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.PendingWrite;
-import dev.rondo.etcd.balancer.routing.PickTargets;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.limits.Budget;
+import dev.rondo.etcd.balancer.limits.Limits;
+import dev.rondo.etcd.balancer.limits.Limits.BalancerLimits;
+import dev.rondo.etcd.balancer.limits.Limits.LoginLimits;
+import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.routing.RoutingRules;
 import dev.rondo.etcd.balancer.routing.RoutingRules.Traffic;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import dev.rondo.etcd.balancer.transport.Hedge;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
 import io.grpc.Status;
-import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Takes calls away from a member, as the {@link RoutingRules} say. A call moves once as soon as its
- * member is overtaken. After that it has to be stuck, for twice as long each time, or it would
- * never finish while all members stall in turn.
+ * Sends calls elsewhere, as the {@link RoutingRules} say: it evicts them, so that they are retried,
+ * or copies them. A call moves once as soon as its member is overtaken. After that it has to be
+ * stuck.
+ *
+ * <p>Behind a balancer of requests, "elsewhere" is the same connection. A read of one key costs
+ * little, and needs only room in the budget. Any other call may be late because it is large, so
+ * probes have to show first that a member is faulty.
  *
  * <p>Runs in gRPC's synchronization context.
  */
 final class CallMover {
-  /** The next leader may still commit a write, and the member may still learn of that. */
-  private static final int TICKS_AFTER_ELECTION = LivenessSettings.ticks(Duration.ofSeconds(1));
-
+  private static final Status ANSWERED =
+      Status.CANCELLED.withDescription("a copy of the read was answered");
   private static final Status SILENT =
-      Status.UNAVAILABLE.withDescription(
-          "the member has not responded to a probe yet, but another endpoint has");
+      because("the member has not responded to a probe yet, but another endpoint has");
   private static final Status CANNOT_READ =
-      Status.UNAVAILABLE.withDescription("the member cannot serve reads, but other endpoints can");
+      because("the member cannot serve reads, but other endpoints can");
   private static final Status NO_QUORUM =
-      Status.UNAVAILABLE.withDescription("the member has no quorum, but other members have");
+      because("the member has no quorum, but other members have");
+  private static final Status MISDIRECTED =
+      because("the load balancer may have chosen a faulty member, while others respond");
+  private static final Status LOST =
+      because(
+          "the member serves later requests, so this one was probably lost on its way to the leader");
+  private static final Status VOID_TOKEN =
+      because(
+          "etcd does not answer requests with this token, which seems to be from before a restore");
 
-  private final HealthContext context;
+  private final Scheduler scheduler;
+  private final MonitorListener balancer;
+  private final Budget balancedCopies;
 
-  CallMover(HealthContext context) {
-    this.context = context;
+  CallMover(Scheduler scheduler, MonitorListener balancer) {
+    this.scheduler = scheduler;
+    this.balancer = balancer;
+    this.balancedCopies = new Budget(BalancerLimits.COPIES, scheduler::nanoTime);
   }
 
-  void check(EndpointConnection connection, PickTargets targets, int tick) {
+  private static Status because(String reason) {
+    return Status.UNAVAILABLE.withDescription(reason);
+  }
+
+  /**
+   * Looks at the attempts on one connection.
+   *
+   * @param witness the same connection, or another one if it takes no more probes
+   */
+  void check(EndpointConnection connection, MonitoredConnection witness) {
     MemberVerdict verdict = connection.health().verdict();
-    if (!RoutingRules.isOvertaken(verdict)) {
-      return;
-    }
+    boolean isOvertaken = RoutingRules.isOvertaken(verdict);
+    boolean mayBeStuck = isOvertaken && !connection.isSaturated(connection.now());
+    boolean mayRepeat =
+        connection.health().isBalancer()
+            && !connection.health().isDefragmenting()
+            && !connection.isReceiving();
     for (AttemptStream call : connection.attempts()) {
-      if (call.kind() == CallAttempt.Kind.LOGIN && LoginPatience.isOver(call, targets.voters())) {
-        call.evict(SILENT);
-      }
-      Traffic traffic = traffic(call, connection, tick);
-      // A write that is given up is not retried, so it needs no leader, only a member that answers.
-      RequiredMember required =
-          call.mayMove(tick) ? call.attempt().request().requiredMember() : RequiredMember.VOTERS;
-      if (traffic != null && RoutingRules.mustLeave(traffic, verdict, targets.verdicts(required))) {
+      Token awaited = call.awaitedToken();
+      connection.doubt(awaited);
+      if (awaited != null && awaited.isVoid()) {
+        call.evict(VOID_TOKEN);
+      } else if (call.attempt().isLost()) {
+        call.evict(LOST);
+      } else if (isOvertaken && mustLeave(call, mayBeStuck && isStuck(call), verdict)) {
         call.evict(reason(verdict, call));
+      } else if (mayRepeat && !call.isEvicted() && (call.mayMove() || call.isLogin())) {
+        repeatIfLate(call, witness);
       }
     }
   }
 
-  /** Returns what an attempt counts as; null if it stays whatever the verdict. */
-  private @Nullable Traffic traffic(AttemptStream call, EndpointConnection connection, int tick) {
-    if ((isStuck(call, tick) || isStrandedLogin(call, connection.health()))
-        && !connection.isSaturated(tick)) {
-      return Traffic.STUCK_CALL;
+  /** Sends a copy of a read, to another member if there is one, unless the budget is used up. */
+  void copy(AttemptStream read, Hedge hedge, Budget budget) {
+    if (budget.trySpend()) {
+      read.copySent();
+      scheduler.execute(() -> hedge.send(read.connection().member()));
     }
+  }
+
+  private boolean mustLeave(AttemptStream call, boolean isStuck, MemberVerdict verdict) {
     CallAttempt attempt = call.attempt();
-    if (!call.mayMove(tick) || attempt.earlierEvictions() > 0) {
-      return null;
-    }
-    return attempt.request().requiredMember() == RequiredMember.QUORUM
-            && !attempt.isSuperseded()
-            && call.waited(tick) >= 0
-        ? Traffic.LINEARIZABLE_READ
-        : Traffic.CALL;
+    // A write that is given up is not retried, so it needs no leader, only a member that answers.
+    RequiredMember required =
+        call.mayMove() ? attempt.request().requiredMember() : RequiredMember.VOTERS;
+    boolean isLinearizable =
+        required == RequiredMember.QUORUM && !attempt.isSuperseded() && call.waited() >= 0;
+    Traffic traffic =
+        isStuck ? Traffic.STUCK_CALL : isLinearizable ? Traffic.LINEARIZABLE_READ : Traffic.CALL;
+    return (isStuck || (call.mayMove() && attempt.earlierEvictions() == 0))
+        && RoutingRules.mustLeave(traffic, verdict, balancer.targets().verdicts(required));
   }
 
   /** A write that cannot be retried is stuck only once the other members have a new leader. */
-  private boolean isStuck(AttemptStream call, int tick) {
-    if (call.mayMove(tick)) {
-      int limit = context.slowReads().ticks() << call.attempt().earlierEvictions();
-      return (call.isWrite() ? call.waited(tick) : call.age(tick)) >= limit;
+  private boolean isStuck(AttemptStream call) {
+    MemberHealth health = call.connection().health();
+    if (call.isLogin()) {
+      return LoginPatience.isOver(call, balancer.targets().voters())
+          || LoginPatience.isStranded(call, health);
+    } else if (call.mayMove()) {
+      return (call.isWrite() ? call.waited() : call.age())
+          >= health.limits().stuckCall(call.attempt().earlierEvictions());
     }
     PendingWrite write = call.attempt().write();
     return call.kind() == CallAttempt.Kind.WRITE
         && write != null
-        && write.ticksSinceElection(tick) >= TICKS_AFTER_ELECTION;
-  }
-
-  /**
-   * A login leaves a member that responds promptly, but has no quorum. It does so only once,
-   * because etcd goes on hashing the password, and a member that is busy with that may look the
-   * same.
-   */
-  private static boolean isStrandedLogin(AttemptStream call, MemberHealth health) {
-    return call.kind() == CallAttempt.Kind.LOGIN
-        && call.attempt().earlierEvictions() == 0
-        && health.verdict() == MemberVerdict.ISOLATED
-        && health.freshness().awaitedTicks() >= LoginPatience.MOVE
-        && health.responseTime().isPromptSince(health.freshness().behindSince());
+        && write.ticksSinceElection(call.connection().now()) * TICK >= Limits.ELECTION_TIMEOUT;
   }
 
   private static Status reason(MemberVerdict verdict, AttemptStream call) {
     if (verdict == MemberVerdict.SILENT) {
       return SILENT;
     }
-    return call.isWrite() || call.kind() == CallAttempt.Kind.LOGIN ? NO_QUORUM : CANNOT_READ;
+    return call.isWrite() || call.isLogin() ? NO_QUORUM : CANNOT_READ;
+  }
+
+  /** Has a balancer of requests choose again. */
+  private void repeatIfLate(AttemptStream call, MonitoredConnection witness) {
+    CallAttempt attempt = call.attempt();
+    Hedge hedge = attempt.hedge();
+    Limits limits = witness.health().limits();
+    long pause =
+        Math.max(
+            limits.repeatAtBalancer(call.isWrite()), call.isLogin() ? LoginLimits.FIRST_PROBE : 0);
+    if (attempt.isSuperseded()) {
+      if (call.waited() > limits.lateAtBalancer()) {
+        balancedCopies.earn(2 * call.copies());
+        call.evict(ANSWERED); // or a frozen member would collect all streams of the connection
+      }
+    } else if (hedge != null) {
+      // The uploads ahead of a read may be stuck at a faulty member, and a copy does no harm.
+      long waited = Math.max(call.waited(), call.age() - Limits.MAX_ESTIMATE);
+      long due = (call.copies() + 1) * pause;
+      if (hedge.isSmall() ? waited > due : waited > 2 * due && witness.isFaultShown()) {
+        copy(call, hedge, balancedCopies);
+      }
+    } else if (!attempt.isCopy()) {
+      // A call that keeps being late may need that long at any member.
+      int unexplained = attempt.request().previousAttempts() - BalancerLimits.UNLUCKY_REQUESTS;
+      if (call.waited() > Limits.doubled(2 * pause, unexplained / 2) && witness.isFaultShown()) {
+        witness.prober().skipTurns();
+        call.evict(MISDIRECTED);
+      }
+    }
   }
 }

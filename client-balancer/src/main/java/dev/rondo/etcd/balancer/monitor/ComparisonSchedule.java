@@ -2,9 +2,9 @@ package dev.rondo.etcd.balancer.monitor;
 
 import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import dev.rondo.etcd.balancer.latency.HedgeBudget;
 import dev.rondo.etcd.balancer.latency.MemberLatency;
 import dev.rondo.etcd.balancer.latency.RecentReads;
+import dev.rondo.etcd.balancer.limits.Budget;
 import java.time.Duration;
 import java.util.List;
 
@@ -42,7 +42,7 @@ final class ComparisonSchedule {
 
   private final Scheduler scheduler;
   private final RecentReads reads;
-  private final HedgeBudget budget;
+  private final Budget budget;
 
   private int probes; // since all members were in turn, or one has returned
   private Duration overdrawnRest = OVERDRAWN_REST;
@@ -50,7 +50,7 @@ final class ComparisonSchedule {
   private long comparedAt;
   private long readsAtComparison;
 
-  ComparisonSchedule(Scheduler scheduler, RecentReads reads, HedgeBudget budget) {
+  ComparisonSchedule(Scheduler scheduler, RecentReads reads, Budget budget) {
     this.scheduler = scheduler;
     this.reads = reads;
     this.budget = budget;
@@ -95,7 +95,7 @@ final class ComparisonSchedule {
 
   /** Returns whether it is too early for reads to start another comparison. */
   boolean isResting() {
-    return scheduler.since(comparedAt).compareTo(budget.isOverdrawn() ? overdrawnRest : REST) < 0;
+    return scheduler.since(comparedAt).compareTo(budget.tokens() < 0 ? overdrawnRest : REST) < 0;
   }
 
   /** With few reads no verdict is urgent, and a fleet must not queue behind its probes. */
@@ -105,7 +105,7 @@ final class ComparisonSchedule {
 
   /** Returns the time after which {@link #isRecheckDue} should be asked while a member is slow. */
   Duration recheckPause() {
-    return budget.isOverdrawn()
+    return budget.tokens() < 0
         ? RECHECK
         : Durations.clamp(scheduler.since(changedAt), FIRST_RECHECK, RECHECK);
   }

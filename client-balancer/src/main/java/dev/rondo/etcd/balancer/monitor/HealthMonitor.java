@@ -1,14 +1,14 @@
 package dev.rondo.etcd.balancer.monitor;
 
-import dev.rondo.etcd.balancer.health.BalancedRequests;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.HealthContext;
-import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.SlowCallThreshold;
 import dev.rondo.etcd.balancer.health.TickClock;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.latency.ReadPath;
+import dev.rondo.etcd.balancer.limits.LivenessSettings;
+import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.probe.MemberProber;
 import dev.rondo.etcd.balancer.routing.RoutingRules;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
@@ -48,8 +48,6 @@ public final class HealthMonitor {
   private final LatencyMonitor latency;
   private final CallMover calls;
   private final StreamMover streams;
-  private final LateCallRepeater lateCalls;
-  private final StuckStreamMover stuckStreams;
   private @Nullable Timer warmTimer;
 
   /** Creates a monitor without connections. */
@@ -69,12 +67,11 @@ public final class HealthMonitor {
     this.silence = new SilenceDetector(members.values());
     this.overdueWrites = new OverdueWriteDetector(context, connections);
     this.lag = new LagDetector(context, members.values());
-    this.calls = new CallMover(context);
+    this.calls = new CallMover(timers.scheduler(), listener);
     this.streams = new StreamMover(timers.scheduler(), lag, listener);
-    this.lateCalls = new LateCallRepeater(context, timers.scheduler());
-    this.stuckStreams = new StuckStreamMover();
+
     this.lostWrites = new LostWriteDetector(context, connections, this::probeQuorum);
-    this.latency = new LatencyMonitor(timers, this::measure, listener::onEvent);
+    this.latency = new LatencyMonitor(timers, calls, this::measure, listener::onEvent);
   }
 
   /** Returns the health for a new connection. */
@@ -93,7 +90,6 @@ public final class HealthMonitor {
 
   private void removeEnded() {
     connections.removeIf(connection -> connection.isEnded() && TickPause.isIdle(connection));
-    streams.retain(connections);
   }
 
   /** Compares the latency of these connections from now on, and copies their late reads. */
@@ -142,34 +138,31 @@ public final class HealthMonitor {
     silence.check(tick);
     for (MonitoredConnection member : members.values()) {
       heartbeat.check(member, tick);
-      VoidTokenDetector.check(member);
+
       overdueWrites.check(member, shared, tick);
       lostWrites.check(member.connection(), tick);
     }
     lag.check(tick);
     judge(); // before attempts leave, so that they find the other members
     for (MonitoredConnection member : members.values()) {
-      calls.check(member.connection(), listener.targets(), tick);
-      streams.check(member, tick);
-      if (member.health().balanced() != null) {
-        checkBalanced(member, tick);
+      calls.check(member.connection(), witness(member));
+      Token doubted = member.connection().takeDoubtedToken();
+      if (doubted != null) {
+        member.prober().token(doubted);
       }
     }
+    streams.check(List.copyOf(members.values()));
     silence.disconnect();
     removeEnded();
   }
 
-  private void checkBalanced(MonitoredConnection member, int tick) {
-    MonitoredConnection open =
-        member.connection().isReady()
-            ? member
-            : members.values().stream()
-                .filter(other -> other.connection().isReady() && other.health().balanced() != null)
-                .findFirst()
-                .orElse(member);
-    BalancedRequests balanced = Objects.requireNonNull(open.health().balanced());
-    lateCalls.check(member.connection(), open, balanced, tick);
-    stuckStreams.check(member, balanced, tick);
+  private MonitoredConnection witness(MonitoredConnection member) {
+    return member.connection().isReady()
+        ? member
+        : members.values().stream()
+            .filter(other -> other.connection().isReady() && other.health().isBalancer())
+            .findFirst()
+            .orElse(member);
   }
 
   private void judge() {

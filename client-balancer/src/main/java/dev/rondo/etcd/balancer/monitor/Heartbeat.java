@@ -1,10 +1,10 @@
 package dev.rondo.etcd.balancer.monitor;
 
 import dev.rondo.etcd.balancer.health.Freshness;
-import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.internal.ReadableKey;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.MonitoredStream;

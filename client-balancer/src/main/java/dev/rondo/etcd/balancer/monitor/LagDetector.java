@@ -2,8 +2,8 @@ package dev.rondo.etcd.balancer.monitor;
 
 import dev.rondo.etcd.balancer.health.Freshness;
 import dev.rondo.etcd.balancer.health.HealthContext;
-import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.internal.time.Durations;
+import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
 import java.time.Duration;
@@ -144,7 +144,7 @@ final class LagDetector {
 
   /** Only a linearizable read moves before it is stuck. Reads may all be large, and take long. */
   private boolean isLateCall(AttemptStream call, Freshness freshness, int late, int tick) {
-    if (call.age(tick) < late || !call.mayMove(tick) || freshness.isCurrentAt(call.startNanos())) {
+    if (call.age(tick) < late || !call.mayMove() || freshness.isCurrentAt(call.startNanos())) {
       return false;
     }
     boolean isLinearizable = call.attempt().request().requiredMember() == RequiredMember.QUORUM;

@@ -2,10 +2,10 @@ package dev.rondo.etcd.balancer.monitor;
 
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.health.ContextTimers;
-import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.TickClock;
 import dev.rondo.etcd.balancer.latency.ReadObserver;
 import dev.rondo.etcd.balancer.latency.ReadPath;
+import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import dev.rondo.etcd.balancer.routing.RoutingRules;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
@@ -27,6 +27,7 @@ import java.util.function.Consumer;
 final class LatencyMonitor implements ReadObserver {
 
   private final ContextTimers timers;
+  private final CallMover mover;
   private final BiConsumer<EndpointConnection, ReadPath> probe;
   private final Consumer<ConnectionEvent> events;
   private final SlowMemberDetector local;
@@ -37,9 +38,11 @@ final class LatencyMonitor implements ReadObserver {
   /** Creates a monitor without connections. */
   LatencyMonitor(
       ContextTimers timers,
+      CallMover mover,
       BiConsumer<EndpointConnection, ReadPath> probe,
       Consumer<ConnectionEvent> events) {
     this.timers = timers;
+    this.mover = mover;
     this.probe = probe;
     this.events = events;
     this.local = newDetector(ReadPath.LOCAL);
@@ -126,7 +129,7 @@ final class LatencyMonitor implements ReadObserver {
     for (AttemptStream stream : connection.attempts()) {
       if (stream.isReadWaitingSince(path, limit)) {
         isAnyLate = true;
-        if (!detector.budget().allowsRequest() || !hasAlternative(connection, detector)) {
+        if (detector.budget().tokens() <= 0 || !hasAlternative(connection, detector)) {
           break;
         }
         hedge(stream, connection, detector);
@@ -145,13 +148,9 @@ final class LatencyMonitor implements ReadObserver {
   /** A read that may be large is copied only if a probe shows that it is not late for its size. */
   private void hedge(AttemptStream stream, EndpointConnection late, SlowMemberDetector detector) {
     Hedge hedge = stream.attempt().hedge();
-    if (hedge == null || stream.copies() > 0 || !(hedge.isSmall() || detector.hasStalled(late))) {
-      return;
+    if (hedge != null && stream.copies() == 0 && (hedge.isSmall() || detector.hasStalled(late))) {
+      mover.copy(stream, hedge, detector.budget());
     }
-    stream.copySent();
-    detector.budget().spend(1);
-
-    timers.scheduler().execute(() -> hedge.send(late.member()));
   }
 
   private void announceChanges() {

@@ -1,9 +1,10 @@
 package dev.rondo.etcd.balancer.monitor;
 
-import dev.rondo.etcd.balancer.health.LivenessSettings;
+import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.health.LivenessState;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.ResponseTime;
+import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
@@ -105,5 +106,13 @@ final class LoginPatience {
         && attempt.age(tick) > MOVE
         && !attempt.isEvicted()
         && !mayBeLost(attempt);
+  }
+
+  /** A login leaves a member that responds promptly, but has no quorum. It does so only once. */
+  static boolean isStranded(AttemptStream call, MemberHealth health) {
+    return call.attempt().earlierEvictions() == 0
+        && health.verdict() == MemberVerdict.ISOLATED
+        && health.freshness().awaitedTicks() >= MOVE
+        && health.responseTime().isPromptSince(health.freshness().behindSince());
   }
 }

@@ -5,7 +5,6 @@ import dev.rondo.etcd.balancer.health.PendingWrite;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
-import io.grpc.Status;
 import java.util.Collection;
 import java.util.function.Consumer;
 
@@ -17,9 +16,6 @@ import java.util.function.Consumer;
  * <p>Runs in gRPC's synchronization context.
  */
 final class LostWriteDetector {
-  private static final Status LOST =
-      Status.UNAVAILABLE.withDescription(
-          "the member serves later requests, so this one was probably lost on its way to the leader");
 
   private final HealthContext context;
   private final Collection<EndpointConnection> connections; // a live view
@@ -67,9 +63,6 @@ final class LostWriteDetector {
       }
       write.tick(tick, witness.health().quorum().successfulProbeStart());
       isProbeDue |= write.isProbeDue(tick);
-      if (write.isLost()) {
-        stream.evict(LOST);
-      }
     }
     if (isProbeDue) {
       probeQuorum.accept(witness);

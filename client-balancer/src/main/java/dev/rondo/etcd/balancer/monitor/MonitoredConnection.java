@@ -25,4 +25,14 @@ public record MonitoredConnection(
   Freshness freshness() {
     return health().freshness();
   }
+
+  /**
+   * Returns whether a member behind this balancer of requests is faulty, and if not, looks for one.
+   */
+  boolean isFaultShown() {
+    if (!health().hasFaultyMember()) {
+      prober.lookForFault();
+    }
+    return health().hasFaultyMember();
+  }
 }

@@ -1,8 +1,8 @@
 package dev.rondo.etcd.balancer.monitor;
 
 import dev.rondo.etcd.balancer.health.HealthContext;
-import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.QuorumState;
+import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;

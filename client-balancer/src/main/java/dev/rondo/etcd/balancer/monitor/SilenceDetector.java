@@ -2,7 +2,7 @@ package dev.rondo.etcd.balancer.monitor;
 
 import dev.rondo.etcd.balancer.health.LivenessState;
 import dev.rondo.etcd.balancer.health.MemberHealth;
-import dev.rondo.etcd.balancer.health.Uploads;
+import dev.rondo.etcd.balancer.limits.Uploads;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;

@@ -3,11 +3,12 @@ package dev.rondo.etcd.balancer.monitor;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.Timer;
-import dev.rondo.etcd.balancer.latency.HedgeBudget;
 import dev.rondo.etcd.balancer.latency.LatencyComparison;
 import dev.rondo.etcd.balancer.latency.MemberLatency;
 import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.latency.RecentReads;
+import dev.rondo.etcd.balancer.limits.Budget;
+import dev.rondo.etcd.balancer.limits.Limits.MoveLimits;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import java.time.Duration;
 import java.util.Comparator;
@@ -31,7 +32,7 @@ final class SlowMemberDetector {
   private final ContextTimers timers;
   private final Scheduler scheduler;
   private final RecentReads reads = new RecentReads();
-  private final HedgeBudget budget = new HedgeBudget(reads::count);
+  private final Budget budget = new Budget(MoveLimits.HEDGES, reads::count);
   private final ComparisonSchedule schedule;
   private final Consumer<EndpointConnection> probe;
   private final Runnable onVerdicts;
@@ -60,13 +61,14 @@ final class SlowMemberDetector {
     this.probe = probe;
     this.onVerdicts = onVerdicts;
     this.schedule = new ComparisonSchedule(scheduler, reads, budget);
+    budget.spend(budget.tokens()); // reads have to earn it first
   }
 
   RecentReads reads() {
     return reads;
   }
 
-  HedgeBudget budget() {
+  Budget budget() {
     return budget;
   }
 
@@ -183,7 +185,7 @@ final class SlowMemberDetector {
     List<MemberLatency> areSlow = slowMembers();
     schedule.concluded(wereSlow, areSlow, isCausedByReads);
     end();
-    if (!areSlow.containsAll(wereSlow) && !budget.isOverdrawn()) {
+    if (!areSlow.containsAll(wereSlow) && budget.tokens() >= 0) {
       compare(); // the others may be slow beside the member that has returned
     }
   }

@@ -1,146 +1,205 @@
 package dev.rondo.etcd.balancer.monitor;
 
+import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
-import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.health.StreamProgress;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.limits.Budget;
+import dev.rondo.etcd.balancer.limits.Limits;
+import dev.rondo.etcd.balancer.limits.Limits.BalancerLimits;
+import dev.rondo.etcd.balancer.limits.Limits.MoveLimits;
 import dev.rondo.etcd.balancer.routing.RoutingRules;
 import dev.rondo.etcd.balancer.routing.RoutingRules.Traffic;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
-import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.MonitoredStream;
 import dev.rondo.etcd.balancer.transport.RequiredMember;
 import io.grpc.Status;
-import java.time.Duration;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Takes long-lived streams away from a member, as the {@link RoutingRules} say. They never move
- * back by themselves.
+ * Has long-lived streams reopened elsewhere, as the {@link RoutingRules} say. It advises their
+ * owners to move them, and evicts them only in the end.
  *
- * <p>Streams wait before they move. That patience is zero at first. It doubles with each move, and
- * with each stall that has almost caused one, and halves in each calm minute. So streams do not
- * wander on a busy machine, or if it is they that stall each member, as a watch with a long past
- * does.
+ * <p>Each move beyond the budget doubles the time for which streams wait before the next one. So
+ * they do not wander on a busy machine, or if it is they that stall each member, as a watch with a
+ * long past does.
+ *
+ * <p>Behind a balancer of requests, "elsewhere" is the same connection. A stream is stuck there if
+ * its first request or a renewal is not answered, or if it does not reach the revision of other
+ * responses. It moves once a later probe has been answered.
  *
  * <p>Runs in gRPC's synchronization context.
  */
 final class StreamMover {
-  private static final Duration CALM = Duration.ofMinutes(1);
+  private static final Status MISDIRECTED =
+      Status.UNAVAILABLE.withDescription(
+          "the load balancer has chosen a member that is behind, while others respond");
 
-  /** The time in which a member that has had streams is overtaken. */
+  /** The ticks in a row in which one stream is badly served. */
   private static final class Episode {
-    final int start;
-    final int patience;
-    final MoveAdvice advice = new MoveAdvice();
+    final Budget budget;
+    final int tokens; // at the start
+    final long startNanos;
+    long length = -TICK;
+    long nextAdvice; // 0 before the first
+    boolean isOvertaken; // by a probe
 
-    Episode(int start, int patience) {
-      this.start = start;
-      this.patience = patience;
+    Episode(Budget budget, long startNanos) {
+      this.budget = budget;
+      this.tokens = budget.tokens();
+      this.startNanos = startNanos;
+    }
+
+    long patience() {
+      return tokens > 0 ? 0 : (Limits.PROMPT << (1 - tokens)) - Limits.PROMPT;
+    }
+
+    /** Streams that are badly served at the same time pay only once. */
+    void pay() {
+      if (budget.tokens() >= tokens && 1 - budget.tokens() < MoveLimits.MAX_STREAM_DOUBLINGS) {
+        budget.spend(1);
+      }
     }
   }
 
   private final Scheduler scheduler;
   private final LagDetector lag;
   private final MonitorListener balancer;
-  private final Map<EndpointConnection, Episode> episodes = new HashMap<>();
-  private int patience; // in ticks
-  private long patienceSince; // not in ticks, which pause while streams are quiet
+  private final Budget moves;
+  private final Budget balancedMoves;
+  private Map<AttemptStream, Episode> episodes = new LinkedHashMap<>();
 
   StreamMover(Scheduler scheduler, LagDetector lag, MonitorListener balancer) {
     this.scheduler = scheduler;
     this.lag = lag;
     this.balancer = balancer;
+    this.moves = new Budget(MoveLimits.STREAM_MOVES, scheduler::nanoTime);
+    this.balancedMoves = new Budget(BalancerLimits.STREAM_MOVES, scheduler::nanoTime);
   }
 
-  void check(MonitoredConnection member, int tick) {
-    EndpointConnection connection = member.connection();
-    if (scheduler.since(patienceSince).compareTo(CALM) >= 0) {
-      setPatience(patience / 2);
-    }
-    if (!connection.isReady()) {
-      return;
-    }
-    boolean isOvertaken = RoutingRules.isOvertaken(member.health().verdict());
-    if (!isOvertaken) {
-      recovered(connection, tick);
-    }
-    for (AttemptStream attempt : connection.attempts()) {
-      MonitoredStream stream = attempt.attempt().monitoredStream();
-      if (stream != null) {
-        stream.setStale(member.freshness().isStale() || stream.progress().isStale(tick));
-        if (isOvertaken) {
-          move(member, attempt, stream, tick);
+  void check(List<MonitoredConnection> members) {
+    Map<AttemptStream, Episode> earlier = episodes;
+    episodes = new LinkedHashMap<>();
+    for (MonitoredConnection member : members) {
+      for (AttemptStream attempt : member.connection().attempts()) {
+        MonitoredStream stream = attempt.attempt().monitoredStream();
+        if (stream != null && member.connection().isReady()) {
+          check(member, attempt, stream, earlier.get(attempt));
         }
       }
     }
   }
 
-  private void move(
-      MonitoredConnection member, AttemptStream attempt, MonitoredStream stream, int tick) {
-    Episode episode =
-        episodes.computeIfAbsent(member.connection(), absent -> new Episode(tick, patience));
-    if (tick - episode.start < episode.patience
-        || !isStillLate(member)
-        || !mustLeave(member, stream)) {
+  private void check(
+      MonitoredConnection member,
+      AttemptStream attempt,
+      MonitoredStream stream,
+      @Nullable Episode earlier) {
+    MemberHealth health = member.health();
+    boolean isStuck =
+        health.balancesStreams()
+            && member.connection().isFree()
+            && isStuck(member, attempt, stream);
+    stream.setStale(health.freshness().isStale() || stream.progress().isStale());
+    if (!isStuck && !RoutingRules.isOvertaken(health.verdict())) {
+      if (earlier != null
+          && !health.isBalancer()
+          && 2 * (earlier.length + TICK) >= earlier.patience()) {
+        earlier.pay(); // a stall that has almost caused a move shows that the patience is too short
+      }
       return;
     }
-    MemberHealth health = member.health();
-    Status why =
-        Status.UNAVAILABLE.withDescription(
-            "moved away from the member: " + health.reason(health.verdict()));
-    if (!episode.advice.wasGiven()) {
-      growPatience();
+    Episode episode =
+        earlier != null
+            ? earlier
+            : new Episode(isStuck ? balancedMoves : moves, scheduler.nanoTime());
+    episodes.put(attempt, episode);
+    episode.length += TICK;
+    if (episode.length >= episode.patience() && mustLeave(member, stream)) {
+      Status why =
+          Status.UNAVAILABLE.withDescription(
+              "moved away from the member: " + health.reason(health.verdict()));
+      advise(
+          episode,
+          stream,
+          () -> {
+            if (RoutingRules.isOvertaken(health.verdict())) { // the owner may have taken its time
+              attempt.attempt().evict(why);
+            }
+          });
+      if (health.freshness().awaitedTicks() * TICK >= MoveLimits.HUNG_STREAM) {
+        attempt.evict(why);
+      }
+    } else if (isStuck && isMisdirected(member, episode)) {
+      advise(
+          episode,
+          stream,
+          () -> {
+            member.prober().skipTurns();
+            attempt.attempt().evict(MISDIRECTED);
+          });
+      if (episode.length >= MoveLimits.HUNG_STREAM) {
+        attempt.evict(MISDIRECTED);
+      }
     }
-    Runnable move =
-        () -> {
-          if (RoutingRules.isOvertaken(health.verdict())) { // the owner may have taken its time
-            attempt.attempt().evict(why);
-          }
-        };
-    episode.advice.give(attempt, stream, tick, move);
-    MoveAdvice.enforce(attempt, member.freshness().awaitedTicks(), why);
   }
 
-  /** A verdict outlasts the stall that has caused it, and this client may have caused the stall. */
-  private boolean isStillLate(MonitoredConnection member) {
-    MemberHealth health = member.health();
-    return (health.verdict() == MemberVerdict.SILENT || lag.isLate(member))
-        && !health.liveness().isEventLoopStalled();
+  private static void advise(Episode episode, MonitoredStream stream, Runnable move) {
+    if (episode.length >= episode.nextAdvice) {
+      episode.nextAdvice = episode.length + Limits.REPEAT;
+      episode.pay();
+      stream.adviseMove(move);
+    }
   }
 
   /** Another member would only forward renewals to the leader, and one at a time. */
   private boolean mustLeave(MonitoredConnection member, MonitoredStream stream) {
     long leader = balancer.leaderId();
     boolean isLeader = leader != 0 && leader == member.connection().member().memberId();
-    return !(stream.isRenewal() && isLeader)
+    return (member.health().verdict() == MemberVerdict.SILENT || lag.isLate(member))
+        && !member.health().liveness().isEventLoopStalled()
+        && !(stream.isRenewal() && isLeader)
         && RoutingRules.mustLeave(
             Traffic.STREAM,
             member.health().verdict(),
             balancer.targets().verdicts(RequiredMember.VOTERS));
   }
 
-  /** An episode that was much shorter than the patience shows that the patience is enough. */
-  private void recovered(EndpointConnection connection, int tick) {
-    Episode over = episodes.remove(connection);
-    if (over != null && !over.advice.wasGiven() && 2 * (tick - over.start) >= patience) {
-      growPatience();
+  /**
+   * Counts a tick for a stream at a balancer of requests. Without a faulty member, it gets twice
+   * the time.
+   */
+  private static boolean isStuck(
+      MonitoredConnection member, AttemptStream attempt, MonitoredStream stream) {
+    MemberHealth health = member.health();
+    StreamProgress progress = stream.progress();
+    long stuckFor = attempt.openFor();
+    if (!stream.isRenewal() && progress.hasBegun()) {
+      progress.tick(health, member.prober().latestRevision(), stream.canRequestProgress());
+      if (progress.isRequestDue()) {
+        stream.requestProgress();
+      }
+      stuckFor = progress.stuckFor();
     }
+    return stuckFor > (health.hasFaultyMember() ? 1 : 2) * health.limits().lateAtBalancer()
+        && !member.connection().isReceiving();
   }
 
-  private void growPatience() {
-    setPatience(Math.min(2 * patience + 2, LivenessSettings.ticks(CALM)));
-  }
-
-  /** Forgets all other connections. */
-  void retain(Set<EndpointConnection> connections) {
-    episodes.keySet().retainAll(connections);
-  }
-
-  private void setPatience(int ticks) {
-    patience = ticks;
-    patienceSince = scheduler.nanoTime();
+  /**
+   * After the probe, the stream gets one more tick, because members answer in any order after a
+   * stall.
+   */
+  private static boolean isMisdirected(MonitoredConnection member, Episode episode) {
+    boolean wasOvertaken = episode.isOvertaken;
+    episode.isOvertaken = member.health().isCurrentAt(episode.startNanos);
+    if (!episode.isOvertaken) {
+      member.prober().lookForFault();
+    }
+    return wasOvertaken && (episode.length >= episode.patience() || member.isFaultShown());
   }
 }

@@ -1,9 +1,9 @@
 package dev.rondo.etcd.balancer.monitor;
 
 import dev.rondo.etcd.balancer.health.ContextTimers;
-import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import java.time.Duration;

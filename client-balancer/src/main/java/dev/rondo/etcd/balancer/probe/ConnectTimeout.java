@@ -1,8 +1,8 @@
 package dev.rondo.etcd.balancer.probe;
 
 import dev.rondo.etcd.balancer.health.ContextTimers;
-import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.TickClock;
+import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import dev.rondo.etcd.balancer.transport.EventLoopPulse;
 import dev.rondo.etcd.balancer.transport.NettyView;
 import java.time.Duration;

@@ -13,6 +13,8 @@ import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.latency.TimedProbe;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
+import dev.rondo.etcd.balancer.limits.Budget;
+import dev.rondo.etcd.balancer.limits.Limits.BalancerLimits;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
@@ -84,6 +86,7 @@ public final class MemberProber {
   private final ContextTimers timers;
   private final Scheduler scheduler;
   private final TokenCheck tokenCheck;
+  private final Budget faultProbes;
   private Duration quorumTimeout = MIN_QUORUM_TIMEOUT;
   private Listener listener = new Listener() {};
   private @Nullable MemberReport identity; // the latest report that needed a token to be whole
@@ -103,6 +106,7 @@ public final class MemberProber {
     this.timers = timers;
     this.scheduler = timers.scheduler();
     this.tokenCheck = new TokenCheck(connection, sender, timers);
+    this.faultProbes = new Budget(BalancerLimits.PROBES, scheduler::nanoTime);
   }
 
   public void setListener(Listener given) {
@@ -507,5 +511,14 @@ public final class MemberProber {
 
   private void inContext(Runnable task) {
     timers.context().execute(task);
+  }
+
+  /**
+   * As {@link #quorum}, for a late request at a balancer of requests, which may be late for long.
+   */
+  public void lookForFault() {
+    if (!health.quorum().isProbeInFlight() && faultProbes.trySpend()) {
+      quorum();
+    }
   }
 }

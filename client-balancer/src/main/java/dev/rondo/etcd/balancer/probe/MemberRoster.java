@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.probe;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.limits.Limits.SearchLimits;
 import dev.rondo.etcd.wire.Member;
 import dev.rondo.etcd.wire.MemberListResponse;
 import java.util.List;
@@ -11,9 +12,6 @@ import java.util.stream.Collectors;
 public final class MemberRoster {
   /** Stands for a list that was refused. */
   public static final MemberRoster UNKNOWN = new MemberRoster(List.of());
-
-  /** The size that is assumed for a cluster without a list. */
-  private static final int USUAL_VOTERS = 3;
 
   private final List<Member> members;
   private final Set<Long> voters;
@@ -47,7 +45,7 @@ public final class MemberRoster {
 
   /** Returns how many voters there are to reach. */
   public int voters() {
-    return isOfProxy() ? 0 : voters.isEmpty() ? USUAL_VOTERS : voters.size();
+    return isOfProxy() ? 0 : voters.isEmpty() ? SearchLimits.USUAL_VOTERS : voters.size();
   }
 
   /** Returns how many of these members are voters. */

@@ -5,6 +5,8 @@ import dev.rondo.etcd.balancer.health.BalancedRequests;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
+import dev.rondo.etcd.balancer.limits.Limits;
+import dev.rondo.etcd.balancer.limits.Limits.BalancerLimits;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import java.time.Duration;
 import java.util.BitSet;
@@ -19,10 +21,6 @@ import java.util.function.Consumer;
  * overtaken proves less, because members answer in any order after a stall. Thread-safe.
  */
 final class RepeatedProbe<R> {
-  private static final int MAX_REQUESTS = 8;
-  private static final int MAX_IF_SUSPECTED = 4;
-  private static final int MAX_REFUSALS = 4;
-  private static final Duration LATE_IF_SUSPECTED = Duration.ofMillis(200);
 
   private final Scheduler scheduler;
   private final MemberHealth health;
@@ -69,15 +67,16 @@ final class RepeatedProbe<R> {
     BalancedRequests balanced = health.balanced();
     synchronized (this) {
       boolean isDue =
-          !isOver && sent == earlier && sent < (balanced == null ? MAX_IF_SUSPECTED : MAX_REQUESTS);
-      if (!isDue || (sent > 1 && balanced != null && !balanced.tryRepeatProbe())) {
+          !isOver
+              && sent == earlier
+              && sent < (balanced == null ? 1 : 2) * BalancerLimits.UNLUCKY_REQUESTS;
+      if (!isDue || (sent > 1 && balanced != null && !balanced.repeats().trySpend())) {
         return;
       }
       unanswered.set(sent++);
     }
-    scheduler.after(
-        balanced == null ? LATE_IF_SUSPECTED.multipliedBy(earlier + 1L) : balanced.lateAfter(),
-        () -> sendAfter(earlier + 1));
+    long late = balanced == null ? (earlier + 1) * Limits.BUSY : health.limits().lateAtBalancer();
+    scheduler.after(Duration.ofNanos(late), () -> sendAfter(earlier + 1));
     request.accept(response -> ended(earlier, response));
   }
 
@@ -92,17 +91,18 @@ final class RepeatedProbe<R> {
       }
       boolean isRefused = result == ProbeResult.REFUSED && response.message() == null;
       boolean isWorthAnother = balanced != null || FailureReason.isProxyError(response.status());
-      isLast = !isRefused || !isWorthAnother || ++refused == MAX_REFUSALS;
+      isLast = !isRefused || !isWorthAnother || ++refused == BalancerLimits.UNLUCKY_REQUESTS;
       isOver = isLast;
     }
     if (result == ProbeResult.ANSWERED && balanced != null) {
-      balanced.probeAnswered(/* wasRepeated= */ earlier > 0);
+      balanced.repeats().earn(earlier > 0 ? 3 : 1); // a repetition that helps earns more
+
       Duration sinceFirst = scheduler.since(start);
       Runnable report = () -> report(balanced, earlier, response.took(), sinceFirst);
       if (earlier == 0) {
         report.run();
       } else {
-        scheduler.after(balanced.lateAfter(), report);
+        scheduler.after(Duration.ofNanos(health.limits().lateAtBalancer()), report);
       }
     }
     if (isLast) {

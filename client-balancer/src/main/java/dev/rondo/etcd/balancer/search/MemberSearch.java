@@ -2,6 +2,8 @@ package dev.rondo.etcd.balancer.search;
 
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.limits.Limits;
+import dev.rondo.etcd.balancer.limits.Limits.SearchLimits;
 import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.MemberRoster;
 import dev.rondo.etcd.balancer.routing.RoutingRules;
@@ -26,14 +28,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Runs in gRPC's synchronization context.
  */
 public final class MemberSearch {
-  /** So many endpoints are taken for one for each member, unless two lead to the same. */
-  private static final int ENOUGH_ENDPOINTS = 3;
-
-  private static final Duration LIST_INTERVAL = Duration.ofMinutes(1);
-  private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
-
-  /** The longest pause while no member is sound. A balancer may soon take that one out. */
-  private static final Duration MAX_STRANDED_PAUSE = Duration.ofSeconds(4);
 
   private final ContextTimers timers;
   private final int maxConnections;
@@ -127,7 +121,7 @@ public final class MemberSearch {
   private boolean isNeeded() {
     return maxConnections > 1
         && !isStopped
-        && (endpoints.get().size() < ENOUGH_ENDPOINTS
+        && (endpoints.get().size() < SearchLimits.USUAL_VOTERS
             || memberIds().count() > memberIds().distinct().count()
             || endpoints.get().stream().anyMatch(each -> each.connections().size() > 1));
   }
@@ -138,7 +132,7 @@ public final class MemberSearch {
     nextList = null;
     List<MonitoredConnection> known = connections().filter(MemberSearch::isOneMember).toList();
     if (isNeeded() && !known.isEmpty()) {
-      nextList = timers.schedule(this::list, LIST_INTERVAL);
+      nextList = timers.schedule(this::list, Limits.IDLE);
       known.stream()
           .filter(MemberSearch::isSound)
           .findFirst()
@@ -201,13 +195,13 @@ public final class MemberSearch {
             || candidates.stream().anyMatch(SearchedEndpoint::hasUntriedAddress));
   }
 
-  private Duration untilNextTry(List<SearchedEndpoint> candidates) {
+  private long untilNextTry(List<SearchedEndpoint> candidates) {
     if (pace.isQuick() || candidates.stream().anyMatch(SearchedEndpoint::hasUntriedAddress)) {
       Duration connectTime =
           Collections.max(candidates.stream().map(SearchedEndpoint::connectTime).toList());
-      return pace.untilQuickTry(triesInFlight > 0, connectTime.multipliedBy(isStranded() ? 1 : 3));
+      return pace.untilQuickTry(triesInFlight > 0, connectTime.toNanos() * (isStranded() ? 1 : 3));
     }
-    return pace.untilSlowTry(isStranded() ? MAX_STRANDED_PAUSE : MAX_PAUSE);
+    return pace.untilSlowTry(isStranded() ? SearchLimits.MAX_STRANDED_PAUSE : Limits.IDLE);
   }
 
   private void tryAnother(boolean isForNewAddress) {

@@ -1,10 +1,9 @@
 package dev.rondo.etcd.balancer.search;
 
-import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
+import dev.rondo.etcd.balancer.limits.Budget;
+import dev.rondo.etcd.balancer.limits.Limits;
+import dev.rondo.etcd.balancer.limits.Limits.SearchLimits;
 
 /**
  * Says when the next try to find a member is due. Each try costs a healthy member a handshake, and
@@ -12,34 +11,18 @@ import java.util.List;
  * then the pauses double. Confined to one thread.
  */
 final class SearchPace {
-  private static final int QUICK_TRIES = 5;
-  private static final int SLOW_TRIES = 4;
-
-  /** So many tries all miss one member of three once in 440 times. */
-  private static final int EAGER_TRIES = 15;
-
-  /** A quick try that takes longer may have met a frozen member, and the next does not wait. */
-  private static final Duration QUICK_PAUSE = Duration.ofMillis(250);
-
-  private static final Duration FIRST_SLOW_PAUSE = Duration.ofSeconds(1);
-
-  /** The bound for a balancer that closes connections as fast as they are found. */
-  private static final int MAX_BURST = 30;
-
-  /** After a burst, each further try has to be earned by this time. */
-  private static final Duration TIME_PER_TRY = Duration.ofSeconds(2);
 
   private final Scheduler scheduler;
+  private final Budget budget;
   private int tries; // since the last restart
-  private int quickTries = QUICK_TRIES;
+  private int quickTries = SearchLimits.QUICK_TRIES;
   private long lastAt; // the latest try or restart
   private double jitter = 1;
-  private long earnedAt; // when all tries so far will have been earned
 
   SearchPace(Scheduler scheduler) {
     this.scheduler = scheduler;
     this.lastAt = scheduler.nanoTime();
-    this.earnedAt = lastAt;
+    this.budget = new Budget(SearchLimits.TRIES, scheduler::nanoTime);
   }
 
   /** Begins again with the quick tries. */
@@ -49,12 +32,12 @@ final class SearchPace {
 
   /** Sets whether more quick tries are allowed than usual. */
   void setEager(boolean isEager) {
-    quickTries = isEager ? EAGER_TRIES : QUICK_TRIES;
+    quickTries = isEager ? SearchLimits.EAGER_TRIES : SearchLimits.QUICK_TRIES;
   }
 
   /** Begins again with the shortest pause after the quick tries. */
   void restartSlowly() {
-    tries = QUICK_TRIES;
+    tries = SearchLimits.QUICK_TRIES;
     beginPause();
   }
 
@@ -64,8 +47,7 @@ final class SearchPace {
    * @param counts false for an address that was never tried, which says nothing about the others
    */
   void tryStarted(boolean counts) {
-    long now = scheduler.nanoTime();
-    earnedAt = (earnedAt - now > 0 ? earnedAt : now) + TIME_PER_TRY.toNanos();
+    budget.spend(1);
     tries += counts ? 1 : 0;
     beginPause();
   }
@@ -81,7 +63,7 @@ final class SearchPace {
 
   /** Returns whether the tries are used up that an endpoint gets if it shows only one member. */
   boolean isExhausted() {
-    return tries >= QUICK_TRIES + SLOW_TRIES;
+    return tries >= SearchLimits.MAX_TRIES;
   }
 
   /**
@@ -89,20 +71,17 @@ final class SearchPace {
    *
    * @param usual the time that a try should get. It grows when many clients start at once
    */
-  Duration untilQuickTry(boolean isTryInFlight, Duration usual) {
-    return until(isTryInFlight ? Durations.max(QUICK_PAUSE, usual.multipliedBy(2)) : usual);
+  long untilQuickTry(boolean isTryInFlight, long usual) {
+    return until(isTryInFlight ? Math.max(SearchLimits.QUICK_PAUSE, 2 * usual) : usual);
   }
 
   /** Returns the time until the next try, if that is a slow one. */
-  Duration untilSlowTry(Duration maxPause) {
-    Duration doubled = FIRST_SLOW_PAUSE.multipliedBy(1L << Math.min(tries - quickTries, 16));
-    long nanos = Durations.min(doubled, maxPause).toNanos();
-    return until(Duration.ofNanos((long) (nanos * jitter)));
+  long untilSlowTry(long maxPause) {
+    long doubled = Limits.doubled(SearchLimits.FIRST_SLOW_PAUSE, tries - quickTries);
+    return until((long) (Math.min(doubled, maxPause) * jitter));
   }
 
-  private Duration until(Duration pause) {
-    Duration unearned =
-        scheduler.since(earnedAt).plus(TIME_PER_TRY.multipliedBy(MAX_BURST - 1)).negated();
-    return Collections.max(List.of(Duration.ZERO, pause.minus(scheduler.since(lastAt)), unearned));
+  private long until(long pause) {
+    return Math.max(lastAt + pause - scheduler.nanoTime(), budget.untilToken());
   }
 }

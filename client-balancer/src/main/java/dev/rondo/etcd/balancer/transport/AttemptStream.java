@@ -1,11 +1,14 @@
 package dev.rondo.etcd.balancer.transport;
 
+import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+
 import dev.rondo.etcd.balancer.health.HealthContext;
-import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
-import dev.rondo.etcd.balancer.health.Uploads;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.latency.ReadPath;
+import dev.rondo.etcd.balancer.limits.Limits;
+import dev.rondo.etcd.balancer.limits.LivenessSettings;
+import dev.rondo.etcd.balancer.limits.Uploads;
 import dev.rondo.etcd.balancer.login.Token;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
@@ -155,9 +158,14 @@ public final class AttemptStream extends ClientStreamTracer {
   }
 
   /** Returns whether etcd may not have got past the token of this attempt. */
-  public boolean mayWaitForToken() {
+  private boolean mayWaitForToken() {
     Token token = attempt.token();
     return token != null && token.isSimple() && isUnanswered();
+  }
+
+  /** Returns the token of this attempt if that is late, and may wait for it; or else null. */
+  public @Nullable Token awaitedToken() {
+    return mayWaitForToken() && age() >= Limits.LATE ? attempt.token() : null;
   }
 
   /** Gives this request, and those behind it, no more time for its upload. */
@@ -179,10 +187,14 @@ public final class AttemptStream extends ClientStreamTracer {
   }
 
   /** Returns whether this is a read that another endpoint may serve, with no response arriving. */
-  public boolean mayMove(int now) {
+  public boolean mayMove() {
     return kind() == CallAttempt.Kind.READ
         && attempt.request().pinned() == null
-        && !isArriving(now);
+        && !isArriving(connection.now());
+  }
+
+  public boolean isLogin() {
+    return kind() == CallAttempt.Kind.LOGIN;
   }
 
   /** Returns whether this is a call that the leader has to commit. */
@@ -379,5 +391,19 @@ public final class AttemptStream extends ClientStreamTracer {
     if (attempt.hedge() != null) {
       health.readCompleted(attempt.request().requiredMember().path(), end - startNanos);
     }
+  }
+
+  public long age() {
+    return age(connection.now()) * TICK;
+  }
+
+  public long waited() {
+    return waited(connection.now()) * TICK;
+  }
+
+  /** Returns for how long a request of a long-lived stream has been open; -1 if none is. */
+  public long openFor() {
+    OpenRequest open = openRequest;
+    return open == null ? -1 : health.context().clock().since(open.tick());
   }
 }

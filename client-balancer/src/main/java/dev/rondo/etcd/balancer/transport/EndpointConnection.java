@@ -2,9 +2,9 @@ package dev.rondo.etcd.balancer.transport;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.health.BalancedRequests;
-import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.internal.MemberKey;
+import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.wire.ResponseHeader;
 import io.grpc.ClientStreamTracer;

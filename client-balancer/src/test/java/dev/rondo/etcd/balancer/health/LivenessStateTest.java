@@ -6,6 +6,7 @@ import static dev.rondo.etcd.balancer.health.LivenessState.LivenessAction.PROBE;
 import static dev.rondo.etcd.balancer.health.LivenessState.LivenessAction.PROBE_OTHERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

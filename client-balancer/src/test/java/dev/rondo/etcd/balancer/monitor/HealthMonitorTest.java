@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.health.ContextTimers;
-import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
+import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import dev.rondo.etcd.balancer.probe.MemberProber;
 import dev.rondo.etcd.balancer.probe.ProbeCredentials;
 import dev.rondo.etcd.balancer.probe.ProbeSender;

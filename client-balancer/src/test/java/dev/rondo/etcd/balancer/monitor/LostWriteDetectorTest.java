@@ -3,10 +3,10 @@ package dev.rondo.etcd.balancer.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.health.HealthContext;
-import dev.rondo.etcd.balancer.health.LivenessSettings;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.PendingWrite;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
+import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.PickRequest;

@@ -110,7 +110,7 @@ class SlowMemberDetectorTest {
     time.advance(ofSeconds(2));
 
     assertThat(detector.hasSlowMember()).isFalse();
-    assertThat(detector.budget().isOverdrawn()).isEqualTo(isPaid);
+    assertThat(detector.budget().tokens() < 0).isEqualTo(isPaid);
   }
 
   @Test

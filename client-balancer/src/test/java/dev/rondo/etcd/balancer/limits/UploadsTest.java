@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.health;
+package dev.rondo.etcd.balancer.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

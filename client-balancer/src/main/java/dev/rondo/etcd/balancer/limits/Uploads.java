@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.health;
+package dev.rondo.etcd.balancer.limits;
 
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -63,7 +63,7 @@ public final class Uploads {
   private long largestAnswered;
   private long lastAnswerAt;
 
-  Uploads(LongSupplier clock) {
+  public Uploads(LongSupplier clock) {
     this.clock = clock;
     this.lastAnswerAt = clock.getAsLong();
   }

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.health;
+package dev.rondo.etcd.balancer.limits;
 
 import dev.rondo.etcd.balancer.internal.time.Durations;
 import java.time.Duration;
@@ -50,7 +50,7 @@ public record LivenessSettings(Duration quietThreshold, Duration probeTimeout, D
     return Durations.max(probeTimeout, LONE_PROBE_TIMEOUT);
   }
 
-  int loneProbeTimeoutTicks() {
+  public int loneProbeTimeoutTicks() {
     return ticks(maxProbeTimeout());
   }
 

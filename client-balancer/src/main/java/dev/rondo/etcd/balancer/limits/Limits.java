@@ -1,0 +1,353 @@
+package dev.rondo.etcd.balancer.limits;
+
+import static java.lang.Math.max;
+import static java.lang.Math.min;
+
+/**
+ * All limits of the failover. Every time is in nanoseconds.
+ *
+ * <p>A constant is its own bound. A method grows with the estimates in this record, and names its
+ * usual and its longest time, with the default {@link LivenessSettings}. No estimate counts for
+ * more than {@link #MAX_ESTIMATE}, so it may delay a verdict, but never prevent it.
+ *
+ * @param roundTrip the shortest of this member, or what even the quickest member takes at present,
+ *     if that is more
+ * @param quorumTime what the quickest member takes at present to confirm a quorum
+ * @param readTime the average of recent calls that may be retried
+ * @param writeTime the average of recent writes
+ */
+public record Limits(
+    LivenessSettings settings, long roundTrip, long quorumTime, long readTime, long writeTime) {
+  /** Members are judged this often, so each step of a failover takes whole ticks. */
+  public static final long TICK = millis(50);
+
+  /** A longer time is neither distance nor work, but a stall. */
+  public static final long MAX_ESTIMATE = millis(1_000);
+
+  /** A healthy member that is near responds to a probe within this time. */
+  public static final long PROMPT = millis(100);
+
+  /** A member that takes this long for a probe has a queue, or is on another continent. */
+  public static final long BUSY = millis(200);
+
+  /** However slow the cluster is, a request that has waited this long is worth a probe. */
+  public static final long LATE = millis(500);
+
+  /** etcd's default. It is also the least that a new leader adds to each lease. */
+  public static final long ELECTION_TIMEOUT = millis(1_000);
+
+  /** A heartbeat that waits this long makes watches stale. An election is usually shorter. */
+  public static final long STALE = millis(2_000);
+
+  /** While no other member responds, it may be this machine that is cut off or overloaded. */
+  public static final long LONE_TIMEOUT = millis(3_000);
+
+  /** A probe or a refusal that is older says nothing about the present. */
+  public static final long MAX_EVIDENCE_AGE = millis(3_000);
+
+  /** If a leader continues after a pause, its followers may be the first to answer, by so much. */
+  public static final long HEAD_START = millis(250);
+
+  /**
+   * The member of a quorum probe that has waited this long may be silent. An earlier disconnect
+   * would end streams that could have stayed.
+   */
+  public static final long SILENT_QUORUM_PROBE = millis(800);
+
+  /**
+   * The longest pause before a failed heartbeat, a probe of a member that is behind, or advice to a
+   * stream is repeated.
+   */
+  public static final long REPEAT = millis(1_000);
+
+  /**
+   * The longest pause between an idle client's probes. NATs and firewalls drop connections after a
+   * few minutes.
+   */
+  public static final long IDLE = millis(60_000);
+
+  /** An average is taken over so many calls, so that one election does not decide it. */
+  public static final int AVERAGED_CALLS = 64;
+
+  /** Caps the estimates. */
+  public Limits {
+    roundTrip = min(roundTrip, MAX_ESTIMATE);
+    quorumTime = min(quorumTime, MAX_ESTIMATE);
+    readTime = min(readTime, MAX_ESTIMATE);
+    writeTime = min(writeTime, MAX_ESTIMATE);
+  }
+
+  /** A member that owes a response is probed after this time without data: 100 ms, at most 2 s. */
+  public long quiet() {
+    return atLeast(settings.quietThreshold().toNanos(), 2);
+  }
+
+  /**
+   * A probe that waits this long makes its member silent, or without a quorum: 100 ms, at most 3 s.
+   */
+  public long probeWait() {
+    return atLeast(PROMPT, 3);
+  }
+
+  /**
+   * A member may be the only silent one for this long, and each health check earns as much: 500 ms.
+   */
+  public long probeTimeout() {
+    return wholeTicks(settings.probeTimeout().toNanos());
+  }
+
+  /** As {@link #probeTimeout}, for the disconnect: 500 ms, at most 2 s. */
+  public long disconnect() {
+    return atLeast(probeTimeout(), 2);
+  }
+
+  /** Whatever else happens, a member is disconnected this long after its probe has arrived: 3 s. */
+  public long loneDisconnect() {
+    return max(probeTimeout(), LONE_TIMEOUT);
+  }
+
+  /** A quorum probe, or a request on a stream, is late after this time: 100 ms, at most 2 s. */
+  public long lateProbe() {
+    return atLeast(clamp(2 * quorumTime, settings.quietThreshold().toNanos(), LATE), 2);
+  }
+
+  /** The same for a linearizable read. All reads may be large: 100 ms, at most 2 s. */
+  public long lateRead() {
+    return max(lateProbe(), min(wholeTicks(2 * readTime), LATE));
+  }
+
+  /** The same for other calls, which only move once they are stuck: 500 ms, at most 2 s. */
+  public long lateCall() {
+    return max(lateProbe(), LATE);
+  }
+
+  /** Requests that wait this long may be queued in a full line: 200 ms, at most 3 s. */
+  public long lateUpload() {
+    return atLeast(BUSY, 3);
+  }
+
+  /**
+   * A write, which queues three times, puts the quorum in doubt after this time: 250 ms, at most 3
+   * s.
+   */
+  public long overdueWrite() {
+    return atLeast(farAbove(writeTime) / 4, 3);
+  }
+
+  /**
+   * Any call leaves a member that is behind after this time: 1 s, at most 10 s. Each move doubles
+   * it, up to 64 times as much, or a call would never finish while all members stall in turn.
+   */
+  public long stuckCall(int moves) {
+    return doubled(farAbove(readTime), moves);
+  }
+
+  /**
+   * After this time, probes decide whether a write is lost: 250 ms, at most 2.5 s. Each level of
+   * patience quadruples it, up to 64 times as much, because the cluster may only be slow.
+   */
+  public long lostWrite(int level) {
+    return doubled(wholeTicks(farAbove(readTime) / 4), 2 * level);
+  }
+
+  /**
+   * Behind a balancer of requests, a small request is late after this time: 100 ms, at most 2 s.
+   */
+  public long lateAtBalancer() {
+    return atLeast(max(PROMPT, 2 * quorumTime), 2);
+  }
+
+  /**
+   * There, a read of one key is copied after this time, and other calls are repeated after twice as
+   * much: 100 ms, at most 3 s.
+   */
+  public long repeatAtBalancer(boolean isWrite) {
+    return lateAtBalancer() + wholeTicks(isWrite ? writeTime : readTime);
+  }
+
+  /**
+   * Returns a time that an election usually stays below, and that is ten times the average at
+   * least.
+   */
+  private static long farAbove(long average) {
+    return max(ELECTION_TIMEOUT, wholeTicks(10 * average));
+  }
+
+  /** Extends a limit to a number of round trips. */
+  private long atLeast(long limit, int roundTrips) {
+    return wholeTicks(max(limit, roundTrips * roundTrip + TICK - 1));
+  }
+
+  /** Rounds a time down. */
+  public static long wholeTicks(long time) {
+    return time / TICK * TICK;
+  }
+
+  /** Doubles a time, at most {@link MoveLimits#MAX_DOUBLINGS} times. */
+  public static long doubled(long time, int times) {
+    return time << clamp(times, 0, MoveLimits.MAX_DOUBLINGS);
+  }
+
+  /** Returns a value within these limits. If they conflict, {@code most} wins. */
+  public static long clamp(long value, long least, long most) {
+    return min(max(value, least), most);
+  }
+
+  private static long millis(double millis) {
+    return (long) (millis * 1_000_000);
+  }
+
+  /**
+   * Large requests. A member sends nothing while it receives one, so the time for them is added to
+   * the limits above.
+   */
+  public static final class UploadLimits {
+    /** One frame of HTTP/2. Requests that fit into it arrive one by one, and get no time. */
+    public static final int MAX_SMALL_BYTES = 16_384;
+
+    /** 1 Mbit/s, which is assumed until the line has shown more. */
+    public static final long SLOWEST_BYTE = millis(0.008);
+
+    /**
+     * A traffic shaper lets short bursts pass, so a request says nothing about one that is so many
+     * times larger.
+     */
+    public static final int SIMILAR_SIZE = 4;
+
+    /** An upload gets so many times what it should take, because others share the line. */
+    public static final int MARGIN = 3;
+
+    /** The most that a call or a probe gets for all uploads ahead of it. */
+    public static final long MAX_ALLOWANCE = millis(60_000);
+
+    private UploadLimits() {}
+  }
+
+  /** Logins. Each costs a password hash, and takes seconds when a fleet starts. */
+  public static final class LoginLimits {
+    /** One password would have been hashed by now, so the member is asked whether it is alive. */
+    public static final long FIRST_PROBE = millis(250);
+
+    /** The least time between two probes, or a fleet would keep busy members from their hashes. */
+    public static final long PROBE_PAUSE = millis(2_000);
+
+    /** A login leaves a member that is silent for this long. Each move doubles it. */
+    public static final long SILENCE = millis(1_500);
+
+    /**
+     * The same while a fleet may be logging in, whose hashes can keep a member silent for seconds.
+     */
+    public static final long BUSY_SILENCE = millis(4_000);
+
+    private LoginLimits() {}
+  }
+
+  /** Moves and copies of calls and streams. */
+  public static final class MoveLimits {
+    /** After so many, a wait outlasts the usual deadlines. */
+    public static final int MAX_DOUBLINGS = 6;
+
+    /**
+     * The time between the two probes that overtake a lost write. It grows like {@link #lostWrite}.
+     */
+    public static final long LOST_WRITE_PAUSE = millis(150);
+
+    /**
+     * A stream that has been of no use for this long is moved, even if its owner would rather stay.
+     */
+    public static final long HUNG_STREAM = millis(10_000);
+
+    /** One move of streams in a minute is at once. Each further one doubles their wait. */
+    public static final Budget.Terms STREAM_MOVES = new Budget.Terms(1, millis(60_000));
+
+    /** After so many, streams wait for 51 s. A disconnect moves them anyway. */
+    public static final int MAX_STREAM_DOUBLINGS = 9;
+
+    /**
+     * Every 25th read may be copied, so a cluster that is slow as a whole gets little more to do.
+     */
+    public static final Budget.Terms HEDGES = new Budget.Terms(20, 25);
+
+    /** Retries at a member that has refused the call. Thousands of callers must not overload it. */
+    public static final Budget.Terms RETRIES = new Budget.Terms(1_000, millis(5));
+
+    private MoveLimits() {}
+  }
+
+  /** Balancers of requests, which may give a repeated request to the faulty member again. */
+  public static final class BalancerLimits {
+    /**
+     * So many requests all reach one member of three once in 81 times. Further ones need more
+     * reason.
+     */
+    public static final int UNLUCKY_REQUESTS = 4;
+
+    /** Copies that help earn more than they cost. If all members are slow, the budget runs out. */
+    public static final Budget.Terms COPIES = new Budget.Terms(20, millis(1_000), 200);
+
+    /** Ten moves of streams are at once. Each further one doubles their wait. */
+    public static final Budget.Terms STREAM_MOVES = new Budget.Terms(10, millis(20_000));
+
+    /**
+     * Probes that look for a faulty member: one in each tick for a second, and then five a second.
+     */
+    public static final Budget.Terms PROBES = new Budget.Terms(20, millis(200));
+
+    /** Mostly answers earn these, so a balancer that answers nothing gets few further requests. */
+    public static final Budget.Terms PROBE_REPEATS = new Budget.Terms(12, IDLE);
+
+    private BalancerLimits() {}
+  }
+
+  /** The timeouts of probes. They free a stream, and decide no verdict. */
+  public static final class ProbeLimits {
+    /** For a probe that is repeated if it is still needed. */
+    public static final long MIN_TIMEOUT = millis(1_000);
+
+    /** Longer than etcd's own timeout of 7 s. */
+    public static final long MAX_TIMEOUT = millis(8_000);
+
+    /** A token is void once so many requests without it have overtaken those with it. */
+    public static final int TOKEN_ROUNDS = 3;
+
+    /** The time that the requests with the token get in each round, for a member that lags. */
+    public static final long TOKEN_HEAD_START = millis(300);
+
+    private ProbeLimits() {}
+  }
+
+  /** The search for the members behind one address. Each try costs a healthy member a handshake. */
+  public static final class SearchLimits {
+    /**
+     * The size of a cluster without a member list. So many endpoints are taken for one for each
+     * member.
+     */
+    public static final int USUAL_VOTERS = 3;
+
+    /** So many tries follow each other at once, because the next fault may come soon. */
+    public static final int QUICK_TRIES = 5;
+
+    /** The same for the leader. So many all miss one member of three once in 440 times. */
+    public static final int EAGER_TRIES = 15;
+
+    /** After so many, an endpoint that has shown only one member is taken for its own address. */
+    public static final int MAX_TRIES = 9;
+
+    /** A quick try that takes longer may have met a frozen member, and the next does not wait. */
+    public static final long QUICK_PAUSE = millis(250);
+
+    /**
+     * All clients miss the same member at the same time, so later pauses double, up to {@link
+     * #IDLE}.
+     */
+    public static final long FIRST_SLOW_PAUSE = millis(1_000);
+
+    /** The longest pause while no member is sound. A balancer may soon take that one out. */
+    public static final long MAX_STRANDED_PAUSE = millis(4_000);
+
+    /** The bound for a balancer that closes connections as fast as they are found. */
+    public static final Budget.Terms TRIES = new Budget.Terms(30, millis(2_000));
+
+    private SearchLimits() {}
+  }
+}
