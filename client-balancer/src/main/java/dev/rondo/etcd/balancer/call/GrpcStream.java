@@ -256,15 +256,15 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
     if (health == null) {
       return OptionalLong.empty();
     }
-    return health.balanced() != null && progressRequest != null
+    return health.isBalancer() && progressRequest != null
         ? progress.currentAt()
-        : health.freshness().settledAt();
+        : health.currentAt();
   }
 
   @Override
   public long renewalCountsFrom(long sentAt) {
     MemberHealth health = attempt.health();
-    return health == null ? sentAt : health.freshness().renewalCountsFrom(sentAt);
+    return health == null ? sentAt : health.renewalCountsFrom(sentAt);
   }
 
   @Override

@@ -167,8 +167,7 @@ final class ConnectedMember implements MemberProber.Listener {
     report = latest;
     prober.setLearner(latest.isLearner());
     if (!latest.version().isEmpty()) {
-      connection.health().setVersion(latest.version());
-      connection.health().freshness().setMayRenewWhenDeposed(latest.mayRenewWhenDeposed());
+      connection.health().setVersion(latest.version(), latest.mayRenewWhenDeposed());
     }
     if (latest.hasLeaderInfo()) {
       connection.health().setLeaderless(latest.leaderId() == 0);

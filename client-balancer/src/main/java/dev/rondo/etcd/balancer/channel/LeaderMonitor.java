@@ -236,7 +236,7 @@ final class LeaderMonitor {
   private void monitorIfLeader(ConnectedMember member) {
     MemberReport report = member.report();
     if (report != null && tracker.isLeader(report)) {
-      member.connection().health().expectResponse();
+      member.prober().expectResponse();
     }
   }
 }

@@ -3,7 +3,6 @@ package dev.rondo.etcd.balancer.health;
 import dev.rondo.etcd.balancer.limits.Budget;
 import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.Limits.BalancerLimits;
-import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
@@ -17,21 +16,12 @@ public final class BalancedRequests {
   private volatile long faultUntil;
   private volatile long blindProbeAt; // the start of the latest probe that showed no revision
   private volatile boolean isProxy;
-  private volatile long answerTime;
 
   BalancedRequests(TickClock clock) {
     this.clock = clock;
     this.repeats = new Budget(BalancerLimits.PROBE_REPEATS, clock::nanoTime);
     this.faultUntil = clock.nanoTime();
     this.blindProbeAt = faultUntil;
-  }
-
-  public void quorumConfirmedIn(Duration took) {
-    answerTime = took.toNanos();
-  }
-
-  long answerTime() {
-    return answerTime;
   }
 
   /** Returns the budget for sending a probe more often than it would be to a single member. */

@@ -6,79 +6,61 @@ import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.latency.MemberLatency;
 import dev.rondo.etcd.balancer.latency.ReadObserver;
 import dev.rondo.etcd.balancer.latency.ReadPath;
-import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
 import dev.rondo.etcd.balancer.limits.Limits;
-import dev.rondo.etcd.balancer.limits.Uploads;
+import dev.rondo.etcd.balancer.limits.RecentCalls;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the evidence about the member of one connection, and turns it into a {@link
- * MemberVerdict}.
+ * The member of one connection, as other packages see it. They report evidence, mostly to {@link
+ * #signs} and {@link #confirmations}, and read what the {@link Judge} has made of it.
  *
  * <p>Calls report their evidence, and routing reads the verdict, on any thread. The rest runs in
  * gRPC's synchronization context.
  */
 public final class MemberHealth {
-  /** How long it counts that a member saw no leader. Calls that wait for one ask more often. */
-  private static final Duration LEADERLESS = Duration.ofSeconds(3);
 
-  private final HealthContext context;
-  private final LivenessState liveness;
-  private final QuorumState quorum;
-  private final Freshness freshness;
-  private final ResponseTime responseTime;
-  private final Uploads uploads;
+  private final ClusterHealth cluster;
+  private final SignsOfLife signs;
+  private final Confirmations confirmations;
   private final MemberLatency localLatency = new MemberLatency();
   private final MemberLatency quorumLatency = new MemberLatency();
   private final AtomicInteger defragmentations = new AtomicInteger(); // in flight
   private volatile @Nullable ReadObserver readObserver; // null unless reads are measured
   private volatile @Nullable BalancedRequests balanced;
-  private volatile boolean hasReceivedData;
-  private volatile boolean isResponseDue; // although no call waits for it
-  private volatile @Nullable Long leaderlessAt; // when the member last said that it sees none
   private volatile String version = "";
-  private volatile MemberVerdict judged = MemberVerdict.HEALTHY; // by all that needs ticks
+  private volatile MemberVerdict judged = MemberVerdict.HEALTHY; // by the ruling
+  private volatile Ruling ruling;
   private boolean isVerdictNew;
-  private long heardAt;
 
   /** Creates the health of a member of which nothing is known. */
-  public MemberHealth(HealthContext context) {
-    this.context = context;
-    this.liveness = new LivenessState(context.limits());
-    this.quorum = new QuorumState(context.clock());
-    this.freshness = new Freshness(context.clock());
-    this.responseTime = new ResponseTime(context.clock());
-    this.uploads = new Uploads(context.clock()::nanoTime);
-    this.heardAt = context.clock().nanoTime();
+  public MemberHealth(ClusterHealth cluster) {
+    this.cluster = cluster;
+    this.signs = new SignsOfLife(cluster.clock);
+    this.confirmations = new Confirmations(cluster.clock);
+    this.ruling = Ruling.first(cluster.settings);
   }
 
-  public HealthContext context() {
-    return context;
+  public TickClock clock() {
+    return cluster.clock;
   }
 
-  public LivenessState liveness() {
-    return liveness;
+  public SignsOfLife signs() {
+    return signs;
   }
 
-  public QuorumState quorum() {
-    return quorum;
+  public Confirmations confirmations() {
+    return confirmations;
   }
 
-  public Freshness freshness() {
-    return freshness;
-  }
-
-  public Uploads uploads() {
-    return uploads;
-  }
-
-  public ResponseTime responseTime() {
-    return responseTime;
+  /** Returns the times of the channel's writes, or of its calls that may be retried. */
+  public RecentCalls calls(boolean areWrites) {
+    return areWrites ? cluster.writes : cluster.reads;
   }
 
   /** Returns null unless the connection leads to a balancer of requests. */
@@ -88,7 +70,7 @@ public final class MemberHealth {
 
   /** Records that the connection leads to a balancer of requests. */
   public BalancedRequests becomeBalanced() {
-    BalancedRequests made = new BalancedRequests(context.clock());
+    BalancedRequests made = new BalancedRequests(clock());
     balanced = made;
     return made;
   }
@@ -128,60 +110,59 @@ public final class MemberHealth {
     };
   }
 
-  /** Weighs the evidence at the end of a tick, and returns whether the verdict has changed. */
-  public boolean judge() {
-    updateVerdict();
-    boolean isNew = isVerdictNew;
+  MemberEvidence takeEvidence(ConnectionState connection) {
+    return new MemberEvidence(connection, signs.take(), confirmations.take(), ruling);
+  }
+
+  void accept(Ruling next) {
+    MemberVerdict before = judged;
+    ruling = next;
+    judged = next.verdict(isLeaderless());
+    isVerdictNew |= judged != before;
+  }
+
+  /** Returns whether the ruling has changed the verdict since the last call. */
+  public boolean takeVerdictChange() {
+    boolean was = isVerdictNew;
     isVerdictNew = false;
-    return isNew;
+    return was;
   }
 
-  private void updateVerdict() {
-    MemberVerdict next = fromEvidence();
-    isVerdictNew |= next != judged;
-    judged = next;
+  /** Returns whether the latest ruling asks for this action, or allows it. */
+  public boolean wants(WantedAction action) {
+    return ruling.actions().contains(action);
   }
 
-  private MemberVerdict fromEvidence() {
-    if (liveness.isSuspect()) {
-      return MemberVerdict.SILENT;
-    }
-    boolean lacksQuorum = quorum.isUnconfirmed(liveness.promptTicks()) || isLeaderless();
-    if (freshness.isBehind()) {
-      return lacksQuorum ? MemberVerdict.ISOLATED : MemberVerdict.BEHIND;
-    }
-    if (lacksQuorum) {
-      return MemberVerdict.NO_QUORUM;
-    }
-    return freshness.isStale() ? MemberVerdict.STALE : MemberVerdict.HEALTHY;
+  /** Returns the limits for this member at the latest tick. */
+  public Limits limits() {
+    return ruling.limits();
   }
 
-  /** Returns whether ticks are needed to settle something, even without attempts. */
-  public boolean isUndecided() {
-    return liveness.isProbing()
-        || isResponseDue
-        || quorum.isInDoubt()
-        || isVerdictNew
-        || (judged != MemberVerdict.HEALTHY && judged != MemberVerdict.BEHIND);
+  /** Returns whether a probe waits, and no data has arrived since. */
+  public boolean isProbed() {
+    return ruling.liveness() instanceof Liveness.Probed;
   }
 
-  /** Returns whether the caller may send a quorum probe, which is so unless one is in flight. */
-  public boolean tryStartQuorumProbe() {
-    boolean may = quorum.tryStartProbe();
-    if (may) {
-      freshness.probeStarted();
-      context.clock().start();
-    }
-    return may;
+  /** Returns whether the member has been silent for this long. */
+  public boolean isSilentFor(Duration time) {
+    return Duration.ofNanos(ruling.liveness().silentFor()).compareTo(time) >= 0;
   }
 
-  /** Records the end of that probe. */
-  public void quorumProbeCompleted(ProbeResult result) {
-    quorum.probeCompleted(result);
-    freshness.probeCompleted(result);
-    if (freshness.isBehind()) {
-      context.clock().start(); // the next tick may end the verdict
-    }
+  /** Returns whether writes need no longer wait here. An election counts before the next tick. */
+  public boolean isBypassed() {
+    return wants(WantedAction.GIVE_UP_WRITES)
+        || (wants(WantedAction.GIVE_UP_CALLS) && signs.peek().hasNewLeader());
+  }
+
+  /** Records that another term has a leader. A member that still sees none will say so again. */
+  public void leaderElected() {
+    signs.leaderElected();
+    setLeaderless(false);
+  }
+
+  /** Returns whether attempts on this path should prefer other members. */
+  public boolean isSlow(ReadPath path) {
+    return latency(path).isSlow();
   }
 
   /** Returns by how much the member is slow, on the path where that is most. */
@@ -230,7 +211,9 @@ public final class MemberHealth {
     return version;
   }
 
-  public void setVersion(String reported) {
+  /** Records the version, and whether that may confirm renewals after it was deposed. */
+  public void setVersion(String reported, boolean mayRenewWhenDeposed) {
+    confirmations.setMayRenewWhenDeposed(mayRenewWhenDeposed);
     version = reported;
   }
 
@@ -238,65 +221,16 @@ public final class MemberHealth {
    * Records whether the member sees no leader. That takes effect at once: writes may wait for it.
    */
   public void setLeaderless(boolean isLeaderless) {
-    leaderlessAt = isLeaderless ? context.clock().nanoTime() : null;
-    updateVerdict();
+    confirmations.setLeaderless(isLeaderless);
+    accept(ruling);
     if (isVerdictNew) {
-      context.clock().start();
+      clock().start();
     }
   }
 
   /** Returns whether the member has lately said that it sees no leader, and not shown one since. */
   public boolean isLeaderless() {
-    Long seenAt = leaderlessAt;
-    return seenAt != null
-        && context.clock().nanoTime() - seenAt < LEADERLESS.toNanos()
-        && !freshness.isCurrentAt(seenAt);
-  }
-
-  /** Records that data has arrived. Called for every response, so it avoids volatile writes. */
-  public void dataReceived() {
-    if (!hasReceivedData) {
-      hasReceivedData = true;
-    }
-    if (isResponseDue) {
-      isResponseDue = false;
-    }
-  }
-
-  /** Records a request that is no call in flight. A response is due until data arrives. */
-  public void expectResponse() {
-    isResponseDue = true;
-    context.clock().start();
-  }
-
-  public boolean isResponseDue() {
-    return isResponseDue;
-  }
-
-  /** Returns whether data has arrived since the last call of this method. */
-  public boolean takeDataReceived() {
-    boolean was = hasReceivedData;
-    if (was) { // an unconditional write could lose data that arrives just now
-      hasReceivedData = false;
-      heardAt = context.clock().nanoTime();
-    }
-    return was;
-  }
-
-  /** Returns when {@link #takeDataReceived} was last true. */
-  public long heardAt() {
-    return heardAt;
-  }
-
-  /** Returns the limits for this member at present. */
-  public Limits limits() {
-    BalancedRequests known = balanced;
-    return new Limits(
-        context.limits(),
-        liveness.roundTrip(),
-        known == null ? freshness.took().toNanos() : known.answerTime(),
-        (long) (context.slowReads().average() * TICK),
-        (long) (context.slowWrites().average() * TICK));
+    return confirmations.isLeaderless();
   }
 
   /** Returns whether the connection leads to a balancer of requests. */
@@ -318,6 +252,25 @@ public final class MemberHealth {
 
   /** Returns whether the member is known to have all that was committed before this time. */
   public boolean isCurrentAt(long time) {
-    return freshness.isCurrentAt(time);
+    return confirmations.isCurrentAt(time);
+  }
+
+  /**
+   * Returns the latest time at which the member is known to have been current, as it was known a
+   * moment ago. A confirmation may overtake the events that it covers, and those may never arrive.
+   */
+  public OptionalLong currentAt() {
+    return confirmations.settledAt();
+  }
+
+  /** Returns from when a renewal counts that was sent at this time, and has just been answered. */
+  public long renewalCountsFrom(long sentAt) {
+    return confirmations.renewalCountsFrom(sentAt);
+  }
+
+  /** Returns how long the member takes for a probe at present; 0 if that is not known. */
+  public long responseTime() {
+    return Math.max(
+        signs.peek().presentTime(clock().nanoTime()), ruling.liveness().waited() - TICK);
   }
 }

@@ -1,7 +1,10 @@
 package dev.rondo.etcd.balancer.health;
 
-import dev.rondo.etcd.balancer.limits.LivenessSettings;
-import java.time.Duration;
+import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+
+import dev.rondo.etcd.balancer.limits.Limits;
+import dev.rondo.etcd.balancer.limits.Limits.MoveLimits;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The evidence that the cluster has lost one attempt at a write. It counts as lost once two quorum
@@ -11,21 +14,17 @@ import java.time.Duration;
  * <p>Used in gRPC's synchronization context, except for {@link #isLost}.
  */
 public final class PendingWrite {
-  /** The factor by which all times grow from one level of patience to the next. */
-  private static final int GROWTH = 4;
-
-  private static final int MAX_LEVEL = 4;
-  private static final int PAUSE_TICKS = LivenessSettings.ticks(Duration.ofMillis(150));
 
   private final int level;
   private boolean mayBeLost;
-  private int probeDueAt = -1; // earlier probes do not count; -1 until the write is overdue
-  private int electedAt = -1; // the tick in which a later term first had a leader; -1 before
+  private long untilProbe;
+  private @Nullable Long probeDueAt; // earlier probes do not count; null until one is due
+  private int electedTick = -1; // when a later term first had a leader; -1 before
   private boolean wasOvertaken;
   private volatile boolean isLost;
 
   private PendingWrite(int level, boolean mayBeLost) {
-    this.level = Math.min(level, MAX_LEVEL);
+    this.level = level;
     this.mayBeLost = mayBeLost;
   }
 
@@ -53,47 +52,45 @@ public final class PendingWrite {
     return isLost;
   }
 
-  public void leaderChanged() {
+  /** Records a later term, and whether that has a leader. */
+  public void leaderChanged(boolean hasLeader, TickClock clock) {
     mayBeLost = true;
-  }
-
-  /** Records that a later term has a leader. */
-  public void leaderElected(int now) {
-    if (electedAt < 0) {
-      electedAt = now;
+    if (hasLeader && electedTick < 0) {
+      electedTick = clock.now();
     }
-  }
-
-  /** Returns the ticks since a later term has had a leader; -1 if there is none. */
-  public int ticksSinceElection(int now) {
-    return electedAt < 0 ? -1 : now - electedAt;
-  }
-
-  /** Returns whether probes should decide about a write that has waited for {@code age} ticks. */
-  public boolean isOverdue(int age, int slowReadTicks) {
-    return mayBeLost && !isLost && age >= scaled(slowReadTicks / GROWTH);
   }
 
   /**
-   * Counts a tick in which the write is overdue.
-   *
-   * @param probeStart the tick in which the latest successful probe began
+   * Records whether a login has met an election. Probes also overtake one that waits for its hash,
+   * but a member with such a queue is not prompt.
    */
-  public void tick(int now, int probeStart) {
-    if (probeDueAt < 0) {
-      probeDueAt = now;
-    } else if (probeStart >= probeDueAt) {
+  public void loginMetElection(boolean hasMet, MemberHealth member, long startedAt) {
+    mayBeLost = hasMet && member.signs().peek().isPromptSince(startedAt);
+  }
+
+  /** Returns whether the next leader has had its time to commit the write. */
+  public boolean hasOutlastedElection(TickClock clock) {
+    return electedTick >= 0 && clock.since(electedTick) >= Limits.ELECTION_TIMEOUT;
+  }
+
+  /**
+   * Counts a tick, and returns whether the witness should get a quorum probe.
+   *
+   * @param waited the time since the write should have arrived
+   */
+  public boolean tick(long waited, MemberHealth witness) {
+    if (!mayBeLost || isLost || waited < witness.limits().lostWrite(level)) {
+      return false;
+    }
+    untilProbe -= TICK;
+    if (probeDueAt != null && witness.isCurrentAt(probeDueAt)) {
       isLost = wasOvertaken;
       wasOvertaken = true;
-      probeDueAt = now + (int) scaled(PAUSE_TICKS);
+      probeDueAt = null;
+      untilProbe = Limits.doubled(MoveLimits.LOST_WRITE_PAUSE, 2 * level);
+    } else if (probeDueAt == null && untilProbe <= 0) {
+      probeDueAt = witness.clock().nanoTime();
     }
-  }
-
-  public boolean isProbeDue(int now) {
-    return now >= probeDueAt;
-  }
-
-  private double scaled(int ticks) {
-    return ticks * Math.pow(GROWTH, level);
+    return probeDueAt != null;
   }
 }

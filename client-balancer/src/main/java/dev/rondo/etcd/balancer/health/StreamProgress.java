@@ -52,9 +52,7 @@ public final class StreamProgress {
     behindFor += TICK;
     if (behindFor == 0) {
       target = latest;
-      targetTime =
-          Objects.requireNonNull(balancer.balanced())
-              .withRevision(balancer.freshness().settledAt());
+      targetTime = Objects.requireNonNull(balancer.balanced()).withRevision(balancer.currentAt());
     }
     stillFor = behindFor <= 0 || reached > revisionAtLastTick ? 0 : stillFor + TICK;
     revisionAtLastTick = reached;

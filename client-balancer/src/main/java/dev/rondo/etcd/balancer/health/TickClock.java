@@ -3,72 +3,76 @@ package dev.rondo.etcd.balancer.health;
 import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 
 import dev.rondo.etcd.balancer.internal.time.Timer;
-import dev.rondo.etcd.balancer.limits.LivenessSettings;
-import java.time.Duration;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
-import java.util.function.IntConsumer;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Counts ticks while a response is due. Late ticks do not count: this process had no CPU time
  * meanwhile, so missing responses prove nothing.
  *
- * <p>Runs in gRPC's synchronization context, except for {@link #now}, {@link #nanoTime} and {@link
- * #start}.
+ * <p>Ticks and {@link #stop} run in gRPC's synchronization context. Any thread may call the rest.
  */
 public final class TickClock {
+  /** The pause that only {@link #start} ends. */
+  public static final long UNTIL_STARTED = Long.MAX_VALUE;
+
+  /** What the clock drives. */
+  public interface Listener {
+    /** Handles a tick that counts, and returns for how long the clock may pause. */
+    long onTick();
+
+    /** Returns for how long the clock may pause after a tick that does not count. */
+    default long onLateTick() {
+      return 0;
+    }
+
+    /** Returns the length of the next tick. */
+    default long tickLength() {
+      return TICK;
+    }
+  }
+
+  private enum State {
+    PAUSED,
+    RUNNING,
+    /** Something has happened that the current tick may not have seen, so another one follows. */
+    WANTED
+  }
+
   private final ContextTimers timers;
-  private final Supplier<Duration> interval;
-  private final IntConsumer onTick;
-  private final BooleanSupplier isIdle;
-  private final AtomicBoolean isRunning = new AtomicBoolean();
-  private long lateAt; // for the next tick
-  private @Nullable Timer timer;
+  private final Listener listener;
+  private final AtomicReference<State> state = new AtomicReference<>(State.PAUSED);
+
+  private @Nullable Timer timer; // for the next tick, or the end of the pause
   private boolean isStopped;
   private volatile int now;
 
-  /**
-   * Creates a clock that stands still, with ticks of {@link LivenessSettings#TICK}.
-   *
-   * @param onTick is called with each tick that counts
-   * @param isIdle whether the clock may pause until the next {@link #start}
-   */
-  public TickClock(ContextTimers timers, IntConsumer onTick, BooleanSupplier isIdle) {
-    this(timers, () -> LivenessSettings.TICK, onTick, isIdle);
-  }
-
-  /** Creates a clock whose ticks vary in length. */
-  public TickClock(
-      ContextTimers timers,
-      Supplier<Duration> interval,
-      IntConsumer onTick,
-      BooleanSupplier isIdle) {
+  /** Creates a clock that stands still. */
+  public TickClock(ContextTimers timers, Listener listener) {
     this.timers = timers;
-    this.interval = interval;
-    this.onTick = onTick;
-    this.isIdle = isIdle;
+    this.listener = listener;
   }
 
-  /** Returns the current tick. Called on any thread. */
+  /** Returns the current tick. */
   public int now() {
     return now;
   }
 
-  /** Returns the time in the ticks that have counted since this one. Called on any thread. */
+  /**
+   * Returns the time in the ticks that have counted since this one, if they have the usual length.
+   */
   public long since(int tick) {
     return (now - tick) * TICK;
   }
 
-  /** Returns the reading of the clock behind the ticks. Called on any thread. */
+  /** Returns the reading of the clock behind the ticks. */
   public long nanoTime() {
     return timers.scheduler().nanoTime();
   }
 
-  /** Starts the ticks unless they are running. Called on any thread, for every attempt. */
+  /** Asks for another tick. Called for every attempt. */
   public void start() {
-    if (!isRunning.get() && isRunning.compareAndSet(false, true)) {
+    if (state.get() != State.WANTED && state.getAndSet(State.WANTED) == State.PAUSED) {
       timers.context().execute(this::next);
     }
   }
@@ -80,29 +84,24 @@ public final class TickClock {
   }
 
   private void next() {
+    Timer.stop(timer);
     if (!isStopped) {
-      Duration length = interval.get();
-      lateAt = nanoTime() + 2 * length.toNanos();
-      timer = timers.schedule(this::tick, length);
+      long length = listener.tickLength();
+      long lateAt = nanoTime() + 2 * length;
+      timer = timers.schedule(() -> tick(lateAt), length);
     }
   }
 
-  private void tick() {
+  private void tick(long lateAt) {
+    state.set(State.RUNNING);
     boolean isLate = nanoTime() - lateAt > 0;
-    if (!isLate) {
-      int tick = now + 1;
-      now = tick; // no other thread writes it
-      onTick.accept(tick);
+    int before = now; // no other thread writes it
+    now = isLate ? before : before + 1;
+    long pause = isLate ? listener.onLateTick() : listener.onTick();
+    if (pause <= 0 || !state.compareAndSet(State.RUNNING, State.PAUSED)) {
+      next();
+    } else if (pause != UNTIL_STARTED) {
+      timer = timers.schedule(this::start, pause);
     }
-    if (isIdle.getAsBoolean()) {
-      isRunning.set(false);
-      if (isIdle.getAsBoolean()) {
-        return; // the next attempt starts the ticks again
-      }
-      if (!isRunning.compareAndSet(false, true)) {
-        return; // another thread has started the ticks
-      }
-    }
-    next();
   }
 }

@@ -165,6 +165,11 @@ public record Limits(
     return lateAtBalancer() + wholeTicks(isWrite ? writeTime : readTime);
   }
 
+  /** A message that has arrived for this time is stuck after a pause of 200 ms, at most 1 s. */
+  public static long stuckMessage(long arrivedFor) {
+    return min(BUSY + 2 * arrivedFor, MAX_ESTIMATE);
+  }
+
   /**
    * Returns a time that an election usually stays below, and that is ten times the average at
    * least.
@@ -220,6 +225,9 @@ public record Limits(
     /** The most that a call or a probe gets for all uploads ahead of it. */
     public static final long MAX_ALLOWANCE = millis(60_000);
 
+    /** A measurement loses most of its weight once later uploads have taken this long. */
+    public static final long MEMORY = millis(1_000);
+
     private UploadLimits() {}
   }
 
@@ -251,6 +259,12 @@ public record Limits(
      * The time between the two probes that overtake a lost write. It grows like {@link #lostWrite}.
      */
     public static final long LOST_WRITE_PAUSE = millis(150);
+
+    /** The time that a stream gets to prepare its move. etcd's shutdown waits for it. */
+    public static final long PLANNED_MOVE = millis(500);
+
+    /** If gRPC does not end a cancelled call in this time, its event loop is gone or blocked. */
+    public static final long EVICTION = millis(1_000);
 
     /**
      * A stream that has been of no use for this long is moved, even if its owner would rather stay.

@@ -13,14 +13,6 @@ import java.time.Duration;
  * @param heartbeat how often a member with watches has to confirm that it is current
  */
 public record LivenessSettings(Duration quietThreshold, Duration probeTimeout, Duration heartbeat) {
-  /** The interval between checks of all connections. */
-  public static final Duration TICK = Duration.ofMillis(50);
-
-  /**
-   * The probe timeout while no other endpoint responds, because this machine may be disconnected or
-   * overloaded.
-   */
-  private static final Duration LONE_PROBE_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Duration USUAL_HEARTBEAT = Duration.ofSeconds(1);
 
@@ -39,22 +31,5 @@ public record LivenessSettings(Duration quietThreshold, Duration probeTimeout, D
   /** Returns these settings with another heartbeat. */
   public LivenessSettings withHeartbeat(Duration interval) {
     return new LivenessSettings(quietThreshold, probeTimeout, interval);
-  }
-
-  public int probeTimeoutTicks() {
-    return ticks(probeTimeout);
-  }
-
-  /** Returns how long a probe may take if no other endpoint responds meanwhile. */
-  public Duration maxProbeTimeout() {
-    return Durations.max(probeTimeout, LONE_PROBE_TIMEOUT);
-  }
-
-  public int loneProbeTimeoutTicks() {
-    return ticks(maxProbeTimeout());
-  }
-
-  public static int ticks(Duration duration) {
-    return Math.toIntExact(Math.max(1, duration.toMillis() / TICK.toMillis()));
   }
 }

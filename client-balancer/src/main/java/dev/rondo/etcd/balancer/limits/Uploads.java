@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer.limits;
 
-import java.time.Duration;
+import dev.rondo.etcd.balancer.limits.Limits.UploadLimits;
 import java.util.function.LongSupplier;
 
 /**
@@ -11,22 +11,6 @@ import java.util.function.LongSupplier;
  * cannot put a verdict off. Thread-safe.
  */
 public final class Uploads {
-  /**
-   * One frame of HTTP/2. Requests that fit into it arrive one by one, and so do their responses.
-   */
-  public static final int MAX_SMALL_BYTES = 16_384;
-
-  /** 1 Mbit/s, which is assumed until the line has shown more. */
-  private static final double SLOWEST_NANOS_PER_BYTE = 8_000;
-
-  /** A traffic shaper lets short bursts pass, so a request says nothing about much larger ones. */
-  private static final int SIMILAR_SIZE = 4;
-
-  private static final int MARGIN = 3;
-  private static final Duration MAX_ALLOWANCE = Duration.ofMinutes(1);
-
-  /** A measurement loses most of its weight once later uploads have taken this long. */
-  private static final Duration MEMORY = Duration.ofSeconds(1);
 
   /** One request. */
   public final class Upload {
@@ -68,14 +52,14 @@ public final class Uploads {
     this.lastAnswerAt = clock.getAsLong();
   }
 
-  /** Records a request of more than {@link #MAX_SMALL_BYTES}. */
+  /** Records a request of more than {@link UploadLimits#MAX_SMALL_BYTES}. */
   public synchronized Upload start(long bytes) {
     Upload upload =
         new Upload(
             bytes,
-            bytes > SIMILAR_SIZE * largestAnswered
-                ? SLOWEST_NANOS_PER_BYTE
-                : Math.min(measuredNanos / measuredBytes, SLOWEST_NANOS_PER_BYTE));
+            bytes > UploadLimits.SIMILAR_SIZE * largestAnswered
+                ? UploadLimits.SLOWEST_BYTE
+                : Math.min(measuredNanos / measuredBytes, UploadLimits.SLOWEST_BYTE));
     pendingNanos += upload.expectedNanos;
     return upload;
   }
@@ -84,17 +68,16 @@ public final class Uploads {
   private void measure(Upload answered) {
     long now = clock.getAsLong();
     double took = (double) Math.min(now - answered.start, now - lastAnswerAt);
-    double weight = StrictMath.exp(-took / MEMORY.toNanos());
+    double weight = StrictMath.exp(-took / UploadLimits.MEMORY);
     measuredBytes = weight * measuredBytes + answered.bytes;
     measuredNanos = weight * measuredNanos + took;
     largestAnswered = Math.max(largestAnswered, answered.bytes);
     lastAnswerAt = now;
   }
 
-  /** Returns the ticks within which all that was sent so far should arrive. */
-  public int allowance() {
-    return (int)
-        (Math.min(MARGIN * pendingNanos, MAX_ALLOWANCE.toNanos())
-            / LivenessSettings.TICK.toNanos());
+  /** Returns the time within which all that was sent so far should arrive. */
+  public long allowance() {
+    return Limits.wholeTicks(
+        Math.min(UploadLimits.MARGIN * pendingNanos, UploadLimits.MAX_ALLOWANCE));
   }
 }

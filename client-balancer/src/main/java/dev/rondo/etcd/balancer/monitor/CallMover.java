@@ -1,10 +1,9 @@
 package dev.rondo.etcd.balancer.monitor;
 
-import static dev.rondo.etcd.balancer.limits.Limits.TICK;
-
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.PendingWrite;
+import dev.rondo.etcd.balancer.health.WantedAction;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.limits.Budget;
 import dev.rondo.etcd.balancer.limits.Limits;
@@ -71,7 +70,7 @@ final class CallMover {
   void check(EndpointConnection connection, MonitoredConnection witness) {
     MemberVerdict verdict = connection.health().verdict();
     boolean isOvertaken = RoutingRules.isOvertaken(verdict);
-    boolean mayBeStuck = isOvertaken && !connection.isSaturated(connection.now());
+    boolean mayBeStuck = isOvertaken && !connection.isSaturated();
     boolean mayRepeat =
         connection.health().isBalancer()
             && !connection.health().isDefragmenting()
@@ -113,11 +112,10 @@ final class CallMover {
   }
 
   /** A write that cannot be retried is stuck only once the other members have a new leader. */
-  private boolean isStuck(AttemptStream call) {
+  private static boolean isStuck(AttemptStream call) {
     MemberHealth health = call.connection().health();
     if (call.isLogin()) {
-      return LoginPatience.isOver(call, balancer.targets().voters())
-          || LoginPatience.isStranded(call, health);
+      return health.wants(WantedAction.MOVE_LOGINS);
     } else if (call.mayMove()) {
       return (call.isWrite() ? call.waited() : call.age())
           >= health.limits().stuckCall(call.attempt().earlierEvictions());
@@ -125,7 +123,7 @@ final class CallMover {
     PendingWrite write = call.attempt().write();
     return call.kind() == CallAttempt.Kind.WRITE
         && write != null
-        && write.ticksSinceElection(call.connection().now()) * TICK >= Limits.ELECTION_TIMEOUT;
+        && write.hasOutlastedElection(health.clock());
   }
 
   private static Status reason(MemberVerdict verdict, AttemptStream call) {

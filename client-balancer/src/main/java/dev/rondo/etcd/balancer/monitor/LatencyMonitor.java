@@ -1,11 +1,12 @@
 package dev.rondo.etcd.balancer.monitor;
 
+import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.TickClock;
 import dev.rondo.etcd.balancer.latency.ReadObserver;
 import dev.rondo.etcd.balancer.latency.ReadPath;
-import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import dev.rondo.etcd.balancer.routing.RoutingRules;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
@@ -24,7 +25,7 @@ import java.util.function.Consumer;
  *
  * <p>Runs in gRPC's synchronization context, except for the methods of {@link ReadObserver}.
  */
-final class LatencyMonitor implements ReadObserver {
+final class LatencyMonitor implements ReadObserver, TickClock.Listener {
 
   private final ContextTimers timers;
   private final CallMover mover;
@@ -47,7 +48,7 @@ final class LatencyMonitor implements ReadObserver {
     this.events = events;
     this.local = newDetector(ReadPath.LOCAL);
     this.quorum = newDetector(ReadPath.QUORUM);
-    this.clock = new TickClock(timers, this::interval, tick -> checkReads(), this::isIdle);
+    this.clock = new TickClock(timers, this);
   }
 
   private SlowMemberDetector newDetector(ReadPath path) {
@@ -84,41 +85,31 @@ final class LatencyMonitor implements ReadObserver {
     detector(path).reads().add(nanos);
   }
 
-  private Duration interval() {
+  @Override
+  public long tickLength() {
     long lateAfter = Math.min(local.reads().lateAfter(), quorum.reads().lateAfter());
-    return Duration.ofNanos(Math.min(lateAfter / 2, LivenessSettings.TICK.toNanos()));
+    return Math.min(lateAfter / 2, TICK);
   }
 
-  private boolean isIdle() {
-    for (EndpointConnection connection : local.connections()) {
-      for (AttemptStream stream : connection.attempts()) {
-        if (stream.attempt().hedge() != null) {
-          return false;
-        }
-      }
-    }
-    return true;
+  @Override
+  public long onLateTick() {
+    boolean hasReads =
+        local.connections().stream()
+            .anyMatch(connection -> connection.has(read -> read.attempt().hedge() != null));
+    return hasReads ? 0 : TickClock.UNTIL_STARTED;
   }
 
-  private void checkReads() {
+  @Override
+  public long onTick() {
     for (ReadPath path : ReadPath.values()) {
       SlowMemberDetector detector = detector(path);
       boolean isAnyLate = false;
       for (EndpointConnection connection : detector.connections()) {
         isAnyLate |= hedgeLateReads(connection, path);
-
-        limitRoundTrip(connection, path);
       }
       detector.check(isAnyLate, local.hasSlowMember());
     }
-  }
-
-  /** The probes of a JVM that is starting overstate the distance, which delays a failover. */
-  private static void limitRoundTrip(EndpointConnection connection, ReadPath path) {
-    long nanos = connection.health().latency(path).quickestOfFewReads();
-    if (nanos != 0) {
-      connection.health().liveness().observeRoundTrip(Duration.ofNanos(nanos));
-    }
+    return onLateTick();
   }
 
   /** Sends the copies that the budget allows, and returns whether a read is late. */

@@ -1,7 +1,9 @@
 package dev.rondo.etcd.balancer.monitor;
 
-import dev.rondo.etcd.balancer.health.Freshness;
+import dev.rondo.etcd.balancer.health.ConnectionState;
 import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.health.WantedAction;
+import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.probe.MemberProber;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.EventLoopPulse;
@@ -22,8 +24,32 @@ public record MonitoredConnection(
     return connection.health();
   }
 
-  Freshness freshness() {
-    return health().freshness();
+  /** Returns whether the connection has ended, and nothing waits there. */
+  boolean isOver() {
+    return connection.isEnded() && !connection.needsTicks();
+  }
+
+  /** Returns the state of the connection. Called once in a tick. */
+  ConnectionState poll() {
+    return connection.state(prober.canConfirmQuorum(), health().isProbed() ? pulse.poll() : 0);
+  }
+
+  void sendWantedProbes() {
+    if (health().wants(WantedAction.PROBE_STATUS)) {
+      prober.status();
+    }
+    if (health().wants(WantedAction.CHECK_HEALTH)) {
+      prober.healthCheck();
+    }
+    if (health().wants(WantedAction.HEARTBEAT)) {
+      prober.heartbeat(connection.readableKey());
+    } else if (health().wants(WantedAction.PROBE_QUORUM)) {
+      prober.quorum();
+    }
+    Token doubted = connection.takeDoubtedToken();
+    if (doubted != null) {
+      prober.token(doubted);
+    }
   }
 
   /**

@@ -137,7 +137,13 @@ final class SlowMemberDetector {
   private void compare() {
     stop();
     hasNewMember = false;
-    if (members.size() > 1 && schedule.canWait(SharedDelay.of(connections))) {
+    if (members.size() > 1
+        && schedule.canWait(
+            Duration.ofNanos(
+                connections.stream()
+                    .mapToLong(each -> each.health().responseTime())
+                    .min()
+                    .orElseThrow()))) {
       postpone();
     } else if (members.size() > 1) {
       comparison = new LatencyComparison(members);
@@ -150,7 +156,7 @@ final class SlowMemberDetector {
     for (EndpointConnection connection : connections) {
       if (!connection.health().latency(path).isProbeInFlight()) {
         schedule.probeSent();
-        connection.health().expectResponse();
+
         probe.accept(connection);
       }
     }

@@ -2,9 +2,9 @@ package dev.rondo.etcd.balancer.monitor;
 
 import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 
-import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.StreamProgress;
+import dev.rondo.etcd.balancer.health.WantedAction;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.limits.Budget;
 import dev.rondo.etcd.balancer.limits.Limits;
@@ -68,15 +68,14 @@ final class StreamMover {
   }
 
   private final Scheduler scheduler;
-  private final LagDetector lag;
   private final MonitorListener balancer;
   private final Budget moves;
   private final Budget balancedMoves;
   private Map<AttemptStream, Episode> episodes = new LinkedHashMap<>();
 
-  StreamMover(Scheduler scheduler, LagDetector lag, MonitorListener balancer) {
+  StreamMover(Scheduler scheduler, MonitorListener balancer) {
     this.scheduler = scheduler;
-    this.lag = lag;
+
     this.balancer = balancer;
     this.moves = new Budget(MoveLimits.STREAM_MOVES, scheduler::nanoTime);
     this.balancedMoves = new Budget(BalancerLimits.STREAM_MOVES, scheduler::nanoTime);
@@ -105,7 +104,7 @@ final class StreamMover {
         health.balancesStreams()
             && member.connection().isFree()
             && isStuck(member, attempt, stream);
-    stream.setStale(health.freshness().isStale() || stream.progress().isStale());
+    stream.setStale(health.wants(WantedAction.MARK_STALE) || stream.progress().isStale());
     if (!isStuck && !RoutingRules.isOvertaken(health.verdict())) {
       if (earlier != null
           && !health.isBalancer()
@@ -132,7 +131,7 @@ final class StreamMover {
               attempt.attempt().evict(why);
             }
           });
-      if (health.freshness().awaitedTicks() * TICK >= MoveLimits.HUNG_STREAM) {
+      if (health.wants(WantedAction.EVICT_STREAMS)) {
         attempt.evict(why);
       }
     } else if (isStuck && isMisdirected(member, episode)) {
@@ -161,8 +160,7 @@ final class StreamMover {
   private boolean mustLeave(MonitoredConnection member, MonitoredStream stream) {
     long leader = balancer.leaderId();
     boolean isLeader = leader != 0 && leader == member.connection().member().memberId();
-    return (member.health().verdict() == MemberVerdict.SILENT || lag.isLate(member))
-        && !member.health().liveness().isEventLoopStalled()
+    return member.health().wants(WantedAction.MOVE_STREAMS)
         && !(stream.isRenewal() && isLeader)
         && RoutingRules.mustLeave(
             Traffic.STREAM,

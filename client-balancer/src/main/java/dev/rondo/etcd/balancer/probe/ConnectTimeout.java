@@ -1,8 +1,11 @@
 package dev.rondo.etcd.balancer.probe;
 
+import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.TickClock;
-import dev.rondo.etcd.balancer.limits.LivenessSettings;
+import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.transport.EventLoopPulse;
 import dev.rondo.etcd.balancer.transport.NettyView;
 import java.time.Duration;
@@ -15,24 +18,22 @@ import java.time.Duration;
  * <p>Runs in gRPC's synchronization context.
  */
 public final class ConnectTimeout {
-  /** A server that sends nothing for this long hangs, and may be worth another attempt. */
-  private static final int HANG_TICKS = LivenessSettings.ticks(Duration.ofMillis(500));
 
   private final TickClock clock;
   private final EventLoopPulse pulse;
-  private final int limit; // in ticks
+  private final long limit;
   private final Runnable onHang;
   private final Runnable onExpired;
-  private int quietTicks;
-  private int stalledTicks;
+  private long quietFor;
+  private long stalled;
 
   /** Creates a timeout that has not started. */
   public ConnectTimeout(
       ContextTimers timers, NettyView netty, Duration limit, Runnable onHang, Runnable onExpired) {
     this.onHang = onHang;
-    this.clock = new TickClock(timers, this::tick, () -> false);
+    this.clock = new TickClock(timers, this::tick);
     this.pulse = new EventLoopPulse(netty);
-    this.limit = LivenessSettings.ticks(limit);
+    this.limit = Limits.wholeTicks(Timer.nanos(limit));
     this.onExpired = onExpired;
   }
 
@@ -42,22 +43,26 @@ public final class ConnectTimeout {
 
   /** Records a step of the attempt. The timeout goes on. */
   public void serverResponded() {
-    quietTicks = 0;
+    quietFor = 0;
   }
 
   public void cancel() {
     clock.stop();
   }
 
-  private void tick(int now) {
-    if (pulse.pollStalled()) {
-      stalledTicks++;
-    } else if (++quietTicks == HANG_TICKS) {
-      onHang.run();
+  private long tick() {
+    if (pulse.poll() > 0) {
+      stalled += TICK;
+    } else {
+      quietFor += TICK;
+      if (quietFor == Limits.LATE) { // the server hangs, and may be worth another attempt
+        onHang.run();
+      }
     }
-    if (now >= limit + Math.min(stalledTicks, limit)) {
+    if (clock.since(0) - Math.min(stalled, limit) >= limit) {
       clock.stop();
       onExpired.run();
     }
+    return 0;
   }
 }

@@ -92,6 +92,7 @@ public final class MemberProber {
   private @Nullable MemberReport identity; // the latest report that needed a token to be whole
   private boolean isLearner;
   private boolean isStatusInFlight;
+  private boolean isQuorumInFlight;
   private boolean isStatusWithTokenInFlight;
   private boolean rosterNeedsToken;
   private volatile boolean statusNeedsToken; // written on a thread of gRPC
@@ -178,11 +179,11 @@ public final class MemberProber {
     isStatusInFlight = true;
     long start = scheduler.nanoTime();
     identify(
-        health.context().limits().maxProbeTimeout(),
+        Duration.ofNanos(health.limits().loneDisconnect()),
         (report, status) -> {
           isStatusInFlight = false;
           if (report != null) {
-            health.liveness().observeRoundTrip(scheduler.since(start));
+
             complete(report);
           } else if (FailureReason.isProxyError(status)) {
             listener.onProxyError(status, start);
@@ -337,6 +338,7 @@ public final class MemberProber {
 
   /** Checks whether the process of the member responds, although its status is late. */
   public void healthCheck() {
+    health.signs().healthCheckStarted();
     if (health.balanced() != null) {
       return; // it would reach any member
     }
@@ -344,11 +346,11 @@ public final class MemberProber {
         HealthCheck.METHOD,
         HealthCheck.WHOLE_SERVER,
         null,
-        health.context().limits().maxProbeTimeout(),
+        Duration.ofNanos(health.limits().loneDisconnect()),
         response -> {
           if (response.message() != null) {
             boolean isServing = HealthCheck.SERVING.equals(response.message());
-            inContext(() -> health.liveness().healthAnswered(isServing));
+            inContext(() -> health.signs().healthAnswered(isServing));
           }
         });
   }
@@ -359,7 +361,7 @@ public final class MemberProber {
    * quorum as well. Others do not: a learner, or a member that is starting, sends them by itself.
    */
   public void quorum() {
-    if (canConfirmQuorum() && health.tryStartQuorumProbe()) {
+    if (canConfirmQuorum() && tryStartQuorumProbe()) {
       readThroughQuorum(
           Rpcs.Kv.EMPTY_READ,
           Rpcs.Kv.GET.headers(),
@@ -372,7 +374,7 @@ public final class MemberProber {
    * on all day, so they should not show as failed requests in etcd's metrics.
    */
   public void heartbeat(@Nullable ReadableKey readable) {
-    if (!canConfirmQuorum() || !health.tryStartQuorumProbe()) {
+    if (!canConfirmQuorum() || !tryStartQuorumProbe()) {
       return;
     }
     RangeRequest request =
@@ -392,7 +394,8 @@ public final class MemberProber {
     long start = scheduler.nanoTime();
     if (token == null && credentials.mayNameUnknownUser()) {
       health.latency(ReadPath.QUORUM).newProbe(start).ended(start, ProbeResult.REFUSED);
-      health.quorumProbeCompleted(ProbeResult.REFUSED);
+      isQuorumInFlight = false;
+      health.confirmations().probeEnded(ProbeResult.REFUSED);
       return;
     }
     RestoreDetector.StorePosition begun = sender.store().latest();
@@ -415,7 +418,11 @@ public final class MemberProber {
   private void quorumEnded(long start, ProbeResponse<RangeResponse> response) {
     quorumTimeout =
         Durations.clamp(response.took().multipliedBy(2), MIN_QUORUM_TIMEOUT, MAX_QUORUM_TIMEOUT);
-    health.quorumProbeCompleted(response.result());
+    if (response.result() == ProbeResult.ANSWERED && !health.isBalancer()) {
+      health.confirmations().probeTook(scheduler.nanoTime() - start);
+    }
+    isQuorumInFlight = false;
+    health.confirmations().probeEnded(response.result());
     RangeResponse range = response.message();
     BalancedRequests balanced = health.balanced();
     if (balanced != null && response.isAuthRefusal()) {
@@ -517,8 +524,31 @@ public final class MemberProber {
    * As {@link #quorum}, for a late request at a balancer of requests, which may be late for long.
    */
   public void lookForFault() {
-    if (!health.quorum().isProbeInFlight() && faultProbes.trySpend()) {
+    if (!isQuorumInFlight && faultProbes.trySpend()) {
       quorum();
+    }
+  }
+
+  private boolean tryStartQuorumProbe() {
+    if (isQuorumInFlight) {
+      return false;
+    }
+    isQuorumInFlight = true;
+    health.confirmations().probeStarted();
+    return true;
+  }
+
+  /** Has the member checked for silence unless data arrives, although no call waits there. */
+  public void expectResponse() {
+    health.signs().expectResponse();
+  }
+
+  /** Sends a probe along this path, and records its time. */
+  public void measure(ReadPath path) {
+    expectResponse();
+    switch (path) {
+      case LOCAL -> roundTrip();
+      case QUORUM -> quorum();
     }
   }
 }

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer.probe;
 
-import dev.rondo.etcd.balancer.health.ResponseTime;
+import dev.rondo.etcd.balancer.health.SignsOfLife;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
@@ -57,7 +57,7 @@ public final class ProbeSender {
       @Nullable Token token,
       Duration limit,
       Consumer<ProbeResponse<R>> then) {
-    if (connection.health().balanced() == null && !connection.mayBeBalancer()) {
+    if (!connection.health().isBalancer() && !connection.mayBeBalancer()) {
       sendOnce(connection, method, request, headers, token, limit, then);
       return;
     }
@@ -101,10 +101,10 @@ public final class ProbeSender {
           var response = new ProbeResponse<R>(message, status, scheduler.since(start));
           connection.respondedBy(response.header());
           if (FailureReason.isProxyError(status)) {
-            connection.health().expectResponse();
+            connection.health().signs().expectResponse();
           }
           if (!method.equals(HealthCheck.METHOD)) { // that is quick even where etcd is not
-            recordTime(connection.health().responseTime(), request, response);
+            recordTime(connection.health().signs(), request, response);
           }
           if (token != null && TokenRefusal.isTokenRefused(response.code())) {
             credentials.refused(token, connection.member());
@@ -118,12 +118,12 @@ public final class ProbeSender {
   }
 
   /** A read also waits for the leader, and so for an election. */
-  private static void recordTime(ResponseTime time, Object request, ProbeResponse<?> response) {
+  private static void recordTime(SignsOfLife signs, Object request, ProbeResponse<?> response) {
     boolean isAnswered = response.message() != null || response.isAuthRefusal();
     if (isAnswered && !(request instanceof RangeRequest)) {
-      time.probeAnswered(response.took());
-    } else {
-      time.responded(response.took().toNanos());
+      signs.probeAnswered(response.took().toNanos());
+    } else if (isAnswered) {
+      signs.responded(response.took().toNanos());
     }
   }
 }

@@ -132,7 +132,7 @@ final class RepeatedProbe<R> {
       balanced.memberFailed();
     }
     if (isOfQuorum) {
-      balanced.quorumConfirmedIn(isFaultShown ? took : sinceFirst);
+      health.confirmations().probeTook((isFaultShown ? took : sinceFirst).toNanos());
     }
   }
 }

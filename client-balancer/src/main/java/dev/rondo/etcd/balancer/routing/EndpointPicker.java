@@ -165,7 +165,7 @@ public final class EndpointPicker extends SubchannelPicker {
       return connections; // as for most writes
     }
     ReadPath path = request.requiredMember().path();
-    return prefer(connections, connection -> !connection.health().latency(path).isSlow());
+    return prefer(connections, connection -> !connection.health().isSlow(path));
   }
 
   /** Returns the connections where the attempt need not wait for a stream, or all if it has to. */

@@ -2,18 +2,21 @@ package dev.rondo.etcd.balancer.transport;
 
 import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 
-import dev.rondo.etcd.balancer.health.HealthContext;
+import dev.rondo.etcd.balancer.health.ConnectionState.Purpose;
+import dev.rondo.etcd.balancer.health.ConnectionState.WaitingRequest;
 import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.health.TickClock;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.limits.Limits;
-import dev.rondo.etcd.balancer.limits.LivenessSettings;
+import dev.rondo.etcd.balancer.limits.Limits.MoveLimits;
+import dev.rondo.etcd.balancer.limits.Limits.UploadLimits;
 import dev.rondo.etcd.balancer.limits.Uploads;
 import dev.rondo.etcd.balancer.login.Token;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,23 +47,12 @@ public final class AttemptStream extends ClientStreamTracer {
   }
 
   /** The oldest request of a long-lived stream after which no message has arrived. */
-  public record OpenRequest(int tick, long nanoTime) {}
-
-  private static final int GRACE_TICKS = 20;
-
-  /** The time for a planned move. It is short, because etcd's shutdown waits for the stream. */
-  private static final int MOVE_TICKS = LivenessSettings.ticks(Duration.ofMillis(500));
-
-  /**
-   * A message is stuck after a pause of this length, plus twice the time for which it was arriving.
-   */
-  private static final int MIN_STUCK_TICKS = LivenessSettings.ticks(Duration.ofMillis(200));
-
-  private static final int MAX_STUCK_TICKS = LivenessSettings.ticks(Duration.ofSeconds(1));
+  private record OpenRequest(int tick, long nanoTime) {}
 
   private final CallAttempt attempt;
   private final EndpointConnection connection;
   private final MemberHealth health;
+  private final TickClock clock;
   private final int number;
   private final int start; // in ticks
   private final long startNanos;
@@ -70,23 +62,24 @@ public final class AttemptStream extends ClientStreamTracer {
   private volatile boolean hasResponse;
   private volatile long requestBytes; // 0 once they no longer count as on their way
   private volatile Uploads.@Nullable Upload upload; // null unless the request is large
-  private volatile int allowance; // in ticks, for its request and the uploads ahead of that
+  private volatile long allowance; // for its request and the uploads ahead of that
   private volatile int receivingSince = -1; // when the current message began to arrive; -1 for none
   private volatile int lastPartAt; // when the latest part of a message arrived
   private volatile @Nullable OpenRequest openRequest; // of a long-lived stream
   private boolean hasTrailers; // used on the event loop
   private int evictions; // used in the synchronization context
   private int copies; // likewise
-  private int staysUntil; // likewise; the tick at which a planned move is enforced
+  private long staysUntil; // likewise; the age at which a planned move is enforced
 
   AttemptStream(CallAttempt attempt, EndpointConnection connection, int number) {
     this.attempt = attempt;
     this.connection = connection;
     this.health = connection.health();
+    this.clock = health.clock();
     this.number = number;
     this.startTerm = connection.term();
-    this.start = connection.now();
-    this.startNanos = health.context().clock().nanoTime();
+    this.start = clock.now();
+    this.startNanos = clock.nanoTime();
   }
 
   public CallAttempt attempt() {
@@ -115,36 +108,64 @@ public final class AttemptStream extends ClientStreamTracer {
     return startNanos;
   }
 
-  /** Returns the request for which a long-lived stream awaits a response; null if there is none. */
-  public @Nullable OpenRequest openRequest() {
-    return openRequest;
+  /** Returns whether the monitor has to look here again, although the member may owe nothing. */
+  boolean needsTicks() {
+    return receivingSince >= 0
+        || attempt.evictionReason() != null
+        || mayWaitForToken()
+        || (isLogin() && hasMetElection());
   }
 
-  /**
-   * Returns whether this is a long-lived stream on which nothing is awaited. etcd never answers
-   * some requests, so a later confirmation of the member counts too.
-   */
-  public boolean isQuietStream() {
+  /** Reports what waits here. */
+  void addTo(List<WaitingRequest> requests) {
+    requests.add(
+        new WaitingRequest(
+            purpose(), startNanos, age(), waited(), requestBytes, attempt.earlierEvictions()));
     OpenRequest open = openRequest;
-    return kind() == CallAttempt.Kind.STREAM
-        && receivingSince < 0
-        && attempt.evictionReason() == null
-        && !mayWaitForToken()
-        && (open == null || health.freshness().isCurrentAt(open.nanoTime()));
+    if (open != null) {
+      long age = clock.since(open.tick());
+      requests.add(new WaitingRequest(Purpose.ON_STREAM, open.nanoTime(), age, age, 0, 0));
+    }
+  }
+
+  private Purpose purpose() {
+    if (isWrite()) {
+      return kind() == CallAttempt.Kind.WRITE ? Purpose.PLAIN_WRITE : Purpose.REPEATABLE_WRITE;
+    } else if (mayMove()) {
+      return attempt.request().requiredMember() == RequiredMember.QUORUM
+          ? Purpose.LINEARIZABLE_READ
+          : Purpose.READ;
+    }
+    return switch (kind()) {
+      case LOGIN -> Purpose.LOGIN;
+      case BLOCKING -> Purpose.DEFRAGMENTATION;
+      case STREAM -> hasWatches() ? Purpose.WATCHES : Purpose.RENEWALS;
+      case READ, WRITE, DOWNLOAD -> Purpose.OTHER_CALL;
+    };
+  }
+
+  boolean hasWatches() {
+    MonitoredStream stream = attempt.monitoredStream();
+    return stream != null && !stream.isRenewal();
   }
 
   Progress progress() {
     return progress;
   }
 
-  /** Returns the number of ticks since the attempt was handed to its endpoint. */
-  public int age(int now) {
-    return now - start;
+  /** Returns the time in the ticks since the attempt was handed to its endpoint. */
+  public long age() {
+    return clock.since(start);
   }
 
-  /** Returns the ticks since the request should have arrived; negative before that. */
-  public int waited(int now) {
-    return age(now) - allowance;
+  /** Returns the time since the request should have arrived; negative before that. */
+  public long waited() {
+    return age() - allowance;
+  }
+
+  /** As {@link #waited}, with later uploads. They slow a request down, while probes get past. */
+  public long waitedAfterAllUploads() {
+    return Math.min(waited(), age() - health.signs().uploads().allowance());
   }
 
   /** Returns whether the member has shown a later Raft term since the attempt began. */
@@ -174,10 +195,6 @@ public final class AttemptStream extends ClientStreamTracer {
     endUpload(/* isAnswered= */ false);
   }
 
-  long requestBytes() {
-    return requestBytes;
-  }
-
   private void endUpload(boolean isAnswered) {
     requestBytes = 0;
     Uploads.Upload large = upload;
@@ -190,7 +207,7 @@ public final class AttemptStream extends ClientStreamTracer {
   public boolean mayMove() {
     return kind() == CallAttempt.Kind.READ
         && attempt.request().pinned() == null
-        && !isArriving(connection.now());
+        && !isReceivingFor(0);
   }
 
   public boolean isLogin() {
@@ -224,42 +241,33 @@ public final class AttemptStream extends ClientStreamTracer {
     return evictions > 0;
   }
 
-  /** Returns whether a large message is arriving, and has not got stuck on its way. */
-  boolean isReceiving(int now) {
-    return receivingTicks(now) > 1 && isArriving(now);
-  }
-
-  private boolean isArriving(int now) {
-    int ticks = receivingTicks(now);
-    int pause = now - lastPartAt;
-    return ticks >= 0 && pause < Math.min(MIN_STUCK_TICKS + 2 * (ticks - pause), MAX_STUCK_TICKS);
-  }
-
-  /** Returns for how many ticks a message has been arriving; -1 for none. */
-  int receivingTicks(int now) {
+  /** Returns whether a message has been arriving for this long, and has not got stuck. */
+  boolean isReceivingFor(long time) {
     int since = receivingSince;
-    return since < 0 ? -1 : now - since;
+    long total = clock.since(since);
+    long pause = clock.since(lastPartAt);
+    return since >= 0 && total >= time && pause < Limits.stuckMessage(total - pause);
   }
 
   /** Lets the owner of a long-lived stream choose when it is evicted, within a short time. */
   void planMove(Status why) {
     MonitoredStream stream = attempt.monitoredStream();
     if (stream != null) {
-      staysUntil = connection.now() + MOVE_TICKS;
+      staysUntil = age() + MoveLimits.PLANNED_MOVE;
       stream.planMove(() -> attempt.evict(why));
     }
   }
 
   boolean isPreparingMove() {
-    return connection.now() < staysUntil && attempt.evictionReason() == null;
+    return age() < staysUntil && attempt.evictionReason() == null;
   }
 
   /**
    * Evicts the attempt. Called again at each tick while it is in flight. If gRPC has not ended it
-   * after {@code GRACE_TICKS} calls, its event loop has ended or is blocked.
+   * in time, its event loop has ended or is blocked.
    */
   public void evict(Status why) {
-    if (++evictions <= GRACE_TICKS) {
+    if (++evictions * TICK <= MoveLimits.EVICTION) {
       attempt.evict(why);
     } else {
       end(why);
@@ -292,9 +300,9 @@ public final class AttemptStream extends ClientStreamTracer {
   @Override
   public void outboundMessage(int sequence) {
     if (kind() == CallAttempt.Kind.STREAM) {
-      health.expectResponse();
+      health.signs().expectResponse();
       if (openRequest == null) {
-        openRequest = new OpenRequest(connection.now(), health.context().clock().nanoTime());
+        openRequest = new OpenRequest(clock.now(), clock.nanoTime());
       }
     }
   }
@@ -304,13 +312,13 @@ public final class AttemptStream extends ClientStreamTracer {
     if (hasRequest) {
       return; // the requests of a long-lived stream are small
     }
-    if (bytes > Uploads.MAX_SMALL_BYTES) {
-      upload = health.uploads().start(bytes);
+    if (bytes > UploadLimits.MAX_SMALL_BYTES) {
+      upload = health.signs().uploads().start(bytes);
     }
-    allowance = health.uploads().allowance();
+    allowance = health.signs().uploads().allowance();
     requestBytes = bytes;
     hasRequest = true;
-    if (upload != null && !connection.has(this)) { // it was removed meanwhile
+    if (upload != null && !connection.contains(this)) { // it was removed meanwhile
       endAllowance();
     }
   }
@@ -318,12 +326,12 @@ public final class AttemptStream extends ClientStreamTracer {
   @Override
   public void inboundHeaders() {
     progress = Progress.ANSWERED;
-    health.dataReceived();
+    health.signs().dataReceived();
   }
 
   @Override
   public void inboundMessage(int sequence) {
-    lastPartAt = connection.now();
+    lastPartAt = clock.now();
     receivingSince = lastPartAt;
     hasResponse = true;
     endUpload(/* isAnswered= */ true);
@@ -334,17 +342,17 @@ public final class AttemptStream extends ClientStreamTracer {
 
   @Override
   public void inboundWireSize(long bytes) { // called for each part of a message
-    int now = connection.now();
+    int now = clock.now();
     if (lastPartAt != now) {
       lastPartAt = now;
     }
-    health.dataReceived();
+    health.signs().dataReceived();
   }
 
   @Override
   public void inboundMessageRead(int sequence, long wireSize, long size) {
     receivingSince = -1;
-    health.dataReceived(); // an empty message has no parts
+    health.signs().dataReceived(); // an empty message has no parts
   }
 
   @Override
@@ -360,9 +368,9 @@ public final class AttemptStream extends ClientStreamTracer {
     }
     remove();
     if (hasTrailers && FailureReason.isSignOfLife(status)) {
-      health.dataReceived();
+      health.signs().dataReceived();
     } else if (FailureReason.isProxyError(status)) {
-      health.expectResponse();
+      health.signs().expectResponse();
     } else if (isUnanswered() && attempt.evictionReason() == null) {
       connection.doubt(attempt.token());
     }
@@ -372,38 +380,28 @@ public final class AttemptStream extends ClientStreamTracer {
   }
 
   private void reportSuccess() {
-    HealthContext context = health.context();
+    long took = clock.nanoTime() - startNanos;
+    health.signs().responded(took);
     if (kind() == CallAttempt.Kind.READ) {
-      context.slowReads().completed(age(connection.now()));
+      health.calls(/* areWrites= */ false).add(age());
     }
     if (isWrite()) {
-      context.slowWrites().completed(age(connection.now()));
+      health.calls(/* areWrites= */ true).add(age());
     }
     if (attempt.confirmsQuorum()) {
-      health.quorum().confirm();
+      health.confirmations().quorumShown();
     }
-    long end = context.clock().nanoTime();
-    health.responseTime().responded(end - startNanos);
-
     if (attempt.confirmsRevision()) {
-      health.freshness().callSucceeded(startNanos, end);
+      health.confirmations().revisionShown(startNanos, took);
     }
     if (attempt.hedge() != null) {
-      health.readCompleted(attempt.request().requiredMember().path(), end - startNanos);
+      health.readCompleted(attempt.request().requiredMember().path(), took);
     }
-  }
-
-  public long age() {
-    return age(connection.now()) * TICK;
-  }
-
-  public long waited() {
-    return waited(connection.now()) * TICK;
   }
 
   /** Returns for how long a request of a long-lived stream has been open; -1 if none is. */
   public long openFor() {
     OpenRequest open = openRequest;
-    return open == null ? -1 : health.context().clock().since(open.tick());
+    return open == null ? -1 : clock.since(open.tick());
   }
 }

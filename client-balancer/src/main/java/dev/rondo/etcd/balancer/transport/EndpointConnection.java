@@ -1,10 +1,16 @@
 package dev.rondo.etcd.balancer.transport;
 
+import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.health.BalancedRequests;
+import dev.rondo.etcd.balancer.health.ConnectionState;
 import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.health.PendingWrite;
+import dev.rondo.etcd.balancer.health.WantedAction;
 import dev.rondo.etcd.balancer.internal.MemberKey;
-import dev.rondo.etcd.balancer.limits.LivenessSettings;
+import dev.rondo.etcd.balancer.internal.ReadableKey;
+import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.wire.ResponseHeader;
 import io.grpc.ClientStreamTracer;
@@ -13,12 +19,15 @@ import io.grpc.LoadBalancer.Subchannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.LongStream;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,11 +39,6 @@ import org.jspecify.annotations.Nullable;
 public final class EndpointConnection {
   private static final Status CHANNEL_ENDED =
       Status.UNAVAILABLE.withDescription("gRPC ended its channel");
-
-  /** A message that takes longer to arrive is assumed to saturate the network. */
-  private static final Duration LONG_TRANSFER = Duration.ofMillis(200);
-
-  private static final int LONG_TRANSFER_TICKS = LivenessSettings.ticks(LONG_TRANSFER);
 
   /** So many responses through a balancer of three members are from the same once in 243 times. */
   private static final int RESPONSES_TO_TELL = 6;
@@ -130,7 +134,7 @@ public final class EndpointConnection {
     }
     if (firstMemberId == 0) {
       firstMemberId = memberId;
-    } else if (memberId != firstMemberId && memberId != 0 && health.balanced() == null) {
+    } else if (memberId != firstMemberId && memberId != 0 && !health.isBalancer()) {
       onOtherMember.run();
     }
   }
@@ -207,42 +211,84 @@ public final class EndpointConnection {
 
   /** Returns whether a long-lived stream is among the attempts. */
   public boolean hasStreams() {
-    return attempts.stream().anyMatch(attempt -> attempt.kind() == CallAttempt.Kind.STREAM);
+    return has(attempt -> attempt.kind() == CallAttempt.Kind.STREAM);
   }
 
   /** Returns whether a stream of watches is among the attempts. */
   public boolean hasWatches() {
+    return has(AttemptStream::hasWatches);
+  }
+
+  /** Returns whether any attempt in flight meets the condition. */
+  public boolean has(Predicate<AttemptStream> condition) {
     for (AttemptStream attempt : attempts) {
-      MonitoredStream stream = attempt.attempt().monitoredStream();
-      if (stream != null && !stream.isRenewal()) {
+      if (condition.test(attempt)) {
         return true;
       }
     }
     return false;
   }
 
-  /** Returns whether a write that cannot be retried is among the attempts. */
-  public boolean hasPlainWrites() {
+  /** Returns what a heartbeat may read; null if no stream has named anything. */
+  public @Nullable ReadableKey readableKey() {
     return attempts.stream()
-        .anyMatch(attempt -> attempt.kind() == CallAttempt.Kind.WRITE && attempt.isWrite());
+        .map(attempt -> attempt.attempt().monitoredStream())
+        .map(stream -> stream == null ? null : stream.readableKey())
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
   }
 
-  /** Ends the time that calls and probes were given for uploads. */
-  public void endAllowances() {
-    attempts.forEach(AttemptStream::endAllowance);
-    health.liveness().endAllowance();
+  /** Reports what waits here. */
+  public ConnectionState state(boolean isVoter, long stalledFor) {
+    List<ConnectionState.WaitingRequest> requests = new ArrayList<>();
+    attempts.forEach(attempt -> attempt.addTo(requests));
+    return new ConnectionState(
+        member,
+        isReady,
+        isOpen,
+        isVoter,
+        health.isBalancer(),
+        isReceiving(),
+        isSaturated(),
+        stalledFor,
+        List.copyOf(requests));
+  }
+
+  /** Returns whether attempts may have to be ended at the next tick, whatever the verdict. */
+  public boolean needsTicks() {
+    return isEnded() ? isOpen || inFlight() > 0 : has(AttemptStream::needsTicks);
+  }
+
+  /**
+   * Records that the writes in flight may have been lost with the previous leader.
+   *
+   * @param hasLeader whether the next one is elected. That ends the time for uploads
+   */
+  public void leaderChanged(boolean hasLeader) {
+    for (AttemptStream attempt : attempts) {
+      PendingWrite write = attempt.attempt().write();
+      if (write != null) {
+        write.leaderChanged(hasLeader, health.clock());
+      }
+    }
+    if (hasLeader) {
+      attempts.forEach(AttemptStream::endAllowance);
+      health.leaderElected();
+      evictAttempts();
+    }
   }
 
   /** Returns whether an attempt is in flight that began before this time. */
   public boolean hasAttemptFrom(long nanoTime) {
-    return attempts.stream().anyMatch(attempt -> nanoTime - attempt.startNanos() > 0);
+    return has(attempt -> nanoTime - attempt.startNanos() > 0);
   }
 
   /** Records that a request with this token has got no response. Called on any thread. */
   public void doubt(@Nullable Token token) {
     if (token != null && token.isSimple()) {
       doubtedToken.set(token);
-      health.context().clock().start();
+      health.clock().start();
     }
   }
 
@@ -252,39 +298,19 @@ public final class EndpointConnection {
   }
 
   /** Returns whether a message has been arriving for so long that it may saturate the network. */
-  public boolean isSaturated(int now) {
-    for (AttemptStream attempt : attempts) {
-      if (attempt.receivingTicks(now) >= LONG_TRANSFER_TICKS && attempt.isReceiving(now)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /** Returns the sizes of the requests that are late, as they would be on a saturated network. */
-  public LongStream lateRequestBytes() {
-    int late = health.liveness().within(LONG_TRANSFER, 3);
-    return attempts.stream()
-        .filter(attempt -> attempt.age(now()) >= late)
-        .mapToLong(AttemptStream::requestBytes);
+  public boolean isSaturated() {
+    return has(attempt -> attempt.isReceivingFor(Limits.BUSY));
   }
 
   /** Returns whether a large message is being sent, or {@linkplain #isReceiving is arriving}. */
   public boolean isTransferring() {
-    int now = now();
-    for (AttemptStream attempt : attempts) {
-      boolean isSending = attempt.isUnanswered() && attempt.waited(now) < 0 && attempt.age(now) > 1;
-      if (isSending || attempt.isReceiving(now)) {
-        return true;
-      }
-    }
-    return false;
+    return isReceiving()
+        || has(attempt -> attempt.isUnanswered() && attempt.waited() < 0 && attempt.age() > TICK);
   }
 
   /** Returns whether a large message is arriving, behind which others may have to wait. */
   public boolean isReceiving() {
-    int now = now();
-    return attempts.stream().anyMatch(attempt -> attempt.isReceiving(now));
+    return has(attempt -> attempt.isReceivingFor(Limits.PROMPT));
   }
 
   /** Returns whether the member would respond to a probe if it were alive. */
@@ -303,14 +329,14 @@ public final class EndpointConnection {
     if (attempt.isOver()) {
       stream.remove();
     }
-    health.context().clock().start();
+    health.clock().start();
     if (attempt.hedge() != null) {
       health.readStarted();
     }
     return stream;
   }
 
-  boolean has(AttemptStream stream) {
+  boolean contains(AttemptStream stream) {
     return numbered.containsKey(stream.number());
   }
 
@@ -322,11 +348,6 @@ public final class EndpointConnection {
     if (permits.areLimited()) {
       releaseStream(attempt);
     }
-  }
-
-  /** Returns the current tick. */
-  public int now() {
-    return health.context().clock().now();
   }
 
   /** Returns whether attempts may use this connection. */
@@ -346,7 +367,7 @@ public final class EndpointConnection {
     }
     isReady = true;
     permits = new StreamPermits(netty.maxStreams());
-    health.liveness().observeRoundTrip(roundTrip);
+    health.signs().responded(roundTrip.toNanos());
   }
 
   /** Accepts no more attempts, and evicts streams. Other attempts may complete. */
@@ -384,7 +405,7 @@ public final class EndpointConnection {
     }
     evictAttempts();
     if (inFlight() > 0) {
-      health.context().clock().start();
+      health.clock().start();
     }
   }
 
@@ -442,12 +463,10 @@ public final class EndpointConnection {
     }
     Duration patience = attempt.patience();
     if (patience == null) {
-      return !(attempt.isWrite()
-          ? health.liveness().isBypassed()
-          : health.liveness().isOvertaken());
+      return !(attempt.isWrite() ? health.isBypassed() : health.wants(WantedAction.GIVE_UP_CALLS));
     }
-    return !health.liveness().isSilentFor(patience)
-        || (attempt.kind() == CallAttempt.Kind.LOGIN && !health.liveness().isOvertaken());
+    return !health.isSilentFor(patience)
+        || (attempt.kind() == CallAttempt.Kind.LOGIN && !health.wants(WantedAction.GIVE_UP_CALLS));
   }
 
   /** Ends all attempts without gRPC. */

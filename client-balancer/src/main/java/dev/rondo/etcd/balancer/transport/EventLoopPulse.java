@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer.transport;
 
+import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
@@ -11,6 +13,7 @@ import java.util.concurrent.RejectedExecutionException;
  */
 public final class EventLoopPulse {
   private final NettyView netty;
+  private long stalledFor;
   private volatile boolean isWaiting; // for the event loop to run the last task
 
   public EventLoopPulse(NettyView netty) {
@@ -18,12 +21,14 @@ public final class EventLoopPulse {
   }
 
   /**
-   * Returns whether the event loop is stalled: it has not run the task of the previous call, or has
-   * not taken the connection yet. Otherwise gives it the next task. Called once in a tick.
+   * Returns for how long the event loop has been stalled: it has not run the task of the previous
+   * call, or has not taken the connection yet. Otherwise gives it the next task. Called once in a
+   * tick.
    */
-  public boolean pollStalled() {
+  public long poll() {
     if (isWaiting || netty.isWaitingForEventLoop()) {
-      return true;
+      stalledFor += TICK;
+      return stalledFor;
     }
     Executor eventLoop = netty.eventLoop();
     if (eventLoop != null) {
@@ -34,6 +39,7 @@ public final class EventLoopPulse {
         isWaiting = false; // the event loop has ended, so waiting for it is of no use
       }
     }
-    return false;
+    stalledFor = 0;
+    return 0;
   }
 }

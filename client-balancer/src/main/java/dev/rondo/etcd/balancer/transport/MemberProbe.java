@@ -85,7 +85,7 @@ public final class MemberProbe<R> extends ClientCall.Listener<R> {
 
       @Override
       public void inboundMessage(int sequence) {
-        connection.health().dataReceived();
+        connection.health().signs().dataReceived();
       }
 
       @Override
@@ -96,7 +96,7 @@ public final class MemberProbe<R> extends ClientCall.Listener<R> {
       @Override
       public void streamClosed(Status status) {
         if (hasTrailers && FailureReason.isSignOfLife(status)) {
-          connection.health().dataReceived();
+          connection.health().signs().dataReceived();
         }
       }
     };

@@ -79,7 +79,7 @@ class UploadsTest {
 
   private Duration allowanceFor(int requests, int bytes) {
     start(requests, bytes);
-    return LivenessSettings.TICK.multipliedBy(uploads.allowance());
+    return Duration.ofNanos(uploads.allowance());
   }
 
   private List<Uploads.Upload> start(int requests, int bytes) {

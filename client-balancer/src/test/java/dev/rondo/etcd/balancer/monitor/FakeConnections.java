@@ -1,10 +1,9 @@
 package dev.rondo.etcd.balancer.monitor;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.health.ClusterHealth;
 import dev.rondo.etcd.balancer.health.ContextTimers;
-import dev.rondo.etcd.balancer.health.HealthContext;
 import dev.rondo.etcd.balancer.health.MemberHealth;
-import dev.rondo.etcd.balancer.health.SlowCallThreshold;
 import dev.rondo.etcd.balancer.health.TickClock;
 import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
 import dev.rondo.etcd.balancer.limits.LivenessSettings;
@@ -13,7 +12,6 @@ import dev.rondo.etcd.balancer.transport.NettyView;
 import dev.rondo.etcd.testing.FakeTime;
 import io.grpc.SynchronizationContext;
 import java.time.Duration;
-import java.util.function.IntConsumer;
 
 /** Makes connections without a socket, on fake time. Random pauses have their mean length. */
 final class FakeConnections {
@@ -27,12 +25,16 @@ final class FakeConnections {
           new ExecutorScheduler(time, time::nanoTime, () -> Long.MIN_VALUE));
 
   /** Returns a context whose clock ticks for ever once an attempt has started it. */
-  HealthContext newContext(IntConsumer onTick) {
-    return new HealthContext(
+  ClusterHealth newContext(Runnable onTick) {
+    return new ClusterHealth(
         LivenessSettings.DEFAULT,
-        new TickClock(timers, onTick, () -> false),
-        new SlowCallThreshold(),
-        new SlowCallThreshold());
+        new TickClock(
+            timers,
+            () -> {
+              onTick.run();
+              return 0;
+            }),
+        timers.scheduler());
   }
 
   static EndpointConnection connecting(MemberHealth health) {

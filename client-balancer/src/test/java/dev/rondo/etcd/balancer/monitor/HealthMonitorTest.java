@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.monitor;
 
+import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
@@ -110,7 +111,7 @@ class HealthMonitorTest {
     assertThat(asked).isEmpty();
 
     time.advance(Duration.ofSeconds(1));
-    connection.health().dataReceived();
+    connection.health().signs().dataReceived();
     time.advance(Duration.ofSeconds(59));
 
     assertThat(asked).containsExactly(connection);
@@ -133,9 +134,9 @@ class HealthMonitorTest {
     assertThat(asked).containsExactly(connection);
 
     for (int i = 0; i < 40; i++) {
-      connection.health().dataReceived();
-      connection.health().expectResponse();
-      time.advance(LivenessSettings.TICK);
+      connection.health().signs().dataReceived();
+      connection.health().signs().expectResponse();
+      time.advance(Duration.ofNanos(TICK));
     }
 
     assertThat(unresponsive).isEmpty();

@@ -1,12 +1,12 @@
 package dev.rondo.etcd.balancer.monitor;
 
+import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.balancer.health.HealthContext;
+import dev.rondo.etcd.balancer.health.ClusterHealth;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.PendingWrite;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
-import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.PickRequest;
@@ -14,7 +14,7 @@ import dev.rondo.etcd.balancer.transport.RequiredMember;
 import dev.rondo.etcd.testing.FakeTime;
 import io.grpc.Status;
 import java.time.Duration;
-import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,38 +22,43 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests when a write without a response counts as lost. Times are those of the tick clock. */
 class LostWriteDetectorTest {
-  private static final long TICK_MILLIS = LivenessSettings.TICK.toMillis();
   private static final long NEVER = 10_000;
 
   private final FakeConnections fakes = new FakeConnections();
   private final FakeTime time = fakes.time;
-  private final HealthContext context = fakes.newContext(this::check);
+  private final ClusterHealth context = fakes.newContext(this::check);
   private final EndpointConnection connection = FakeConnections.ready(new MemberHealth(context));
   private final EndpointConnection other = FakeConnections.ready(new MemberHealth(context));
-  private final LostWriteDetector detector =
-      new LostWriteDetector(context, List.of(connection, other), this::probe);
   private final PendingWrite write = PendingWrite.lostAtAnyTime(0);
   private boolean hasQuorum = true;
   private int probeTicks = 1;
   private int probeEnd = -1;
   private int probes;
-  private EndpointConnection lastProbed = connection;
+  private EndpointConnection witness = connection;
 
-  private void check(int tick) {
-    if (tick == probeEnd) {
-      lastProbed
+  private void check() {
+    if (now() == probeEnd) {
+      witness
           .health()
-          .quorumProbeCompleted(hasQuorum ? ProbeResult.ANSWERED : ProbeResult.REFUSED);
+          .confirmations()
+          .probeEnded(hasQuorum ? ProbeResult.ANSWERED : ProbeResult.REFUSED);
     }
-    detector.check(connection, tick);
+    context.judge(Map.of(witness.health(), witness.state(/* isVoter= */ true, 0)));
+    if (LostWriteDetector.check(connection, witness)) {
+      probe(witness);
+    }
   }
 
   private void probe(EndpointConnection probed) {
-    if (probed.health().tryStartQuorumProbe()) {
+    if (now() >= probeEnd) {
+      probed.health().confirmations().probeStarted();
       probes++;
-      lastProbed = probed;
-      probeEnd = probed.now() + probeTicks;
+      probeEnd = now() + probeTicks;
     }
+  }
+
+  private int now() {
+    return connection.health().clock().now();
   }
 
   private CallAttempt send(PendingWrite pending) {
@@ -64,11 +69,11 @@ class LostWriteDetectorTest {
   }
 
   private long millisUntilLost(PendingWrite pending) {
-    int start = connection.now();
+    int start = now();
     long millis = 0;
     while (!pending.isLost() && millis < NEVER) {
-      time.advance(LivenessSettings.TICK);
-      millis = (connection.now() - start) * TICK_MILLIS;
+      time.advance(Duration.ofNanos(TICK));
+      millis = Duration.ofNanos((now() - start) * TICK).toMillis();
     }
     return millis;
   }
@@ -84,13 +89,13 @@ class LostWriteDetectorTest {
   }
 
   @Test
-  void anotherMemberIsProbedIfThatOfTheWriteIsStopping() {
+  void theProbesOfAnotherMemberCountIfThatOfTheWriteIsStopping() {
     send(write);
 
     connection.drain(Status.UNAVAILABLE);
+    witness = other;
 
     assertThat(millisUntilLost(write)).isEqualTo(500);
-    assertThat(lastProbed).isSameAs(other);
   }
 
   @Test
@@ -128,7 +133,7 @@ class LostWriteDetectorTest {
   @Test
   void writesGetMoreTimeWhereCallsAreSlow() {
     for (int i = 0; i < 200; i++) {
-      context.slowReads().completed(LivenessSettings.ticks(Duration.ofSeconds(1)));
+      connection.health().calls(/* areWrites= */ false).add(Duration.ofSeconds(1).toNanos());
     }
 
     send(write);
@@ -138,7 +143,7 @@ class LostWriteDetectorTest {
 
   @Test
   void largeRequestsGetTimeToArrive() {
-    connection.health().uploads().start(125_000);
+    connection.health().signs().uploads().start(125_000);
 
     send(write);
 
@@ -149,7 +154,7 @@ class LostWriteDetectorTest {
   void soDoesAWriteThatSharesTheLineWithLaterOnes() {
     send(write);
 
-    connection.health().uploads().start(125_000);
+    connection.health().signs().uploads().start(125_000);
 
     assertThat(millisUntilLost(write)).isEqualTo(3_500);
   }
@@ -165,12 +170,12 @@ class LostWriteDetectorTest {
   @Test
   void aPlainWriteIsLostOnlyIfTheLeaderChangesWhileItIsInFlight() {
     PendingWrite plain = PendingWrite.lostWithLeaderOnly(0);
-    detector.leaderChanged(connection, true);
+    connection.leaderChanged(true);
     send(plain);
     assertThat(millisUntilLost(plain)).isEqualTo(NEVER);
     assertThat(probes).isZero();
 
-    detector.leaderChanged(connection, true);
+    connection.leaderChanged(true);
 
     assertThat(millisUntilLost(plain)).isEqualTo(750);
   }

@@ -4,7 +4,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.balancer.health.HealthContext;
+import dev.rondo.etcd.balancer.health.ClusterHealth;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.latency.MemberLatency;
 import dev.rondo.etcd.balancer.latency.ReadPath;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SlowMemberDetectorTest {
   private final FakeConnections fakes = new FakeConnections();
   private final FakeTime time = fakes.time;
-  private final HealthContext context = fakes.newContext(tick -> {});
+  private final ClusterHealth context = fakes.newContext(() -> {});
   private final EndpointConnection a = FakeConnections.ready(new MemberHealth(context));
   private final EndpointConnection b = FakeConnections.ready(new MemberHealth(context));
   private final EndpointConnection c = FakeConnections.ready(new MemberHealth(context));
