@@ -558,7 +558,7 @@ public class AsyncKvClient {
 
   /** Returns a view of the keys under a prefix; see {@link KvClient#typed}. */
   public <T> AsyncTypedKv<T> typed(String prefix, Codec<T> codec) {
-    return new AsyncTypedKv<>(this, TypedKeys.of(prefix, codec));
+    return new AsyncTypedKv<>(this, TypedKeys.of(prefix, codec), /* decodesOnCaller= */ false);
   }
 
   /** Returns a client for the keys under a prefix; see {@link KvClient#namespace(String)}. */

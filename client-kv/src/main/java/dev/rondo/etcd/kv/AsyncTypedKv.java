@@ -1,8 +1,10 @@
 package dev.rondo.etcd.kv;
 
+import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.DecodingException;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.kv.cache.CacheOptions;
 import dev.rondo.etcd.kv.typed.TypedCache;
@@ -34,25 +36,27 @@ import java.util.function.Function;
 public class AsyncTypedKv<T> {
   private final AsyncKvClient kv;
   private final TypedKeys<T> keys;
+  private final boolean decodesOnCaller; // only for TypedKv, whose callers wait anyway
 
-  AsyncTypedKv(AsyncKvClient kv, TypedKeys<T> keys) {
+  AsyncTypedKv(AsyncKvClient kv, TypedKeys<T> keys, boolean decodesOnCaller) {
     this.kv = kv;
     this.keys = keys;
+    this.decodesOnCaller = decodesOnCaller;
   }
 
   /** See {@link TypedKv#skippingUndecodable}. */
   public AsyncTypedKv<T> skippingUndecodable(Consumer<DecodingException> listener) {
-    return new AsyncTypedKv<>(kv, keys.skipping(listener));
+    return new AsyncTypedKv<>(kv, keys.skipping(listener), decodesOnCaller);
   }
 
   /** See {@link TypedKv#get}. */
   public CompletableFuture<Optional<T>> get(String key) {
-    return Operations.map("get", kv.get(keys.key(key)), found -> found.map(keys::decode));
+    return decode("get", kv.get(keys.key(key)), found -> found.map(keys::decode));
   }
 
   /** See {@link TypedKv#getEntry}. */
   public CompletableFuture<Optional<TypedEntry<T>>> getEntry(String key) {
-    return Operations.map("get", kv.get(keys.key(key)), found -> found.map(keys::entry));
+    return decode("get", kv.get(keys.key(key)), found -> found.map(keys::entry));
   }
 
   /** See {@link TypedKv#put(String, Object)}. */
@@ -72,19 +76,22 @@ public class AsyncTypedKv<T> {
 
   /** See {@link TypedKv#putIfAbsent(String, Object, LeaseId)}. */
   public CompletableFuture<TypedPutResult<T>> putIfAbsent(String key, T value, LeaseId lease) {
-    return Operations.map(
-        "putIfAbsent",
-        kv.putIfAbsent(keys.key(key), keys.encode(value), lease),
-        result -> TypedResults.put(keys, result));
+    return decode(
+        "putIfAbsent", kv.putIfAbsent(keys.key(key), keys.encode(value), lease), this::putResult);
   }
 
   /** See {@link TypedKv#compareAndSet}. */
   public CompletableFuture<TypedPutResult<T>> compareAndSet(
       String key, Revision expected, T value) {
-    return Operations.map(
+    return decode(
         "compareAndSet",
         kv.compareAndSet(keys.key(key), expected, keys.encode(value)),
-        result -> TypedResults.put(keys, result));
+        this::putResult);
+  }
+
+  private TypedPutResult<T> putResult(ConditionalPutResult result) {
+    return new TypedPutResult<>(
+        result.succeeded(), result.header().revision(), result.existing().map(keys::entry));
   }
 
   /** See {@link TypedKv#update}. The function and the codec run on the executor. */
@@ -94,7 +101,7 @@ public class AsyncTypedKv<T> {
 
   /** See {@link TypedKv#delete}. */
   public CompletableFuture<Boolean> delete(String key) {
-    return Operations.map("delete", kv.delete(keys.key(key)), result -> result.deleted() > 0);
+    return decode("delete", kv.delete(keys.key(key)), result -> result.deleted() > 0);
   }
 
   /** See {@link TypedKv#list}. */
@@ -122,10 +129,14 @@ public class AsyncTypedKv<T> {
 
   /** See {@link TypedKv#pageAfter}. */
   public CompletableFuture<TypedPage<T>> pageAfter(String key, int limit) {
-    return Operations.map(
+    if (limit < 1) {
+      throw new IllegalArgumentException("limit must be at least 1, was " + limit);
+    }
+    Bytes after = Objects.requireNonNull(key, "key").isEmpty() ? keys.prefix() : keys.key(key);
+    return decode(
         "get",
-        kv.get(keys.range(), TypedResults.pageOptions(keys, key, limit)),
-        result -> TypedResults.page(keys, result));
+        kv.get(keys.range(), get -> get.limit(limit).after(after)),
+        result -> keys.page(result.kvs(), result.header().revision(), result.more()));
   }
 
   /** See {@link TypedKv#watch(TypedListener)}. */
@@ -157,6 +168,14 @@ public class AsyncTypedKv<T> {
         kv.cache(keys.range(), options, contents),
         cache -> new DecodedCache<>(contents, cache),
         TypedCache::close);
+  }
+
+  /** The calls of {@link TypedKv} complete on I/O threads, where a codec must not run. */
+  private <S, R> CompletableFuture<R> decode(
+      String operation, CompletableFuture<S> call, Function<S, R> decoder) {
+    return decodesOnCaller
+        ? CompletableFuture.completedFuture(decoder.apply(Blocking.await(call)))
+        : Operations.map(operation, call, decoder);
   }
 
   @Override

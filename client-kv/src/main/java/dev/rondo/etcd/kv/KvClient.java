@@ -20,7 +20,6 @@ import dev.rondo.etcd.kv.bulk.BulkResult;
 import dev.rondo.etcd.kv.cache.CacheOptions;
 import dev.rondo.etcd.kv.cache.CacheStatus;
 import dev.rondo.etcd.kv.cache.KeyCache;
-import dev.rondo.etcd.kv.cache.sync.CacheMirror;
 import dev.rondo.etcd.kv.cache.sync.CacheRegistry;
 import dev.rondo.etcd.kv.transact.TransactResult;
 import dev.rondo.etcd.kv.transact.Transaction;
@@ -624,8 +623,8 @@ public class KvClient {
     return Blocking.await(direct.cache(range, options));
   }
 
-  KeyCache cache(KeyRange range, Consumer<CacheOptions> options, CacheMirror mirror) {
-    return Blocking.await(direct.cache(range, options, mirror));
+  AsyncKvClient direct() {
+    return direct;
   }
 
   /**

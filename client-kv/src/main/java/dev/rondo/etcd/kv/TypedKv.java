@@ -5,22 +5,19 @@ import dev.rondo.etcd.api.DecodingException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.balancer.internal.Blocking;
 import dev.rondo.etcd.kv.cache.CacheOptions;
 import dev.rondo.etcd.kv.typed.TypedCache;
 import dev.rondo.etcd.kv.typed.TypedEntry;
 import dev.rondo.etcd.kv.typed.TypedListener;
 import dev.rondo.etcd.kv.typed.TypedPage;
 import dev.rondo.etcd.kv.typed.TypedPutResult;
-import dev.rondo.etcd.kv.typed.decode.DecodedCache;
-import dev.rondo.etcd.kv.typed.decode.DecodedContents;
 import dev.rondo.etcd.kv.typed.decode.TypedKeys;
-import dev.rondo.etcd.kv.typed.decode.TypedWatchListener;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -46,15 +43,17 @@ import java.util.function.Function;
 public class TypedKv<T> {
   private final KvClient kv;
   private final TypedKeys<T> keys;
+  private final AsyncTypedKv<T> direct; // needs no executor: only for Blocking.await
 
   TypedKv(KvClient kv, TypedKeys<T> keys) {
     this.kv = kv;
     this.keys = keys;
+    this.direct = new AsyncTypedKv<>(kv.direct(), keys, /* decodesOnCaller= */ true);
   }
 
   /** Returns a view with the same operations that does not block. */
   public AsyncTypedKv<T> async() {
-    return new AsyncTypedKv<>(kv.async(), keys);
+    return new AsyncTypedKv<>(kv.async(), keys, /* decodesOnCaller= */ false);
   }
 
   /**
@@ -67,22 +66,22 @@ public class TypedKv<T> {
 
   /** Reads a value, as {@link KvClient#get(String)} does; empty if the key does not exist. */
   public Optional<T> get(String key) {
-    return kv.get(keys.key(key)).map(keys::decode);
+    return Blocking.await(direct.get(key));
   }
 
   /** Reads a value together with its revision, for {@link #compareAndSet}. */
   public Optional<TypedEntry<T>> getEntry(String key) {
-    return kv.get(keys.key(key)).map(keys::entry);
+    return Blocking.await(direct.getEntry(key));
   }
 
   /** Writes a value, as {@link KvClient#put(String, String)} does. */
   public PutResult put(String key, T value) {
-    return kv.put(keys.key(key), keys.encode(value));
+    return Blocking.await(direct.put(key, value));
   }
 
   /** Writes a value with options, such as a lease or a time to live. */
   public PutResult put(String key, T value, Consumer<PutOptions> options) {
-    return kv.put(keys.key(key), keys.encode(value), options);
+    return Blocking.await(direct.put(key, value, options));
   }
 
   /** Writes a value if its key does not exist; see {@link KvClient#putIfAbsent(Bytes, Bytes)}. */
@@ -92,7 +91,7 @@ public class TypedKv<T> {
 
   /** Writes a value if its key does not exist, and attaches the key to {@code lease}. */
   public TypedPutResult<T> putIfAbsent(String key, T value, LeaseId lease) {
-    return TypedResults.put(keys, kv.putIfAbsent(keys.key(key), keys.encode(value), lease));
+    return Blocking.await(direct.putIfAbsent(key, value, lease));
   }
 
   /**
@@ -103,7 +102,7 @@ public class TypedKv<T> {
    * @param expected from {@link #getEntry}, or {@link Revision#NONE} if the key must not exist
    */
   public TypedPutResult<T> compareAndSet(String key, Revision expected, T value) {
-    return TypedResults.put(keys, kv.compareAndSet(keys.key(key), expected, keys.encode(value)));
+    return Blocking.await(direct.compareAndSet(key, expected, value));
   }
 
   /**
@@ -119,7 +118,7 @@ public class TypedKv<T> {
 
   /** Deletes a key, as {@link KvClient#delete(String)} does, and returns whether it existed. */
   public boolean delete(String key) {
-    return kv.delete(keys.key(key)).deleted() > 0;
+    return Blocking.await(direct.delete(key));
   }
 
   /** Reads all values at one revision, in etcd's order of keys, with a {@link KvClient#scan}. */
@@ -140,8 +139,7 @@ public class TypedKv<T> {
    * @param key usually {@link TypedPage#next}. It need not exist; empty for the first page
    */
   public TypedPage<T> pageAfter(String key, int limit) {
-    return TypedResults.page(
-        keys, kv.get(keys.range(), TypedResults.pageOptions(keys, key, limit)));
+    return Blocking.await(direct.pageAfter(key, limit));
   }
 
   /**
@@ -155,9 +153,7 @@ public class TypedKv<T> {
 
   /** Does the same as {@link #watch(TypedListener)} with the changes from {@code start} on. */
   public Watch watch(Revision start, TypedListener<T> listener) {
-    Objects.requireNonNull(start, "start");
-    var decoder = new TypedWatchListener<>(keys, listener);
-    return decoder.of(kv.watch(keys.range(), options -> options.startRevision(start), decoder));
+    return Blocking.await(direct.watch(start, listener));
   }
 
   /** Keeps a local copy of all values; see {@link KvClient#cache}. The caller closes it. */
@@ -167,8 +163,7 @@ public class TypedKv<T> {
 
   /** Does the same as {@link #cache()} with options. */
   public TypedCache<T> cache(Consumer<CacheOptions> options) {
-    var contents = new DecodedContents<>(keys);
-    return new DecodedCache<>(contents, kv.cache(keys.range(), options, contents));
+    return Blocking.await(direct.cache(options));
   }
 
   @Override
