@@ -3,6 +3,7 @@ package dev.rondo.etcd.kv.watch.stream;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.kv.watch.stream.WatchPlacement.Created;
 import dev.rondo.etcd.wire.WatchResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ final class CatchingUp {
 
   private final WatchManager manager;
   private final WatchStream stream;
+  private final MemberFixes member;
   private final Set<WatchPlacement> unchecked = new LinkedHashSet<>();
   private final List<WatchResponse> held = new ArrayList<>();
   private long heldBytes;
@@ -45,27 +47,29 @@ final class CatchingUp {
   private @Nullable CompletableFuture<Long> reads; // of the last check
   private @Nullable Timer pause; // null when it is over
 
-  CatchingUp(WatchManager manager, WatchStream stream) {
+  CatchingUp(WatchManager manager, WatchStream stream, MemberFixes member) {
     this.manager = manager;
     this.stream = stream;
+    this.member = member;
   }
 
-  void add(WatchPlacement placement) {
-    unchecked.add(placement);
-    watches(List.of(placement)).forEach(watch -> watch.freshness().setHeldBack(true));
+  void add(Created created) {
+    unchecked.add(created.placement());
+    created.watch().freshness().setHeldBack(true);
     checkSoon();
   }
 
   /**
    * Returns whether a message must wait. If so, the stream gets it again later.
    *
-   * @param placement the watch with the id of the message, if any
+   * @param created the watch with the id of the message, if any
    */
-  boolean holdsBack(WatchResponse response, @Nullable WatchPlacement placement) {
+  boolean holdsBack(WatchResponse response, @Nullable Created created) {
     if (unchecked.isEmpty() || response.getCreated() || response.getCompactRevision() != 0) {
       return false;
     }
-    boolean mustWait = response.getWatchId() < 0 || unchecked.contains(placement);
+    boolean mustWait =
+        response.getWatchId() < 0 || (created != null && unchecked.contains(created.placement()));
     if (mustWait) {
       held.add(response);
       heldBytes += Math.max(response.getSerializedSize(), MIN_MESSAGE_BYTES);
@@ -93,15 +97,15 @@ final class CatchingUp {
     boolean isDue = pause == null || !held.isEmpty();
     if (isDue && !isChecking && !unchecked.isEmpty()) {
       isChecking = true;
-      manager.tasks().execute(() -> stream.withFixes(this::checkWhenCertain));
+      manager.tasks().execute(() -> member.request(this::checkWhenCertain));
     }
   }
 
-  private void checkWhenCertain(WatchFixes fixes) {
+  private void checkWhenCertain(MemberFixes.WatchFixes fixes) {
     manager.restoreCheck().whenCertain(() -> check(fixes));
   }
 
-  private void check(WatchFixes fixes) {
+  private void check(MemberFixes.WatchFixes fixes) {
     List<WatchPlacement> placements = List.copyOf(unchecked);
     List<ResumableWatch> watches = watches(placements);
     if (fixes.isHistoryComplete() || watches.isEmpty()) {

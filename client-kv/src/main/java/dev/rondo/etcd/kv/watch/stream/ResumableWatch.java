@@ -304,7 +304,7 @@ final class ResumableWatch {
 
   void requestProgress() {
     if (phase instanceof Live live) {
-      live.stream().requestProgressIfOrdered();
+      live.stream().requestProgress();
     }
   }
 
@@ -320,6 +320,12 @@ final class ResumableWatch {
     } else {
       delivery.buffer().upTo(revision);
     }
+  }
+
+  /** Leaves a stream that is about to end, and resumes on another one. */
+  void leaveStream() {
+    phase.cancel();
+    streamEnded(null);
   }
 
   /** Called when the stream ended or could not be opened. */

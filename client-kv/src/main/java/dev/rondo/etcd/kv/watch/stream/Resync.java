@@ -48,7 +48,7 @@ final class Resync {
     this.watch = watch;
     this.isRestored = isRestored;
     this.rest = watch.range();
-    this.backoff = manager.newBackoff();
+    this.backoff = new Backoff(manager.calls().scheduler());
     Duration ofCalls = watch.reader().calls().settings().timeout();
     this.timeout = new GrowingTimeout(ofCalls, Durations.max(ofCalls, LONG_TIMEOUT));
     this.size = PageSize.first(watch.options().bufferEvents());

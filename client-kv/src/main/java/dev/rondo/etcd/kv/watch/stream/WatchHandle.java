@@ -45,7 +45,7 @@ public final class WatchHandle implements Watch {
       KeyRange range,
       WatchOptions options,
       @Nullable WatchListener listener) {
-    this.manager = calls.shared(WatchManager.class, () -> WatchManager.over(calls));
+    this.manager = calls.shared(WatchManager.class, () -> new WatchManager(calls));
     this.executor = calls.executor();
     this.created =
         new OperationFuture<>(

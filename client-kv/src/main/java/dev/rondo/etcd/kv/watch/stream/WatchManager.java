@@ -9,11 +9,9 @@ import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamReopener;
-import dev.rondo.etcd.balancer.internal.time.Backoff;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.kv.range.RangeReader;
 import dev.rondo.etcd.kv.watch.WatchEnd;
-import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -65,10 +63,6 @@ final class WatchManager implements AutoCloseable {
     calls.history().onReplaced(() -> tasks.execute(this::storeReplaced));
   }
 
-  static WatchManager over(Calls calls) {
-    return new WatchManager(calls);
-  }
-
   /**
    * Returns a reader for checks that watches need. It has the default timeout: that of a watch is
    * for its creation, and may be far too short for a read.
@@ -90,15 +84,6 @@ final class WatchManager implements AutoCloseable {
 
   Calls calls() {
     return calls;
-  }
-
-  Backoff newBackoff() {
-    return new Backoff(calls.scheduler());
-  }
-
-  /** Returns this time, less up to a tenth at random, so that timers do not fire all together. */
-  Duration spread(Duration time) {
-    return time.minusNanos((long) (time.toNanos() * calls.scheduler().random().nextDouble() / 10));
   }
 
   /** Adds a watch and starts it. Must be called by a task, like the methods below. */

@@ -25,7 +25,12 @@ final class WatchPlacement {
    * @param earlierRequests how many progress requests the stream had sent until then
    */
   record Created(
-      ResumableWatch watch, long id, Revision at, long earlierRequests, RevisionAssembler revisions)
+      WatchPlacement placement,
+      ResumableWatch watch,
+      long id,
+      Revision at,
+      long earlierRequests,
+      RevisionAssembler revisions)
       implements Stage {
     /**
      * Returns whether a progress notification for the whole stream includes this watch. If it was

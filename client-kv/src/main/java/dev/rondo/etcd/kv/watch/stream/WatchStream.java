@@ -13,20 +13,15 @@ import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.Wire;
-import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.stream.WatchPlacement.Created;
 import dev.rondo.etcd.wire.WatchRequest;
 import dev.rondo.etcd.wire.WatchResponse;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,12 +44,6 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
    */
   private static final int MAX_UNFRAGMENTED_BYTES = 128 << 20;
 
-  private static final Duration PROGRESS_INTERVAL = Duration.ofMinutes(1);
-  private static final Duration CATCH_UP_INTERVAL = Duration.ofSeconds(1);
-
-  /** Between the progress requests before a move. etcd sends watches their past every 100 ms. */
-  private static final Duration MOVE_INTERVAL = Duration.ofMillis(200);
-
   private enum State {
     /** Accepts watches. */
     OPEN,
@@ -69,24 +58,18 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   private final WatchManager manager;
   private final RpcStream<WatchRequest> rpc;
   private final WatchCreations creations = new WatchCreations();
-  private final Map<Long, WatchPlacement> created = new HashMap<>(); // by assigned id
+  private final Map<Long, Created> created = new HashMap<>(); // by assigned id
   private final CreationTimers creationTimers;
   private final MemberFixes fixes;
   private final CatchingUp catchingUp;
+  private final ProgressRequests progress;
+  private final WatchMoves moves;
   private State state = State.OPEN;
   private int requested; // messages that have not arrived yet
   private int live; // placements that still have a watch
   private long lowestId = Long.MAX_VALUE; // of all that were assigned
   private long highestId = Long.MIN_VALUE;
   private OversizedMessageSearch.@Nullable Half half; // null if others may join
-  private @Nullable Timer refreshProgress; // null until a watch was created
-  private @Nullable Timer catchUpProgress; // null unless a watch is catching up
-  private @Nullable Timer moveProgress; // null unless a move is planned
-  private @Nullable Runnable plannedMove; // runs once all watches have their progress
-  private long progressRequests;
-  private long progressResponses; // etcd ignores some requests
-  private long futureRevision; // of a watch; until then, etcd responds to no progress request
-  private long memberId; // valid once a watch was created
 
   /**
    * Opens a stream.
@@ -98,11 +81,13 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     this.manager = manager;
     this.half = half;
     this.creationTimers = new CreationTimers(manager.tasks(), creations, this);
-    this.fixes = new MemberFixes(manager);
-    this.catchingUp = new CatchingUp(manager, this);
     int limit = Math.min(MAX_UNFRAGMENTED_BYTES, calls.affordableResponseBytes());
     var method = isFragmented() ? Rpcs.Watch.STREAM : Rpcs.Watch.STREAM.limitedTo(limit);
     this.rpc = calls.open(method, manager.tasks()::executeInline, this);
+    this.fixes = new MemberFixes(manager, rpc, creations::usesRequestedIds);
+    this.catchingUp = new CatchingUp(manager, this, fixes);
+    this.progress = new ProgressRequests(manager, rpc, fixes, created.values(), this::endSearch);
+    this.moves = new WatchMoves(manager, created.values(), progress);
     requestMessages();
   }
 
@@ -195,7 +180,8 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
 
   /** Detaches all watches from a stream that is over, and returns them. */
   List<ResumableWatch> abandon() {
-    List<WatchPlacement> all = new ArrayList<>(created.values());
+    List<WatchPlacement> all = new ArrayList<>();
+    created.values().forEach(known -> all.add(known.placement()));
     all.addAll(creations.requested());
     all.addAll(creations.takeWaiting());
     return detachAll(all);
@@ -256,9 +242,8 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     creations.clear();
     catchingUp.stop();
     creationTimers.stop();
-    Timer.stop(refreshProgress);
-    Timer.stop(catchUpProgress);
-    Timer.stop(moveProgress);
+    progress.stop();
+    moves.stop();
   }
 
   @Override
@@ -286,66 +271,30 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
 
   @Override
   public void onMoveAdvised(Runnable move) {
-    MoveCheck.thenMove(manager, createdWatches().toList(), rpc.isStale(), move);
+    moves.advised(rpc.isStale(), move);
   }
 
-  /** Quiet watches may be at compacted revisions, and only this member can advance them. */
   @Override
   public void onMovePlanned(Runnable move) {
-    if (created.isEmpty() || !isProgressOrdered()) {
+    if (created.isEmpty() || !fixes.isProgressOrdered()) {
       move.run();
       return;
     }
     state = State.RETIRED;
-    plannedMove = move;
-    askBeforeMove();
-  }
-
-  private void askBeforeMove() {
-    requestProgress();
-    moveProgress =
-        manager
-            .tasks()
-            .after(
-                MOVE_INTERVAL,
-                () -> {
-                  releaseCurrent();
-                  askBeforeMove();
-                });
-  }
-
-  /**
-   * Moves the watches that have all known changes ahead of those that need progress. etcd ignores
-   * progress requests until it has reached the start revision of each watch on the stream.
-   */
-  private void releaseCurrent() {
-    long latest = manager.calls().history().latest().revision();
-    if (createdWatches().allMatch(watch -> watch.next() > latest)) {
-      return;
-    }
-    for (WatchPlacement placement : List.copyOf(created.values())) {
-      if (placement.stage() instanceof Created known && known.watch().next() > latest) {
-        cancel(placement);
-        known.watch().streamEnded(null);
-      }
-    }
+    moves.planned(move);
   }
 
   @Override
   public void onProgressRequested() {
-    progressRequests++;
+    progress.countRequest();
   }
 
   @Override
   public void onStaleChange() {
     if (state != State.OVER) {
-      createdWatches().forEach(watch -> watch.memberIsStale(rpc.isStale()));
+      created.values().forEach(known -> known.watch().memberIsStale(rpc.isStale()));
       manager.staleChanged(this);
     }
-  }
-
-  private Stream<ResumableWatch> createdWatches() {
-    return created.values().stream().map(WatchPlacement::watch).filter(Objects::nonNull);
   }
 
   RpcStream<?> rpc() {
@@ -387,32 +336,32 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
       progressOfAll(Wire.header(response.getHeader()));
       return;
     }
-    WatchPlacement placement = created.get(id);
-    if (placement == null) {
+    Created known = created.get(id);
+    if (known == null) {
       requireKnown(id);
       return; // sent before the server received the cancellation
     }
-    if (response.getEventsCount() > 0 && placement.stage() instanceof Created known) {
-      receiveEvents(placement, known, response);
+    if (response.getEventsCount() > 0) {
+      receiveEvents(known, response);
     }
-    if (!(placement.stage() instanceof Created staying)) {
+    if (known.placement().hasLeft()) {
       return; // the events were invalid, or too many for its buffer
     }
     if (response.getCanceled()) {
       // etcd's proxy keeps an ended watch until it is cancelled, and merges others into it.
       cancelOnServer(id);
-      ended(placement, response);
+      ended(known.placement(), response);
     } else if (response.getEventsCount() == 0 && !response.getFragment()) {
-      staying.revisions().progress(Wire.header(response.getHeader()));
+      known.revisions().progress(Wire.header(response.getHeader()));
     }
   }
 
   /** Passes events to their watch. If they are invalid, the watch moves to another stream. */
-  private void receiveEvents(WatchPlacement placement, Created known, WatchResponse response) {
+  private void receiveEvents(Created known, WatchResponse response) {
     try {
       known.revisions().accept(response);
     } catch (EtcdException malformed) {
-      detach(placement);
+      detach(known.placement());
       cancelOnServer(known.id());
       manager.malformed(this, known.watch(), malformed);
     }
@@ -454,52 +403,26 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
   private void created(long id, WatchPlacement placement, ResponseHeader header) {
     lowestId = Math.min(lowestId, id);
     highestId = Math.max(highestId, id);
-    memberId = header.memberId().value();
+    fixes.setMemberId(header.memberId().value());
     manager.watchCreated(this);
     ResumableWatch watch = placement.watch();
     if (watch == null) {
       cancelOnServer(id); // the watch left before it was created
       return;
     }
-    created.put(id, placement);
     rpc.setReadableKey(
         new ReadableKey(Wire.bytes(watch.firstKey().start()), !creations.usesRequestedIds()));
-    if (watch.next() > manager.calls().history().latest().revision() + 1) {
-      futureRevision = Math.max(futureRevision, watch.next());
-    }
-    rpc.setProgressRequest(
-        creations.usesRequestedIds() ? Rpcs.Watch.PROGRESS : null, futureRevision);
-    if (refreshProgress == null) {
-      scheduleRefreshProgress();
-      if (rpc.reportedVersion().isEmpty()) {
-        withFixes(known -> {}); // a member that shuts down can no longer be asked
-      }
-    }
+    progress.watchCreated(watch.next());
     Revision at = header.revision();
-    placement.moveTo(
-        new Created(
-            watch, id, at, progressRequests, new RevisionAssembler(watch, at, this::malformed)));
+    var revisions = new RevisionAssembler(watch, at, this::malformed);
+    var known = new Created(placement, watch, id, at, progress.requests(), revisions);
+    created.put(id, known);
+    placement.moveTo(known);
     watch.created(this, placement, header);
     if (!placement.hasLeft()
         && (watch.next() <= at.value() || manager.restoreCheck().doubts(watch))) {
-      catchingUp.add(placement);
-      if (catchUpProgress == null) {
-        catchUpProgress = manager.tasks().after(CATCH_UP_INTERVAL, this::askWhetherCaughtUp);
-      }
-    }
-  }
-
-  /**
-   * etcd responds to a progress request only once it has sent all watches their past. A short past
-   * is worth one request too: a proxy may cut each stream before its first regular one.
-   */
-  private void askWhetherCaughtUp() {
-    catchUpProgress = null;
-    if (createdWatches().anyMatch(watch -> watch.freshness().isCatchingUp(manager.now()))) {
-      requestProgressIfOrdered();
-      catchUpProgress = manager.tasks().after(CATCH_UP_INTERVAL, this::askWhetherCaughtUp);
-    } else if (createdWatches().anyMatch(watch -> watch.freshness().isFromThePast(watch.next()))) {
-      requestProgressIfOrdered();
+      catchingUp.add(known);
+      progress.watchCatchesUp();
     }
   }
 
@@ -520,70 +443,21 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
         failure(code, reason.isEmpty() ? "the server cancelled it" : Advice.addTo(reason, code)));
   }
 
-  private void scheduleRefreshProgress() {
-    refreshProgress =
-        manager.tasks().after(manager.spread(PROGRESS_INTERVAL), this::refreshProgress);
-  }
-
-  /** Requests progress, so that the next revisions of idle watches are not compacted. */
-  private void refreshProgress() {
-    scheduleRefreshProgress();
+  /** Called when the stream has run for a while without an oversized message. */
+  private void endSearch() {
     if (half != null) {
       manager.searchEnded(half);
       half = half.isFragmented ? half : null; // other watches need no fragments
     }
-    requestProgressIfOrdered();
   }
 
-  /** Requests progress if the server responds in order. */
-  void requestProgressIfOrdered() {
-    withFixes(
-        known -> {
-          if (known.isProgressOrdered() && !created.isEmpty()) {
-            requestProgress();
-          }
-        });
-  }
-
-  private void requestProgress() {
-    progressRequests++;
-    rpc.send(Rpcs.Watch.PROGRESS);
-  }
-
-  private boolean isProgressOrdered() {
-    return creations.usesRequestedIds() && fixes.isProgressOrdered(rpc.reportedVersion());
-  }
-
-  /**
-   * Passes the fixes of the server to {@code then}, now or in a later task.
-   *
-   * <p>Servers that choose the ids are not asked. They may be etcd's gRPC proxy, which passes on
-   * the version of any member. It never responds to a progress request, and before 3.4.19 crashes.
-   */
-  void withFixes(Consumer<WatchFixes> then) {
-    Optional<MemberKey> member = rpc.member();
-    if (creations.usesRequestedIds() && member.isPresent()) {
-      fixes.request(member.get(), memberId, then);
-    } else {
-      then.accept(WatchFixes.NONE);
-    }
+  void requestProgress() {
+    progress.requestIfOrdered();
   }
 
   private void progressOfAll(ResponseHeader header) {
-    progressResponses = Math.min(progressResponses + 1, progressRequests);
-    if (!isProgressOrdered()) {
-      return;
-    }
-    Revision revision = header.revision();
-    for (WatchPlacement placement : List.copyOf(created.values())) {
-      if (placement.stage() instanceof Created known
-          && known.isIncludedInProgress(revision, progressResponses)) {
-        known.revisions().progress(header);
-      }
-    }
-    if (plannedMove != null
-        && createdWatches().allMatch(watch -> watch.next() > revision.value())) {
-      plannedMove.run();
+    if (progress.received(header)) {
+      moves.progressReceived(header.revision());
     }
   }
 }

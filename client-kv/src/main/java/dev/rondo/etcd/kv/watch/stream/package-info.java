@@ -10,11 +10,13 @@
  *       it has a {@code WatchPlacement}.
  *   <li>Why was it not created? {@code WatchAttempts}, and {@code CreationTimers} if the member did
  *       not respond.
+ *   <li>What keeps the revision of a quiet watch recent? {@code ProgressRequests}.
+ *   <li>Why did it move to another member, or not? {@code WatchMoves}.
  *   <li>Why did it end? {@code ResumableWatch.end} and its callers.
  *   <li>Who empties its {@code WatchBuffer}? {@code WatchDelivery} for a listener, a {@code
  *       BufferedWatchIterator}, or a {@code WatchSubscription}.
  *   <li>How do fragments become revisions? {@code RevisionAssembler}.
- *   <li>Which versions of etcd have which bugs? {@code WatchFixes}; see {@code
+ *   <li>Which versions of etcd have which bugs? {@code MemberFixes}; see {@code
  *       docs/guide/etcd-bugs.md}.
  * </ul>
  *

@@ -515,7 +515,7 @@ class WatchManagerTest {
   @ParameterizedTest
   @ValueSource(strings = {"3.4.25", "3.5.8", "3.5.16", "3.6.0-alpha.0", "3.10.0", "4.0.0"})
   void asksServersForProgressThatKeepTheOrder(String version) {
-    assertThat(WatchFixes.of(version).isProgressOrdered()).isTrue();
+    assertThat(MemberFixes.WatchFixes.of(version).isProgressOrdered()).isTrue();
   }
 
   @Test
