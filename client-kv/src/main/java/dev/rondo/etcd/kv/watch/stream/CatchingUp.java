@@ -116,7 +116,8 @@ final class CatchingUp {
     pause = manager.tasks().after(PAUSE, this::pauseEnded);
     ResumableWatch oldest =
         Collections.min(watches, Comparator.comparingLong(ResumableWatch::next));
-    reads = new HistoryCheck(manager.calls(), oldest.firstKey()).compactionFrom(oldest.next());
+    reads =
+        new HistoryCheck(manager.calls(), oldest.range().firstKey()).compactionFrom(oldest.next());
     var unused =
         reads.whenComplete(
             (compaction, failure) ->

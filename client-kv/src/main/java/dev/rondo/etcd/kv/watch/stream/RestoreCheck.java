@@ -89,7 +89,7 @@ final class RestoreCheck {
       ResumableWatch first = unchecked.iterator().next();
       var unused =
           WatchManager.reader(manager.calls())
-              .readAnyKey(first.firstKey())
+              .readAnyKey(first.range().firstKey())
               .whenComplete(
                   (done, failure) -> manager.tasks().execute(() -> finished(first, failure)));
     }

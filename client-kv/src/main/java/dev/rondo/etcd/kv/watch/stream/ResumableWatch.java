@@ -2,34 +2,26 @@ package dev.rondo.etcd.kv.watch.stream;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
-import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Wire;
-import dev.rondo.etcd.kv.range.RangeReader;
-import dev.rondo.etcd.kv.range.SlotFilter;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.kv.watch.WatchState;
-import dev.rondo.etcd.kv.watch.WatchStatus;
 import dev.rondo.etcd.kv.watch.stream.WatchPhase.CheckingDenial;
-import dev.rondo.etcd.kv.watch.stream.WatchPhase.Creating;
-import dev.rondo.etcd.kv.watch.stream.WatchPhase.Live;
 import dev.rondo.etcd.kv.watch.stream.WatchPhase.Over;
 import dev.rondo.etcd.kv.watch.stream.WatchPhase.Parked;
+import dev.rondo.etcd.kv.watch.stream.WatchPhase.Placed;
 import dev.rondo.etcd.kv.watch.stream.WatchPhase.Resyncing;
 import dev.rondo.etcd.kv.watch.stream.WatchPhase.Unassigned;
-import dev.rondo.etcd.wire.Event;
+import dev.rondo.etcd.kv.watch.stream.WatchPlacement.Created;
 import dev.rondo.etcd.wire.WatchRequest;
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,38 +35,15 @@ import org.slf4j.LoggerFactory;
 final class ResumableWatch {
   private static final Logger log = LoggerFactory.getLogger(ResumableWatch.class);
 
-  /**
-   * The state that the application sees, and when it began. It outlasts a phase: until the watch is
-   * live again, it says why the watch left its stream.
-   *
-   * @param inactiveSince when the watch started or was last active, unless it is active
-   */
-  record StateSince(WatchState state, long since, long inactiveSince) {
-    StateSince then(WatchState next, long now) {
-      return new StateSince(next, now, state == WatchState.ACTIVE ? now : inactiveSince);
-    }
-
-    Duration inactiveFor(long now) {
-      return state == WatchState.ACTIVE ? Duration.ZERO : Duration.ofNanos(now - inactiveSince);
-    }
-  }
-
   private final WatchManager manager;
-  private final RangeReader reader;
-  private final SlotFilter slotFilter;
-  private final WatchMessages messages;
-  private final KeyRange range; // without the prefix of the namespace
+  private final WatchedRange range;
   private final WatchOptions options;
   private final WatchDelivery delivery;
   private final WatchAttempts attempts;
   private final boolean isDropIn;
   private final boolean keepsTrying;
   private final WatchFreshness freshness;
-  private final StateListeners stateListeners = new StateListeners();
-
-  // Written by tasks, read by the handle.
-  private volatile StateSince stateSince;
-  private volatile ResponseHeader firstHeader = ResponseHeader.NONE;
+  private final PublishedState state;
 
   // Accessed only by tasks.
   private WatchPhase phase = new Unassigned();
@@ -84,27 +53,22 @@ final class ResumableWatch {
   ResumableWatch(
       WatchManager manager,
       Calls calls,
-      Namespace namespace,
-      KeyRange range,
+      WatchedRange range,
       WatchOptions options,
       @Nullable WatchListener listener,
       WatchAttempts attempts) {
     this.manager = manager;
-    String operation = Rpcs.Watch.STREAM.operation();
-    this.reader = new RangeReader(calls.background(), namespace, operation);
-    this.slotFilter = new SlotFilter(calls.background(), namespace, range, operation);
-    this.messages = new WatchMessages(namespace);
     this.range = range;
     this.options = options;
     Runnable roomAvailable = () -> manager.tasks().execute(this::roomAvailable);
     this.freshness = new WatchFreshness(manager.now());
     this.delivery =
         new WatchDelivery(
-            options, listener, calls, messages.keys(range), freshness::currentAt, roomAvailable);
+            options, listener, calls, range.keys(), freshness::currentAt, roomAvailable);
     this.keepsTrying = delivery.keepsTrying();
     this.attempts = attempts;
     this.isDropIn = calls.settings().isDropIn();
-    this.stateSince = new StateSince(WatchState.STARTING, manager.now(), manager.now());
+    this.state = new PublishedState(manager::now, range.keys(), delivery);
     this.next = options.startRevision().value();
     this.epoch = calls.history().latest().epoch();
     if (next > 0) {
@@ -112,7 +76,7 @@ final class ResumableWatch {
     }
   }
 
-  KeyRange range() {
+  WatchedRange range() {
     return range;
   }
 
@@ -128,69 +92,17 @@ final class ResumableWatch {
     return attempts;
   }
 
-  StateSince stateSince() {
-    return stateSince;
-  }
-
-  /** Returns the status, to any thread; empty if the watch was closed or has ended. */
-  Optional<WatchStatus> status() {
-    StateSince known = stateSince;
-    if (delivery.isClosed() || known.state() == WatchState.ENDED) {
-      return Optional.empty();
-    }
-    WatchBuffer.Backlog backlog = delivery.buffer().backlog();
-    return Optional.of(
-        new WatchStatus(
-            messages.keys(range),
-            known.state(),
-            delivery.buffer().consumed(),
-            backlog.events(),
-            backlog.bytes(),
-            backlog.age(),
-            known.inactiveFor(manager.now()),
-            staleness()));
-  }
-
-  /** Returns the staleness, to any thread. */
-  Duration staleness() {
-    long currentAt = delivery.buffer().currentAt();
-    return Duration.ofNanos(manager.now() - currentAt);
+  PublishedState state() {
+    return state;
   }
 
   WatchFreshness freshness() {
     return freshness;
   }
 
-  StateListeners stateListeners() {
-    return stateListeners;
-  }
-
-  ResponseHeader firstHeader() {
-    return firstHeader;
-  }
-
-  /** Returns a reader with the namespace and the permissions of this watch. */
-  RangeReader reader() {
-    return reader;
-  }
-
-  SlotFilter slotFilter() {
-    return slotFilter;
-  }
-
-  /** Returns the first key of the range, as a key of the whole store. */
-  KeyRange firstKey() {
-    return KeyRange.key(messages.keys(range).start());
-  }
-
   /** Returns the request that creates this watch on a stream, from the next revision on. */
   WatchRequest request(long id, boolean isFragmented) {
-    return messages.create(range, options, next, id, isFragmented);
-  }
-
-  /** Converts an event of this watch. */
-  WatchEvent.Change change(Event event) {
-    return messages.change(event);
+    return range.create(options, next, id, isFragmented);
   }
 
   /** Returns the next revision to receive; 0 until a watch from "now" was created. */
@@ -209,13 +121,6 @@ final class ResumableWatch {
     phase = other;
   }
 
-  private void setState(WatchState state) {
-    if (stateSince.state() != state) {
-      stateSince = stateSince.then(state, manager.now());
-      stateListeners.changed(state);
-    }
-  }
-
   void start() {
     if (!delivery.isClosed()) {
       if (!keepsTrying) {
@@ -230,7 +135,7 @@ final class ResumableWatch {
 
   /** Called when the watch was added to a stream. */
   void attached(WatchStream stream, WatchPlacement placement) {
-    phase = new Creating(stream, placement);
+    phase = new Placed(stream, placement);
   }
 
   /** Called when the watch has left its stream. */
@@ -241,24 +146,21 @@ final class ResumableWatch {
 
   /** Called when the member that serves the watch becomes stale, or is no longer. */
   void memberIsStale(boolean isStale) {
-    setState(isStale ? WatchState.STALE : WatchState.ACTIVE);
+    state.set(isStale ? WatchState.STALE : WatchState.ACTIVE);
   }
 
   /** Called when a server has created the watch, with the header of the response. */
-  void created(WatchStream stream, WatchPlacement placement, ResponseHeader header) {
-    phase = new Live(stream, placement);
-    if (firstHeader.equals(ResponseHeader.NONE)) {
-      firstHeader = header;
-    }
+  void created(RpcStream<?> stream, ResponseHeader header) {
+    state.created(header);
     manager.restoreCheck().created(this, header);
     if (next == 0) {
       startAfter(header.revision());
     }
-    boolean wasCutOff = stateSince.state() == WatchState.DISCONNECTED;
-    freshness.created(stream.rpc(), header.revision().value(), next, manager.now());
+    boolean wasCutOff = state.get() == WatchState.DISCONNECTED;
+    freshness.created(stream, header.revision().value(), next, manager.now());
     attempts.clearLoadFailure();
     // first, because the caller may read the state as soon as the wait ends
-    memberIsStale(stream.rpc().isStale());
+    memberIsStale(stream.isStale());
     attempts.succeeded();
     if (wasCutOff) {
       delivery.buffer().offerNotice(new WatchEvent.Reconnected(Revision.of(next - 1)), header);
@@ -270,14 +172,14 @@ final class ResumableWatch {
     if (changes.isEmpty() || delivery.isClosed()) {
       return !delivery.isClosed();
     }
-    List<WatchEvent.Change> wanted = slotFilter.keep(changes, WatchEvent.Change::key);
+    List<WatchEvent.Change> wanted = range.slotFilter().keep(changes, WatchEvent.Change::key);
     int taken = wanted.isEmpty() ? 0 : delivery.buffer().offer(wanted, header);
     if (taken > 0) {
       advanceTo(wanted.get(taken - 1).revision());
     }
     Revision last = changes.get(changes.size() - 1).revision();
     if (taken < wanted.size()) {
-      setState(WatchState.BEHIND);
+      state.set(WatchState.BEHIND);
       moveTo(new Parked());
     } else if (next <= last.value()) { // the last revisions changed only slots
       advanceTo(last);
@@ -303,8 +205,8 @@ final class ResumableWatch {
   }
 
   void requestProgress() {
-    if (phase instanceof Live live) {
-      live.stream().requestProgress();
+    if (phase instanceof Placed placed && placed.placement().stage() instanceof Created) {
+      placed.stream().requestProgress();
     }
   }
 
@@ -349,12 +251,15 @@ final class ResumableWatch {
   private void startWithoutLeader() {
     if (isDropIn && next == 0) {
       var unused =
-          reader.localRevision(range.start()).thenAcceptAsync(this::restartAfter, manager.tasks());
+          range
+              .reader()
+              .localRevision(range.names().start())
+              .thenAcceptAsync(this::restartAfter, manager.tasks());
     }
   }
 
   private void restartAfter(Revision revision) {
-    if (next == 0 && (phase instanceof Unassigned || phase instanceof Creating)) {
+    if (next == 0 && (phase instanceof Unassigned || phase instanceof Placed)) {
       startAfter(revision);
       moveTo(new Unassigned()); // a request that is on its way has no revision
       manager.assignLater(this);
@@ -382,7 +287,7 @@ final class ResumableWatch {
   private void disconnected(@Nullable EtcdException failure) {
     attempts.failed(failure);
     if (attempts.isHandedOut()) {
-      setState(WatchState.DISCONNECTED);
+      state.set(WatchState.DISCONNECTED);
     }
   }
 
@@ -409,7 +314,7 @@ final class ResumableWatch {
    * another member.
    */
   private void checkDenial(WatchStream by) {
-    CompletableFuture<?> read = reader.readAnyKey(range);
+    CompletableFuture<?> read = range.reader().readAnyKey(range.names());
     CheckingDenial check = new CheckingDenial(read);
     phase = check;
     var unused =
@@ -498,7 +403,7 @@ final class ResumableWatch {
   private Resync enterResync(boolean isRestored) {
     Resync resync = new Resync(manager, this, isRestored);
     moveTo(new Resyncing(resync));
-    setState(WatchState.RESYNCING);
+    state.set(WatchState.RESYNCING);
     return resync;
   }
 
@@ -550,8 +455,8 @@ final class ResumableWatch {
     }
   }
 
-  private void finish(WatchState state) {
-    setState(state);
+  private void finish(WatchState last) {
+    state.set(last);
     attempts.stopDeadline();
     moveTo(new Over());
     manager.forget(this);

@@ -47,9 +47,9 @@ final class Resync {
     this.manager = manager;
     this.watch = watch;
     this.isRestored = isRestored;
-    this.rest = watch.range();
+    this.rest = watch.range().names();
     this.backoff = new Backoff(manager.calls().scheduler());
-    Duration ofCalls = watch.reader().calls().settings().timeout();
+    Duration ofCalls = watch.range().reader().calls().settings().timeout();
     this.timeout = new GrowingTimeout(ofCalls, Durations.max(ofCalls, LONG_TIMEOUT));
     this.size = PageSize.first(watch.options().bufferEvents());
   }
@@ -58,7 +58,7 @@ final class Resync {
     retryTimer = null;
     KeyRange next = Objects.requireNonNull(rest);
     CompletableFuture<RangeReader.Page> page =
-        watch.slotFilter().read(next, revision, size, timeout.current());
+        watch.range().slotFilter().read(next, revision, size, timeout.current());
     pendingPage = page;
     var unused =
         page.whenComplete(
@@ -102,7 +102,7 @@ final class Resync {
     if (code == Code.RESPONSE_TOO_LARGE) {
       watch.end(new WatchEnd.TooLarge(Revision.of(watch.next())));
     } else if (code == Code.COMPACTED || code == Code.FUTURE_REVISION) {
-      rest = watch.range();
+      rest = watch.range().names();
       revision = Revision.NONE;
       startLater();
     } else if (attempts.preventsCreation(known) || attempts.isLastingRefusal(code)) {

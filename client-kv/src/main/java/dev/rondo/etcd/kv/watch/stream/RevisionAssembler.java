@@ -49,7 +49,7 @@ final class RevisionAssembler {
   void accept(WatchResponse response) {
     long last = pending.isEmpty() ? watch.next() : lastPending().value();
     for (Event event : response.getEventsList()) {
-      WatchEvent.Change change = watch.change(event);
+      WatchEvent.Change change = WatchedRange.change(watch.range().namespace(), event);
       long revision = change.revision().value();
       if (revision <= skipped) {
         continue;

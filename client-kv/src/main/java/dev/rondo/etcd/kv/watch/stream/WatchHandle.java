@@ -54,7 +54,8 @@ public final class WatchHandle implements Watch {
             calls.scheduler(),
             calls.completion());
     WatchAttempts attempts = new WatchAttempts(calls, created, this);
-    this.watch = new ResumableWatch(manager, calls, namespace, range, options, listener, attempts);
+    WatchedRange watched = new WatchedRange(calls, namespace, range);
+    this.watch = new ResumableWatch(manager, calls, watched, options, listener, attempts);
   }
 
   /**
@@ -109,23 +110,22 @@ public final class WatchHandle implements Watch {
 
   @Override
   public KeyRange range() {
-    return watch.range();
+    return watch.range().names();
   }
 
   @Override
   public ResponseHeader header() {
-    return watch.firstHeader();
+    return watch.state().firstHeader();
   }
 
   @Override
   public WatchState state() {
-    WatchState known = watch.stateSince().state();
-    return watch.delivery().isClosed() && known != WatchState.ENDED ? WatchState.CLOSED : known;
+    return watch.state().get();
   }
 
   @Override
   public Duration staleness() {
-    return watch.staleness();
+    return watch.state().staleness();
   }
 
   @Override
@@ -135,7 +135,7 @@ public final class WatchHandle implements Watch {
 
   /** As {@link #onStateChange(Consumer)}, with another executor for the listener. */
   public Subscription onStateChange(Consumer<WatchState> listener, Executor on) {
-    return watch.stateListeners().add(listener, on);
+    return watch.state().addListener(listener, on);
   }
 
   @Override
@@ -145,12 +145,7 @@ public final class WatchHandle implements Watch {
 
   @Override
   public Optional<Duration> disconnectedFor() {
-    ResumableWatch.StateSince now = watch.stateSince();
-    boolean isCutOff =
-        now.state() == WatchState.DISCONNECTED || now.state() == WatchState.RESYNCING;
-    return isCutOff && !watch.delivery().isClosed()
-        ? Optional.of(Duration.ofNanos(Math.max(0, manager.now() - now.since())))
-        : Optional.empty();
+    return watch.state().disconnectedFor();
   }
 
   @Override

@@ -93,7 +93,7 @@ final class WatchManager implements AutoCloseable {
       return;
     }
     watches.add(watch);
-    WatchRegistry.of(calls).add(watch);
+    WatchRegistry.of(calls).add(watch.state());
     if (watch.options().isCurrentFirst()) {
       watch.resync(false);
     } else {
@@ -134,7 +134,7 @@ final class WatchManager implements AutoCloseable {
   /** Removes a watch that is over. */
   void forget(ResumableWatch watch) {
     watches.remove(watch);
-    WatchRegistry.of(calls).remove(watch);
+    WatchRegistry.of(calls).remove(watch.state());
     oversizedMessages.forget(watch);
   }
 
@@ -243,7 +243,7 @@ final class WatchManager implements AutoCloseable {
 
   /** Logs one line when the first stream becomes stale, and one when none is any more. */
   void staleChanged(WatchStream changed) {
-    boolean isAnyStale = streams.stream().anyMatch(stream -> stream.rpc().isStale());
+    boolean isAnyStale = streams.stream().anyMatch(WatchStream::isStale);
     if (isAnyStale && !isStaleLogged) {
       log.warn(
           "watches and caches may be out of date: {} does not confirm that it is current, and no other member does better",

@@ -58,7 +58,7 @@ final class WatchMoves {
             .min(Comparator.comparingLong(ResumableWatch::next));
     ResumableWatch checked = oldest.orElse(watches.get(0));
     var unused =
-        new HistoryCheck(manager.calls(), checked.firstKey())
+        new HistoryCheck(manager.calls(), checked.range().firstKey())
             .isCompacted(Math.max(1, checked.next() - 1))
             .thenAcceptAsync(
                 isCompacted -> {

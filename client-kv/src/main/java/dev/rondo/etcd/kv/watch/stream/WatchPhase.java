@@ -10,16 +10,8 @@ sealed interface WatchPhase {
   /** The watch waits until the manager assigns it to a stream. */
   record Unassigned() implements WatchPhase {}
 
-  /** The watch is on a stream, whose server has not created it yet. */
-  record Creating(WatchStream stream, WatchPlacement placement) implements WatchPhase {
-    @Override
-    public void cancel() {
-      stream.cancel(placement);
-    }
-  }
-
-  /** The watch receives changes. */
-  record Live(WatchStream stream, WatchPlacement placement) implements WatchPhase {
+  /** The watch is on a stream. Its placement says whether the server has created it. */
+  record Placed(WatchStream stream, WatchPlacement placement) implements WatchPhase {
     @Override
     public void cancel() {
       stream.cancel(placement);

@@ -5,10 +5,10 @@ import dev.rondo.etcd.balancer.internal.observed.StatusRegistry;
 import dev.rondo.etcd.kv.watch.WatchStatus;
 
 /** The open watches of a connection, for listing them. Safe for use by multiple threads. */
-public final class WatchRegistry extends StatusRegistry<ResumableWatch, WatchStatus> {
+public final class WatchRegistry extends StatusRegistry<PublishedState, WatchStatus> {
 
   private WatchRegistry() {
-    super(ResumableWatch::status);
+    super(PublishedState::status);
   }
 
   /** Returns the registry of the connection. */

@@ -15,6 +15,7 @@ import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.stream.WatchPlacement.Created;
+import dev.rondo.etcd.wire.WatchCancelRequest;
 import dev.rondo.etcd.wire.WatchRequest;
 import dev.rondo.etcd.wire.WatchResponse;
 import java.util.ArrayList;
@@ -205,7 +206,8 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
 
   private void cancelOnServer(long id) {
     created.remove(id);
-    rpc.send(WatchMessages.cancel(id));
+    var cancel = WatchCancelRequest.newBuilder().setWatchId(id);
+    rpc.send(WatchRequest.newBuilder().setCancelRequest(cancel).build());
   }
 
   /** Detaches the watches that have not left before, and returns them. */
@@ -297,8 +299,8 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     }
   }
 
-  RpcStream<?> rpc() {
-    return rpc;
+  boolean isStale() {
+    return rpc.isStale();
   }
 
   /** Handles a message that has just arrived, or was held back. */
@@ -411,14 +413,15 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
       return;
     }
     rpc.setReadableKey(
-        new ReadableKey(Wire.bytes(watch.firstKey().start()), !creations.usesRequestedIds()));
+        new ReadableKey(
+            Wire.bytes(watch.range().firstKey().start()), !creations.usesRequestedIds()));
     progress.watchCreated(watch.next());
     Revision at = header.revision();
     var revisions = new RevisionAssembler(watch, at, this::malformed);
     var known = new Created(placement, watch, id, at, progress.requests(), revisions);
     created.put(id, known);
     placement.moveTo(known);
-    watch.created(this, placement, header);
+    watch.created(rpc, header);
     if (!placement.hasLeft()
         && (watch.next() <= at.value() || manager.restoreCheck().doubts(watch))) {
       catchingUp.add(known);

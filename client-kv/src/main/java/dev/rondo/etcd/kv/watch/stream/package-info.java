@@ -3,7 +3,8 @@
  * ends. Not for users.
  *
  * <p>Start with {@link dev.rondo.etcd.kv.watch.stream.WatchHandle}, and the state machine behind
- * it, {@code ResumableWatch}.
+ * it, {@code ResumableWatch}. Its keys are a {@code WatchedRange}, and the application sees its
+ * {@code PublishedState}.
  *
  * <ul>
  *   <li>Which stream is a watch on? {@code WatchManager} assigns it to a {@code WatchStream}, where

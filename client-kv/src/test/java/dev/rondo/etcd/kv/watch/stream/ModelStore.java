@@ -3,6 +3,8 @@ package dev.rondo.etcd.kv.watch.stream;
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.balancer.internal.Namespace;
+import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.wire.Event;
 import dev.rondo.etcd.wire.KeyValue;
 import dev.rondo.etcd.wire.RangeRequest;
@@ -140,5 +142,12 @@ public final class ModelStore {
         .setCount(found.size())
         .setMore(limit < young.size())
         .build();
+  }
+
+  List<WatchEvent> changesFrom(long revision, boolean isPrevKv) {
+    return from(revision, isPrevKv).values().stream()
+        .flatMap(List::stream)
+        .<WatchEvent>map(event -> WatchedRange.change(Namespace.ROOT, event))
+        .toList();
   }
 }

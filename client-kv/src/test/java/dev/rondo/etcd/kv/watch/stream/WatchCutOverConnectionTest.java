@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
@@ -204,10 +203,7 @@ class WatchCutOverConnectionTest {
     }
 
     private List<WatchEvent> changesFrom(long revision) {
-      return given.store.from(revision, false).values().stream()
-          .flatMap(List::stream)
-          .<WatchEvent>map(new WatchMessages(Namespace.ROOT)::change)
-          .toList();
+      return given.store.changesFrom(revision, false);
     }
 
     @Override

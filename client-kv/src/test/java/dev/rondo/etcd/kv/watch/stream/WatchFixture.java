@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
-import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.TestClient;
 import dev.rondo.etcd.kv.watch.Watch;
@@ -119,10 +118,7 @@ public final class WatchFixture {
   }
 
   public List<WatchEvent> changesFrom(long revision, boolean isPrevKv) {
-    return store.from(revision, isPrevKv).values().stream()
-        .flatMap(List::stream)
-        .<WatchEvent>map(new WatchMessages(Namespace.ROOT)::change)
-        .toList();
+    return store.changesFrom(revision, isPrevKv);
   }
 
   public static EtcdException exception(CompletableFuture<?> failed) {

@@ -2,28 +2,37 @@ package dev.rondo.etcd.kv.watch.stream;
 
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.MalformedResponse;
 import dev.rondo.etcd.balancer.internal.Namespace;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.kv.range.RangeReader;
+import dev.rondo.etcd.kv.range.SlotFilter;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.wire.Event;
-import dev.rondo.etcd.wire.WatchCancelRequest;
 import dev.rondo.etcd.wire.WatchCreateRequest;
 import dev.rondo.etcd.wire.WatchRequest;
 import java.util.Optional;
 
 /**
- * Creates the requests of watches and converts their events. Adds and removes the key prefix of the
- * namespace.
+ * The keys of a watch in their namespace. Creates the requests for them and converts their events,
+ * which adds and removes the prefix.
+ *
+ * @param names the range without the prefix
+ * @param reader has the namespace and the permissions of the watch
  */
-final class WatchMessages {
-  private static final String OPERATION = "watch";
+record WatchedRange(
+    Namespace namespace, KeyRange names, RangeReader reader, SlotFilter slotFilter) {
+  private static final String OPERATION = Rpcs.Watch.STREAM.operation();
 
-  private final Namespace namespace;
-
-  WatchMessages(Namespace namespace) {
-    this.namespace = namespace;
+  WatchedRange(Calls calls, Namespace namespace, KeyRange names) {
+    this(
+        namespace,
+        names,
+        new RangeReader(calls.background(), namespace, OPERATION),
+        new SlotFilter(calls.background(), namespace, names, OPERATION));
   }
 
   /**
@@ -34,9 +43,8 @@ final class WatchMessages {
    * @param id the requested id of the watch
    * @param isFragmented whether the server is to split large batches
    */
-  WatchRequest create(
-      KeyRange range, WatchOptions options, long start, long id, boolean isFragmented) {
-    KeyRange keys = keys(range);
+  WatchRequest create(WatchOptions options, long start, long id, boolean isFragmented) {
+    KeyRange keys = keys();
     WatchCreateRequest.Builder request =
         WatchCreateRequest.newBuilder()
             .setKey(Wire.bytes(keys.start()))
@@ -55,26 +63,25 @@ final class WatchMessages {
     return WatchRequest.newBuilder().setCreateRequest(request).build();
   }
 
-  /** Returns a range as keys of the whole store. */
-  KeyRange keys(KeyRange range) {
-    return namespace.addPrefix(range);
+  /** Returns the range as keys of the whole store. */
+  KeyRange keys() {
+    return namespace.addPrefix(names);
   }
 
-  static WatchRequest cancel(long id) {
-    return WatchRequest.newBuilder()
-        .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id))
-        .build();
+  /** Returns the first key of the range, as a key of the whole store. */
+  KeyRange firstKey() {
+    return KeyRange.key(keys().start());
   }
 
   /** Converts an event. */
-  WatchEvent.Change change(Event event) {
+  static WatchEvent.Change change(Namespace namespace, Event event) {
     if (!event.hasKv()) {
       throw MalformedResponse.exception(OPERATION, "an event has no key");
     }
     Optional<KeyValue> prevKv =
-        event.hasPrevKv() ? Optional.of(keyValue(event.getPrevKv())) : Optional.empty();
+        event.hasPrevKv() ? Optional.of(keyValue(namespace, event.getPrevKv())) : Optional.empty();
     return switch (event.getType()) {
-      case PUT -> new WatchEvent.Put(keyValue(event.getKv()), prevKv);
+      case PUT -> new WatchEvent.Put(keyValue(namespace, event.getKv()), prevKv);
       case DELETE ->
           new WatchEvent.Delete(
               namespace.removePrefix(Wire.bytes(event.getKv().getKey()), OPERATION),
@@ -85,7 +92,7 @@ final class WatchMessages {
     };
   }
 
-  private KeyValue keyValue(dev.rondo.etcd.wire.KeyValue kv) {
+  private static KeyValue keyValue(Namespace namespace, dev.rondo.etcd.wire.KeyValue kv) {
     return namespace.removePrefix(Wire.keyValue(kv), OPERATION);
   }
 }

@@ -1,0 +1,129 @@
+package dev.rondo.etcd.kv.watch.stream;
+
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.ResponseHeader;
+import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.balancer.internal.observed.NamedSubscription;
+import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
+import dev.rondo.etcd.kv.watch.WatchState;
+import dev.rondo.etcd.kv.watch.WatchStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * The state of a watch that the application sees. It outlasts a {@link WatchPhase}: until the watch
+ * is live again, it says why the watch left its stream. Tasks of the {@link WatchManager} write,
+ * and any thread reads.
+ */
+final class PublishedState {
+  /**
+   * A state, and when it began.
+   *
+   * @param inactiveSince when the watch started or was last active, unless it is active
+   */
+  private record StateSince(WatchState state, long since, long inactiveSince) {}
+
+  private final LongSupplier clock;
+  private final KeyRange keys; // with the prefix of the namespace
+  private final WatchDelivery delivery;
+  private final List<Consumer<WatchState>> listeners = new CopyOnWriteArrayList<>();
+  private volatile StateSince current;
+  private volatile ResponseHeader firstHeader = ResponseHeader.NONE;
+
+  PublishedState(LongSupplier clock, KeyRange keys, WatchDelivery delivery) {
+    this.clock = clock;
+    this.keys = keys;
+    this.delivery = delivery;
+    this.current = new StateSince(WatchState.STARTING, clock.getAsLong(), clock.getAsLong());
+  }
+
+  /** Sets the state, and notifies all listeners if it has changed. */
+  void set(WatchState next) {
+    if (current.state() != next) {
+      long now = clock.getAsLong();
+      long inactiveSince = current.state() == WatchState.ACTIVE ? now : current.inactiveSince();
+      current = new StateSince(next, now, inactiveSince);
+      listeners.forEach(listener -> listener.accept(next));
+    }
+  }
+
+  WatchState get() {
+    WatchState known = current.state();
+    return delivery.isClosed() && known != WatchState.ENDED ? WatchState.CLOSED : known;
+  }
+
+  void created(ResponseHeader header) {
+    if (firstHeader.equals(ResponseHeader.NONE)) {
+      firstHeader = header;
+    }
+  }
+
+  ResponseHeader firstHeader() {
+    return firstHeader;
+  }
+
+  /** Returns the status; empty if the watch was closed or has ended. */
+  Optional<WatchStatus> status() {
+    StateSince known = current;
+    if (delivery.isClosed() || known.state() == WatchState.ENDED) {
+      return Optional.empty();
+    }
+    WatchBuffer.Backlog backlog = delivery.buffer().backlog();
+    return Optional.of(
+        new WatchStatus(
+            keys,
+            known.state(),
+            delivery.buffer().consumed(),
+            backlog.events(),
+            backlog.bytes(),
+            backlog.age(),
+            known.state() == WatchState.ACTIVE ? Duration.ZERO : timeSince(known.inactiveSince()),
+            staleness()));
+  }
+
+  Duration staleness() {
+    return timeSince(delivery.buffer().currentAt());
+  }
+
+  Optional<Duration> disconnectedFor() {
+    StateSince known = current;
+    boolean isCutOff =
+        known.state() == WatchState.DISCONNECTED || known.state() == WatchState.RESYNCING;
+    return isCutOff && !delivery.isClosed()
+        ? Optional.of(timeSince(known.since()))
+        : Optional.empty();
+  }
+
+  private Duration timeSince(long then) {
+    return Duration.ofNanos(Math.max(0, clock.getAsLong() - then));
+  }
+
+  /** Adds a listener, which {@code executor} calls for one change at a time. */
+  Subscription addListener(Consumer<WatchState> listener, Executor executor) {
+    Objects.requireNonNull(listener, "listener");
+    Executor callbacks = new SerialExecutor(executor, "the listener for the state of a watch");
+    AtomicBoolean isClosed = new AtomicBoolean();
+    Consumer<WatchState> queued =
+        state ->
+            callbacks.execute(
+                () -> {
+                  if (!isClosed.get()) {
+                    listener.accept(state);
+                  }
+                });
+    listeners.add(queued);
+    return new NamedSubscription(
+        "state changes",
+        () -> {
+          isClosed.set(true);
+          listeners.remove(queued);
+        });
+  }
+}
