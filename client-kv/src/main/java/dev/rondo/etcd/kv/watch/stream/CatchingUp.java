@@ -118,10 +118,7 @@ final class CatchingUp {
         Collections.min(watches, Comparator.comparingLong(ResumableWatch::next));
     reads =
         new HistoryCheck(manager.calls(), oldest.range().firstKey()).compactionFrom(oldest.next());
-    var unused =
-        reads.whenComplete(
-            (compaction, failure) ->
-                manager.tasks().execute(() -> checked(placements, compaction, failure)));
+    manager.whenDone(reads, (compaction, failure) -> checked(placements, compaction, failure));
   }
 
   private void pauseEnded() {

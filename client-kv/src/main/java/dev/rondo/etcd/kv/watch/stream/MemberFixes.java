@@ -122,14 +122,9 @@ final class MemberFixes {
     waiting.add(then);
     if (waiting.size() == 1) {
       long expected = memberId;
-      var unused =
-          pinned
-              .call(
-                  Rpcs.Maintenance.STATUS,
-                  StatusRequest.getDefaultInstance(),
-                  status -> fixes(status, expected))
-              .whenComplete(
-                  (fixes, failure) -> manager.tasks().execute(() -> received(fixes, failure)));
+      StatusRequest request = StatusRequest.getDefaultInstance();
+      var call = pinned.call(Rpcs.Maintenance.STATUS, request, status -> fixes(status, expected));
+      manager.whenDone(call, this::received);
     }
   }
 

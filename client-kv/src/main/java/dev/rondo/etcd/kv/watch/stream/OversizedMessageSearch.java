@@ -39,9 +39,10 @@ final class OversizedMessageSearch {
     return searchState == null ? null : searchState.half();
   }
 
-  /** Moves the watches of a stream without fragments to one with them. */
+  /** Moves these watches to a stream of their own, which asks for fragments. */
   void askForFragments(List<ResumableWatch> watches) {
-    addHalf(watches);
+    Half half = new Half(true);
+    watches.forEach(watch -> states.put(watch, new SearchState(half, watch.next(), 0)));
   }
 
   /** Adds the watches of a stream with fragments that ended because of an oversized message. */
@@ -52,8 +53,8 @@ final class OversizedMessageSearch {
       return;
     }
     int half = watches.size() / 2;
-    addHalf(watches.subList(0, half));
-    addHalf(watches.subList(half, watches.size()));
+    askForFragments(watches.subList(0, half));
+    askForFragments(watches.subList(half, watches.size()));
   }
 
   /** Separates these watches from all others, because they disturbed the stream that they left. */
@@ -63,11 +64,6 @@ final class OversizedMessageSearch {
     for (ResumableWatch watch : watches) {
       states.put(watch, new SearchState(half, watch.next(), failuresAlone(watch)));
     }
-  }
-
-  private void addHalf(List<ResumableWatch> watches) {
-    Half half = new Half(true);
-    watches.forEach(watch -> states.put(watch, new SearchState(half, watch.next(), 0)));
   }
 
   private int failuresAlone(ResumableWatch watch) {

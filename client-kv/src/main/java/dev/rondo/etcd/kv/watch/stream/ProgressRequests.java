@@ -1,6 +1,7 @@
 package dev.rondo.etcd.kv.watch.stream;
 
 import dev.rondo.etcd.api.ResponseHeader;
+import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.time.Timer;
@@ -9,6 +10,7 @@ import dev.rondo.etcd.wire.WatchRequest;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -120,18 +122,18 @@ final class ProgressRequests {
     return requests;
   }
 
-  /** Passes a response to the watches. Returns false if it may have overtaken their changes. */
-  boolean received(ResponseHeader header) {
+  /** Passes a response on, and returns its revision; empty if it may have overtaken changes. */
+  Optional<Revision> received(ResponseHeader header) {
     responses = Math.min(responses + 1, requests);
     if (!fixes.isProgressOrdered()) {
-      return false;
+      return Optional.empty();
     }
     for (Created known : List.copyOf(created)) {
       if (known.isIncludedInProgress(header.revision(), responses)) {
         known.revisions().progress(header);
       }
     }
-    return true;
+    return Optional.of(header.revision());
   }
 
   void stop() {

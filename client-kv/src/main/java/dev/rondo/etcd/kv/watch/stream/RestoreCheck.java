@@ -5,7 +5,6 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.ResponseHeader;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -32,9 +31,9 @@ final class RestoreCheck {
   private final List<Runnable> waiting = new ArrayList<>(); // until there is no doubt
   private boolean isReading; // or waits until it may read again
 
-  RestoreCheck(WatchManager manager, Scheduler scheduler) {
+  RestoreCheck(WatchManager manager) {
     this.manager = manager;
-    this.backoff = new Backoff(scheduler, FIRST_PAUSE, MAX_PAUSE, 0.25);
+    this.backoff = new Backoff(manager.calls().scheduler(), FIRST_PAUSE, MAX_PAUSE, 0.25);
   }
 
   /** Checks the header of the response with which a member created {@code watch}. */
@@ -87,11 +86,8 @@ final class RestoreCheck {
     isReading = !unchecked.isEmpty();
     if (isReading) {
       ResumableWatch first = unchecked.iterator().next();
-      var unused =
-          WatchManager.reader(manager.calls())
-              .readAnyKey(first.range().firstKey())
-              .whenComplete(
-                  (done, failure) -> manager.tasks().execute(() -> finished(first, failure)));
+      var read = WatchManager.reader(manager.calls()).readAnyKey(first.range().firstKey());
+      manager.whenDone(read, (done, failure) -> finished(first, failure));
     }
     releaseIfCertain();
   }

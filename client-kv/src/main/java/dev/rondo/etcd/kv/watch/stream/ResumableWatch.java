@@ -317,9 +317,7 @@ final class ResumableWatch {
     CompletableFuture<?> read = range.reader().readAnyKey(range.names());
     CheckingDenial check = new CheckingDenial(read);
     phase = check;
-    var unused =
-        read.whenComplete(
-            (done, failure) -> manager.tasks().execute(() -> checked(check, by, failure)));
+    manager.whenDone(read, (done, failure) -> checked(check, by, failure));
   }
 
   private void checked(CheckingDenial check, WatchStream by, @Nullable Throwable failure) {
@@ -426,12 +424,6 @@ final class ResumableWatch {
   void closed() {
     if (!isOver()) {
       finish(WatchState.CLOSED);
-    }
-  }
-
-  void connectionClosed() {
-    if (!isOver()) {
-      end(new WatchEnd.ConnectionClosed());
     }
   }
 

@@ -57,12 +57,8 @@ final class Resync {
   void start() {
     retryTimer = null;
     KeyRange next = Objects.requireNonNull(rest);
-    CompletableFuture<RangeReader.Page> page =
-        watch.range().slotFilter().read(next, revision, size, timeout.current());
-    pendingPage = page;
-    var unused =
-        page.whenComplete(
-            (read, failure) -> manager.tasks().execute(() -> pageReceived(read, failure)));
+    pendingPage = watch.range().slotFilter().read(next, revision, size, timeout.current());
+    manager.whenDone(pendingPage, this::pageReceived);
   }
 
   void startAfter(Duration delay) {

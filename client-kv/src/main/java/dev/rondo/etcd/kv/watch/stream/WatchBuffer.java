@@ -66,10 +66,11 @@ final class WatchBuffer {
   private long bytes;
   private boolean wantsRoom; // notify when half of the buffer is free
   private boolean wantsAll; // notify when the buffer is empty
-  private boolean isClosed;
-  private @Nullable WatchEnd end;
 
-  private volatile Revision consumed = Revision.NONE; // written under the lock
+  // Written under the lock.
+  private volatile Revision consumed = Revision.NONE;
+  private volatile boolean isClosed;
+  private volatile @Nullable WatchEnd end;
 
   /**
    * Creates a buffer. It calls both listeners without its lock.
@@ -122,12 +123,7 @@ final class WatchBuffer {
 
   /** Returns why no more batches follow; empty if they may. */
   Optional<WatchEnd> end() {
-    lock.lock();
-    try {
-      return Optional.ofNullable(end);
-    } finally {
-      lock.unlock();
-    }
+    return Optional.ofNullable(end);
   }
 
   /** Returns why no more batches follow, once all were consumed; empty after the close. */
@@ -165,9 +161,9 @@ final class WatchBuffer {
   private int add(List<? extends WatchEvent> changes, ResponseHeader header) {
     int taken = 0;
     long size = 0;
-    for (int next = 0; next < changes.size(); ) {
-      Revision revision = changes.get(next).revision();
-      int after = next;
+    while (taken < changes.size()) {
+      Revision revision = changes.get(taken).revision();
+      int after = taken;
       long more = 0;
       while (after < changes.size() && changes.get(after).revision().equals(revision)) {
         more += size(changes.get(after));
@@ -179,7 +175,6 @@ final class WatchBuffer {
       }
       size += more;
       taken = after;
-      next = after;
     }
     if (taken > 0) {
       List<? extends WatchEvent> fit = changes.subList(0, taken);
@@ -344,12 +339,7 @@ final class WatchBuffer {
   }
 
   boolean isClosed() {
-    lock.lock();
-    try {
-      return isClosed;
-    } finally {
-      lock.unlock();
-    }
+    return isClosed;
   }
 
   /** Marks the batch that was taken as consumed. */

@@ -15,6 +15,8 @@ import dev.rondo.etcd.kv.watch.WatchEnd;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +58,7 @@ final class WatchManager implements AutoCloseable {
   WatchManager(Calls calls) {
     this.calls = calls;
     this.tasks = new TaskLoop(calls.scheduler(), this::close);
-    this.restoreCheck = new RestoreCheck(this, calls.scheduler());
+    this.restoreCheck = new RestoreCheck(this);
     this.reopener = new StreamReopener(tasks);
     this.disconnected = new DelayedWatches(reopener, this::assign);
     this.failed = new DelayedWatches(reopener.withOwnBackoff(), this::assign);
@@ -78,6 +80,12 @@ final class WatchManager implements AutoCloseable {
     return tasks;
   }
 
+  /** Passes the result or the failure of a call to {@code then}, in a task. */
+  <T> void whenDone(CompletableFuture<T> call, BiConsumer<T, Throwable> then) {
+    var unused =
+        call.whenComplete((result, failure) -> tasks.execute(() -> then.accept(result, failure)));
+  }
+
   long now() {
     return calls.scheduler().nanoTime();
   }
@@ -89,7 +97,7 @@ final class WatchManager implements AutoCloseable {
   /** Adds a watch and starts it. Must be called by a task, like the methods below. */
   void add(ResumableWatch watch) {
     if (isClosed) {
-      watch.connectionClosed();
+      watch.end(new WatchEnd.ConnectionClosed());
       return;
     }
     watches.add(watch);
@@ -279,6 +287,6 @@ final class WatchManager implements AutoCloseable {
     List<WatchStream> open = List.copyOf(streams);
     streams.clear();
     open.forEach(stream -> stream.stop("the connection was closed"));
-    List.copyOf(watches).forEach(ResumableWatch::connectionClosed);
+    List.copyOf(watches).forEach(watch -> watch.end(new WatchEnd.ConnectionClosed()));
   }
 }

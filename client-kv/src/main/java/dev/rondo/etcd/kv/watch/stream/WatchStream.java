@@ -335,7 +335,7 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
       return;
     }
     if (id < 0 && !response.getCanceled() && response.getEventsCount() == 0) {
-      progressOfAll(Wire.header(response.getHeader()));
+      progress.received(Wire.header(response.getHeader())).ifPresent(moves::progressReceived);
       return;
     }
     Created known = created.get(id);
@@ -456,11 +456,5 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
 
   void requestProgress() {
     progress.requestIfOrdered();
-  }
-
-  private void progressOfAll(ResponseHeader header) {
-    if (progress.received(header)) {
-      moves.progressReceived(header.revision());
-    }
   }
 }
