@@ -250,7 +250,6 @@ public class AsyncKvClient {
   /** Writes keys and values, encoded in UTF-8; see {@link #putAll(Iterable, Consumer)}. */
   public CompletableFuture<BulkResult> putAll(
       Map<String, String> entries, Consumer<PutOptions> options) {
-    requireNonNull(entries, "entries");
     return bulk().putAll(entries, Bytes::utf8, options).start();
   }
 
@@ -274,13 +273,11 @@ public class AsyncKvClient {
    */
   public CompletableFuture<BulkResult> putAll(
       Iterable<? extends Map.Entry<Bytes, Bytes>> entries, Consumer<PutOptions> options) {
-    requireNonNull(entries, "entries");
     return bulk().putAll(entries, options).start();
   }
 
   /** Reads keys, encoded in UTF-8; see {@link #getAll(Iterable)}. */
   public CompletableFuture<Map<String, KeyValue>> getAll(Collection<String> keys) {
-    requireNonNull(keys, "keys");
     return bulk().getAll(keys, Bytes::utf8).start();
   }
 
@@ -289,13 +286,11 @@ public class AsyncKvClient {
    * future is done.
    */
   public CompletableFuture<Map<Bytes, KeyValue>> getAll(Iterable<Bytes> keys) {
-    requireNonNull(keys, "keys");
     return bulk().getAll(keys, Function.identity()).start();
   }
 
   /** Deletes keys, encoded in UTF-8; see {@link #deleteAll(Iterable)}. */
   public CompletableFuture<BulkResult> deleteAll(Collection<String> keys) {
-    requireNonNull(keys, "keys");
     return bulk().deleteAll(keys, Bytes::utf8).start();
   }
 
@@ -304,7 +299,6 @@ public class AsyncKvClient {
    * They must not change until the future is done.
    */
   public CompletableFuture<BulkResult> deleteAll(Iterable<Bytes> keys) {
-    requireNonNull(keys, "keys");
     return bulk().deleteAll(keys, Function.identity()).start();
   }
 

@@ -29,7 +29,7 @@ record BulkCalls(Calls calls, Guards guards, Requests requests, Results results)
   <V> BulkCall<?, ?, BulkResult> putAll(
       Map<String, ? extends V> entries, Function<V, Bytes> encode, Consumer<PutOptions> options) {
     return putAll(
-        entries.entrySet(),
+        Objects.requireNonNull(entries, "entries").entrySet(),
         entry -> Bytes.utf8(entry.getKey()),
         entry -> encode.apply(entry.getValue()),
         options);
@@ -37,6 +37,7 @@ record BulkCalls(Calls calls, Guards guards, Requests requests, Results results)
 
   BulkCall<?, ?, BulkResult> putAll(
       Iterable<? extends Map.Entry<Bytes, Bytes>> entries, Consumer<PutOptions> options) {
+    Objects.requireNonNull(entries, "entries");
     return putAll(entries, Map.Entry::getKey, Map.Entry::getValue, options);
   }
 
@@ -72,7 +73,7 @@ record BulkCalls(Calls calls, Guards guards, Requests requests, Results results)
   }
 
   <K> BulkCall<?, ?, BulkResult> deleteAll(Iterable<K> keys, Function<K, Bytes> encode) {
-    checkEarly(keys, encode);
+    checkEarly(Objects.requireNonNull(keys, "keys"), encode);
     BulkWrites<K> job =
         new BulkWrites<>(
             encode,
@@ -86,7 +87,7 @@ record BulkCalls(Calls calls, Guards guards, Requests requests, Results results)
   }
 
   <K> BulkCall<?, ?, Map<K, KeyValue>> getAll(Iterable<K> keys, Function<K, Bytes> encode) {
-    checkEarly(keys, encode);
+    checkEarly(Objects.requireNonNull(keys, "keys"), encode);
     return new BulkCall<>("getAll", calls, guards, keys, new BulkReads<>(encode));
   }
 

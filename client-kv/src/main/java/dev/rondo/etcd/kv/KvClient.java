@@ -118,7 +118,7 @@ public class KvClient {
 
   /** Reads one key, encoded in UTF-8. Returns empty if the key does not exist. */
   public Optional<KeyValue> get(String key) {
-    return get(Bytes.utf8(requireNonNull(key, "key")));
+    return Blocking.await(direct.get(key));
   }
 
   /**
@@ -131,7 +131,7 @@ public class KvClient {
 
   /** Reads one key, encoded in UTF-8, with options, such as a revision. */
   public Optional<KeyValue> get(String key, Consumer<GetOptions> options) {
-    return get(Bytes.utf8(requireNonNull(key, "key")), options);
+    return Blocking.await(direct.get(key, options));
   }
 
   /**
@@ -145,7 +145,7 @@ public class KvClient {
 
   /** Reads one key, encoded in UTF-8; see {@link #getWithHeader(Bytes)}. */
   public GetResult getWithHeader(String key) {
-    return getWithHeader(Bytes.utf8(requireNonNull(key, "key")));
+    return Blocking.await(direct.getWithHeader(key));
   }
 
   /** Reads one key as {@link #get(Bytes)} does, with the revision of the store to watch from. */
@@ -165,7 +165,7 @@ public class KvClient {
 
   /** Writes a key and its value, both encoded in UTF-8. */
   public PutResult put(String key, String value) {
-    return put(Bytes.utf8(requireNonNull(key, "key")), Bytes.utf8(requireNonNull(value, "value")));
+    return Blocking.await(direct.put(key, value));
   }
 
   /** Writes a key. */
@@ -175,10 +175,7 @@ public class KvClient {
 
   /** Writes a key and its value, both encoded in UTF-8, with options, such as a lease. */
   public PutResult put(String key, String value, Consumer<PutOptions> options) {
-    return put(
-        Bytes.utf8(requireNonNull(key, "key")),
-        Bytes.utf8(requireNonNull(value, "value")),
-        options);
+    return Blocking.await(direct.put(key, value, options));
   }
 
   /**
@@ -192,34 +189,32 @@ public class KvClient {
 
   /** Writes a key, encoded in UTF-8, with a value in bytes. */
   public PutResult put(String key, Bytes value) {
-    return put(Bytes.utf8(requireNonNull(key, "key")), value);
+    return Blocking.await(direct.put(key, value));
   }
 
   /** Writes a key, encoded in UTF-8, with a value that {@code codec} encodes. */
   public <T> PutResult put(String key, T value, Codec<T> codec) {
-    return put(Bytes.utf8(requireNonNull(key, "key")), value, codec);
+    return Blocking.await(direct.put(key, value, codec));
   }
 
   /** Writes a key with a value that {@code codec} encodes. */
   public <T> PutResult put(Bytes key, T value, Codec<T> codec) {
-    requireNonNull(codec, "codec");
-    return put(key, codec.encode(value));
+    return Blocking.await(direct.put(key, value, codec));
   }
 
   /** Writes a key, encoded in UTF-8, with a value in bytes, and with options. */
   public PutResult put(String key, Bytes value, Consumer<PutOptions> options) {
-    return put(Bytes.utf8(requireNonNull(key, "key")), value, options);
+    return Blocking.await(direct.put(key, value, options));
   }
 
   /** Writes a key, encoded in UTF-8, with a value that {@code codec} encodes, and with options. */
   public <T> PutResult put(String key, T value, Codec<T> codec, Consumer<PutOptions> options) {
-    return put(Bytes.utf8(requireNonNull(key, "key")), value, codec, options);
+    return Blocking.await(direct.put(key, value, codec, options));
   }
 
   /** Writes a key with a value that {@code codec} encodes, and with options. */
   public <T> PutResult put(Bytes key, T value, Codec<T> codec, Consumer<PutOptions> options) {
-    requireNonNull(codec, "codec");
-    return put(key, codec.encode(value), options);
+    return Blocking.await(direct.put(key, value, codec, options));
   }
 
   /** Deletes one key, encoded in UTF-8. Does not fail if the key does not exist. */
@@ -259,7 +254,6 @@ public class KvClient {
 
   /** Writes keys and values, encoded in UTF-8; see {@link #putAll(Iterable, Consumer)}. */
   public BulkResult putAll(Map<String, String> entries, Consumer<PutOptions> options) {
-    requireNonNull(entries, "entries");
     return direct.bulk().putAll(entries, Bytes::utf8, options).run();
   }
 
@@ -290,13 +284,11 @@ public class KvClient {
    */
   public BulkResult putAll(
       Iterable<? extends Map.Entry<Bytes, Bytes>> entries, Consumer<PutOptions> options) {
-    requireNonNull(entries, "entries");
     return direct.bulk().putAll(entries, options).run();
   }
 
   /** Reads keys, encoded in UTF-8; see {@link #getAll(Iterable)}. */
   public Map<String, KeyValue> getAll(Collection<String> keys) {
-    requireNonNull(keys, "keys");
     return direct.bulk().getAll(keys, Bytes::utf8).run();
   }
 
@@ -307,13 +299,11 @@ public class KvClient {
    * @throws BulkException if a key has failed
    */
   public Map<Bytes, KeyValue> getAll(Iterable<Bytes> keys) {
-    requireNonNull(keys, "keys");
     return direct.bulk().getAll(keys, Function.identity()).run();
   }
 
   /** Deletes keys, encoded in UTF-8; see {@link #deleteAll(Iterable)}. */
   public BulkResult deleteAll(Collection<String> keys) {
-    requireNonNull(keys, "keys");
     return direct.bulk().deleteAll(keys, Bytes::utf8).run();
   }
 
@@ -324,7 +314,6 @@ public class KvClient {
    * @throws BulkException if a key has failed; it says which keys are done
    */
   public BulkResult deleteAll(Iterable<Bytes> keys) {
-    requireNonNull(keys, "keys");
     return direct.bulk().deleteAll(keys, Function.identity()).run();
   }
 
@@ -377,8 +366,7 @@ public class KvClient {
    * encoded in UTF-8.
    */
   public ConditionalPutResult putIfAbsent(String key, String value, LeaseId lease) {
-    return putIfAbsent(
-        Bytes.utf8(requireNonNull(key, "key")), Bytes.utf8(requireNonNull(value, "value")), lease);
+    return Blocking.await(direct.putIfAbsent(key, value, lease));
   }
 
   /**
@@ -397,10 +385,7 @@ public class KvClient {
    * The key and the values are encoded in UTF-8.
    */
   public ConditionalPutResult compareAndSet(String key, String expected, String value) {
-    return compareAndSet(
-        Bytes.utf8(requireNonNull(key, "key")),
-        Bytes.utf8(requireNonNull(expected, "expected")),
-        Bytes.utf8(requireNonNull(value, "value")));
+    return Blocking.await(direct.compareAndSet(key, expected, value));
   }
 
   /**
@@ -419,10 +404,7 @@ public class KvClient {
    * @param expected {@link Revision#NONE} if the key must not exist
    */
   public ConditionalPutResult compareAndSet(String key, Revision expected, String value) {
-    return compareAndSet(
-        Bytes.utf8(requireNonNull(key, "key")),
-        expected,
-        Bytes.utf8(requireNonNull(value, "value")));
+    return Blocking.await(direct.compareAndSet(key, expected, value));
   }
 
   /**
