@@ -13,10 +13,10 @@ import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.kv.watch.WatchState;
+import dev.rondo.etcd.kv.watch.stream.WatchPhase.Attached;
 import dev.rondo.etcd.kv.watch.stream.WatchPhase.CheckingDenial;
 import dev.rondo.etcd.kv.watch.stream.WatchPhase.Over;
 import dev.rondo.etcd.kv.watch.stream.WatchPhase.Parked;
-import dev.rondo.etcd.kv.watch.stream.WatchPhase.Placed;
 import dev.rondo.etcd.kv.watch.stream.WatchPhase.Resyncing;
 import dev.rondo.etcd.kv.watch.stream.WatchPhase.Unassigned;
 import dev.rondo.etcd.kv.watch.stream.WatchPlacement.Created;
@@ -135,7 +135,7 @@ final class ResumableWatch {
 
   /** Called when the watch was added to a stream. */
   void attached(WatchStream stream, WatchPlacement placement) {
-    phase = new Placed(stream, placement);
+    phase = new Attached(stream, placement);
   }
 
   /** Called when the watch has left its stream. */
@@ -205,8 +205,8 @@ final class ResumableWatch {
   }
 
   void requestProgress() {
-    if (phase instanceof Placed placed && placed.placement().stage() instanceof Created) {
-      placed.stream().requestProgress();
+    if (phase instanceof Attached attached && attached.placement().stage() instanceof Created) {
+      attached.stream().requestProgress();
     }
   }
 
@@ -259,7 +259,7 @@ final class ResumableWatch {
   }
 
   private void restartAfter(Revision revision) {
-    if (next == 0 && (phase instanceof Unassigned || phase instanceof Placed)) {
+    if (next == 0 && (phase instanceof Unassigned || phase instanceof Attached)) {
       startAfter(revision);
       moveTo(new Unassigned()); // a request that is on its way has no revision
       manager.assignLater(this);

@@ -11,7 +11,7 @@ sealed interface WatchPhase {
   record Unassigned() implements WatchPhase {}
 
   /** The watch is on a stream. Its placement says whether the server has created it. */
-  record Placed(WatchStream stream, WatchPlacement placement) implements WatchPhase {
+  record Attached(WatchStream stream, WatchPlacement placement) implements WatchPhase {
     @Override
     public void cancel() {
       stream.cancel(placement);
