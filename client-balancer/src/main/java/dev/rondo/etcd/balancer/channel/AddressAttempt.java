@@ -19,6 +19,7 @@ import io.grpc.LoadBalancer.Subchannel;
 import io.grpc.Status;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,21 +38,22 @@ final class AddressAttempt {
   private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
 
   /** The next attempt to connect decides whether that cluster is admitted. */
-  private static final ConnectFailure OTHER_CLUSTER =
-      ConnectFailure.of(FailureKind.OTHER, "the connection leads to another cluster now");
+  private static final Status OTHER_CLUSTER =
+      Status.UNAVAILABLE.withDescription("the connection leads to another cluster now");
 
   private enum Phase {
     CONNECTING,
     /** The connection is up, and the member is not admitted yet. */
     IDENTIFYING,
-    /** The connector uses the connection. */
+    /** The pool uses the connection. */
     IN_PLACE,
     /** The attempt has failed, or was cancelled. */
     ABANDONED
   }
 
-  private final EndpointConnector connector;
+  private final EndpointPool pool;
   private final SocketAddress address;
+  private final boolean isAlone; // the connection is to be the only one of its endpoint
   private final BalancerContext context;
   private final ConnectAttempt owner;
   private final EndpointConnection connection;
@@ -61,35 +63,32 @@ final class AddressAttempt {
   private final long startedAt;
   private Phase phase = Phase.CONNECTING;
 
-  AddressAttempt(
-      EndpointConnector connector,
-      SocketAddress address,
-      BalancerContext context,
-      ConnectAttempt owner) {
-    this.connector = connector;
+  AddressAttempt(EndpointPool pool, SocketAddress address, boolean isAlone, ConnectAttempt owner) {
+    this.pool = pool;
     this.address = address;
-    this.context = context;
+    this.isAlone = isAlone;
+    this.context = pool.context();
     this.owner = owner;
     this.startedAt = context.scheduler().nanoTime();
-    Endpoint endpoint = connector.endpoint();
+    Endpoint endpoint = pool.endpoint();
     NettyView netty = new NettyView();
     Subchannel subchannel = subchannel(endpoint, context.transport().dial(address), netty);
     this.connection =
         new EndpointConnection(
-            endpoint, subchannel, netty, context.monitor().newHealth(), connector::streamFreed);
+            endpoint, subchannel, netty, context.monitor().newHealth(), context.onStreamFreed());
     connection.detectBalancer(
-        connector.mayHideMembers() && !connector.isConnected(),
-        () -> context.synchronization().execute(() -> connector.balancesRequests(connection)));
+        context.search().mayHideMembers() && !pool.isConnected(),
+        () -> context.synchronization().execute(() -> pool.balancesRequests(connection)));
     connection.detectOtherCluster(
-        () -> context.synchronization().execute(() -> connector.drop(connection, OTHER_CLUSTER)));
+        () -> context.synchronization().execute(() -> pool.drop(connection, OTHER_CLUSTER)));
     this.monitored =
         new MonitoredConnection(
             connection,
             new MemberProber(connection, context.probes(), context.timers()),
             new EventLoopPulse(netty),
-            () -> connector.unresponsive(connection));
+            () -> pool.unresponsive(connection));
     context.monitor().add(monitored);
-    this.limit = connector.connectTimeout().current();
+    this.limit = pool.connectTimeout().current();
     this.timeout =
         new ConnectTimeout(context.timers(), netty, limit, () -> owner.hangs(this), this::timedOut);
     subchannel.start(this::onStateChange);
@@ -115,10 +114,6 @@ final class AddressAttempt {
 
   SocketAddress address() {
     return address;
-  }
-
-  MonitoredConnection connection() {
-    return monitored;
   }
 
   void start() {
@@ -150,7 +145,7 @@ final class AddressAttempt {
 
   private void broken(ConnectFailure why) {
     if (phase == Phase.IN_PLACE) {
-      connector.lost(connection);
+      pool.lost(connection);
     } else {
       fail(why);
     }
@@ -181,15 +176,7 @@ final class AddressAttempt {
     Duration took = context.scheduler().since(start);
     if (report != null) {
       timeout.cancel(); // the member has responded, but may have to wait for others
-      owner.admit(
-          report,
-          mismatch -> {
-            if (mismatch == null) {
-              succeed(report, took);
-            } else {
-              fail(ConnectFailure.of(mismatch.toStatus()));
-            }
-          });
+      admit(report, took);
     } else if (FailureReason.isForeign(status) || FailureReason.isProxyError(status)) {
       fail(ConnectFailure.of(status));
     } else if (took.compareTo(limit) >= 0 || status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
@@ -201,19 +188,31 @@ final class AddressAttempt {
     }
   }
 
+  private void admit(MemberReport report, Duration probeTime) {
+    Consumer<@Nullable Status> verdict =
+        mismatch -> {
+          if (mismatch == null) {
+            succeed(report, probeTime);
+          } else {
+            fail(ConnectFailure.of(mismatch));
+          }
+        };
+    context.admission().check(pool.endpoint(), report, isAlone, verdict);
+  }
+
   private void succeed(@Nullable MemberReport report, Duration probeTime) {
     if (!isOver()) {
       end(Phase.IN_PLACE);
-      connector.connectTimeout().requestEnded(/* hasExpired= */ false);
-      connector.pool().setConnectTime(context.scheduler().since(startedAt));
+      pool.connectTimeout().requestEnded(/* hasExpired= */ false);
+      pool.setConnectTime(context.scheduler().since(startedAt));
       connection.becomeReady(report == null ? 0 : report.memberId(), probeTime);
-      owner.connected(this, report);
+      owner.connected(this, monitored, report);
     }
   }
 
   /** More time helps only if the server has accepted the connection. */
   private void timedOut() {
-    connector.connectTimeout().requestEnded(/* hasExpired= */ phase == Phase.IDENTIFYING);
+    pool.connectTimeout().requestEnded(/* hasExpired= */ phase == Phase.IDENTIFYING);
     fail(
         ConnectFailure.of(
             FailureKind.UNRESPONSIVE,

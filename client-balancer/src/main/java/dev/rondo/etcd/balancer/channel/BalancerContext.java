@@ -5,10 +5,13 @@ import dev.rondo.etcd.balancer.health.MonitoredContext;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.monitor.HealthMonitor;
 import dev.rondo.etcd.balancer.probe.ProbeSender;
+import dev.rondo.etcd.balancer.search.MemberSearch;
 import io.grpc.LoadBalancer.Helper;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
- * The objects that all parts of one balancer share.
+ * The objects that all connectors of one balancer share.
  *
  * @param synchronization the context in which all changes to endpoints run
  * @param probes sends probes to members
@@ -16,6 +19,9 @@ import io.grpc.LoadBalancer.Helper;
  * @param leaders finds the leader
  * @param cluster outlives the balancer
  * @param admission decides which members may be used
+ * @param members returns those that are connected, behind any endpoint
+ * @param onChange tells the balancer that a connector or its members have changed
+ * @param onStreamFreed lets attempts start that have waited for a stream; runs on any thread
  */
 record BalancerContext(
     Helper helper,
@@ -27,8 +33,25 @@ record BalancerContext(
     HealthMonitor monitor,
     LeaderMonitor leaders,
     KnownCluster cluster,
-    ClusterAdmission admission) {
+    ClusterAdmission admission,
+    MemberSearch search,
+    Supplier<Stream<ConnectedMember>> members,
+    Runnable onChange,
+    Runnable onStreamFreed) {
   Scheduler scheduler() {
     return channel.scheduler();
+  }
+
+  /** Returns whether this member is connected, behind any endpoint. */
+  boolean isConnectedTo(long memberId) {
+    return members.get().anyMatch(member -> member.connection().member().memberId() == memberId);
+  }
+
+  /** Returns how many sound voters are connected; 0 if the leader is known, and not connected. */
+  long servingVoters() {
+    long leader = leaders.leaderId();
+    return leader != 0 && !isConnectedTo(leader)
+        ? 0
+        : members.get().filter(ConnectedMember::isSoundVoter).count();
   }
 }

@@ -1,11 +1,13 @@
 package dev.rondo.etcd.balancer.channel;
 
+import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.ClusterChanged;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.probe.MemberReport;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,8 +38,7 @@ final class ClusterAdmission {
   private static final int VOTE_TICKS = 10;
 
   /** A member that waits for the vote. */
-  private record Applicant(
-      Endpoint endpoint, long clusterId, Consumer<@Nullable ClusterIdMismatchException> verdict) {}
+  private record Applicant(Endpoint endpoint, long clusterId, Consumer<@Nullable Status> verdict) {}
 
   private final KnownCluster cluster;
   private final ContextTimers timers;
@@ -86,16 +87,15 @@ final class ClusterAdmission {
    * Decides whether a member may be used: at once, or at the end of the vote. A member that does
    * not report its cluster may.
    *
+   * @param isAlone false for a member beside others of its endpoint; it cannot change the cluster
    * @param verdict receives why the member may not be used; null if it may
    */
   void check(
-      Endpoint endpoint,
-      MemberReport report,
-      Consumer<@Nullable ClusterIdMismatchException> verdict) {
+      Endpoint endpoint, MemberReport report, boolean isAlone, Consumer<@Nullable Status> verdict) {
     if (report.clusterId() == 0) {
       verdict.accept(null);
     } else if (cluster.isChosen()) {
-      verdict.accept(admit(endpoint, report.clusterId()));
+      verdict.accept(admit(endpoint, report.clusterId(), isAlone));
     } else {
       if (vote.isEmpty()) {
         startVote();
@@ -103,22 +103,6 @@ final class ClusterAdmission {
       vote.add(endpoint, report);
       applicants.add(new Applicant(endpoint, report.clusterId(), verdict));
       count();
-    }
-  }
-
-  /**
-   * As {@link #check}, for a member beside others of its endpoint. It cannot change the cluster.
-   */
-  void checkFurther(
-      Endpoint endpoint,
-      MemberReport report,
-      Consumer<@Nullable ClusterIdMismatchException> verdict) {
-    if (cluster.isChosen() && report.clusterId() != 0 && report.clusterId() != cluster.id()) {
-      verdict.accept(
-          new ClusterIdMismatchException(
-              report.clusterId(), "which is not the cluster of the members that are connected"));
-    } else {
-      check(endpoint, report, verdict);
     }
   }
 
@@ -163,9 +147,9 @@ final class ClusterAdmission {
     }
   }
 
-  private @Nullable ClusterIdMismatchException verdictOfVote(long clusterId) {
+  private @Nullable Status verdictOfVote(long clusterId) {
     if (!cluster.isChosen()) {
-      return new ClusterIdMismatchException(
+      return mismatch(
           clusterId,
           "and no cluster has more members among the endpoints than the others;"
               + " remove the endpoints of the wrong one");
@@ -173,9 +157,12 @@ final class ClusterAdmission {
     return clusterId == cluster.id() ? null : notOfTheOthers(clusterId);
   }
 
-  private @Nullable ClusterIdMismatchException admit(Endpoint endpoint, long clusterId) {
+  private @Nullable Status admit(Endpoint endpoint, long clusterId, boolean isAlone) {
     if (clusterId == cluster.id()) {
       return null;
+    }
+    if (!isAlone) {
+      return mismatch(clusterId, "which is not the cluster of the members that are connected");
     }
     List<EndpointConnector> others =
         connectors.values().stream().filter(other -> !other.endpoint().equals(endpoint)).toList();
@@ -189,7 +176,7 @@ final class ClusterAdmission {
     } else {
       String objection = objection(endpoint, clusterId);
       if (objection != null) {
-        return new ClusterIdMismatchException(
+        return mismatch(
             clusterId, "and no longer one of " + Long.toHexString(cluster.id()) + "; " + objection);
       }
     }
@@ -219,9 +206,14 @@ final class ClusterAdmission {
     return agreeing.size() > 1 ? null : "allowNewCluster lets a single endpoint change its cluster";
   }
 
-  private static ClusterIdMismatchException notOfTheOthers(long clusterId) {
-    return new ClusterIdMismatchException(
-        clusterId, "which is not the cluster of the other endpoints");
+  private static Status notOfTheOthers(long clusterId) {
+    return mismatch(clusterId, "which is not the cluster of the other endpoints");
+  }
+
+  private static Status mismatch(long clusterId, String why) {
+    return Status.FAILED_PRECONDITION
+        .withDescription(Code.CLUSTER_ID_MISMATCH.text())
+        .withCause(new ClusterIdMismatchException(clusterId, why));
   }
 
   private void choose(long clusterId) {

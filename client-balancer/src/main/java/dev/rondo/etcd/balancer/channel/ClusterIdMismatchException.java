@@ -1,7 +1,5 @@
 package dev.rondo.etcd.balancer.channel;
 
-import dev.rondo.etcd.api.Code;
-import io.grpc.Status;
 
 /** An endpoint was rejected because its member belongs to another cluster than the connection. */
 final class ClusterIdMismatchException extends IllegalStateException {
@@ -22,12 +20,5 @@ final class ClusterIdMismatchException extends IllegalStateException {
 
   long clusterId() {
     return clusterId;
-  }
-
-  /** Returns the failure of the endpoint. */
-  Status toStatus() {
-    return Status.FAILED_PRECONDITION
-        .withDescription(Code.CLUSTER_ID_MISMATCH.text())
-        .withCause(this);
   }
 }

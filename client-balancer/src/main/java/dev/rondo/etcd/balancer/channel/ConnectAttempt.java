@@ -5,6 +5,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.MemberReport;
+import dev.rondo.etcd.balancer.search.AddressRotation;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.HttpProxy;
 import io.grpc.Status;
@@ -16,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,21 +51,26 @@ final class ConnectAttempt {
       ConnectFailure.of(
           FailureKind.OTHER, "this process has no thread or no memory to look up the host");
 
-  /** Decides about an attempt, and gets its result. */
+  /** What an attempt is for. */
+  enum Goal {
+    /** The only connection of the endpoint, at any address. It replaces all others. */
+    SOLE_CONNECTION,
+    /** A further member, at the address whose turn it is. */
+    FURTHER_MEMBER,
+    /** A further member, but only at an address that was never tried. */
+    NEW_ADDRESS
+  }
+
+  /** Gets the result of an attempt. */
   interface Owner {
-    /** Returns which addresses of the host to try, in order. */
-    List<SocketAddress> select(List<SocketAddress> found);
-
-    /** Decides whether a member may be used; see {@link ClusterAdmission#check}. */
-    void admit(MemberReport report, Consumer<@Nullable ClusterIdMismatchException> verdict);
-
     /** Takes the connection. {@code report} is null if the server does not report its identity. */
-    void connected(MonitoredConnection made, @Nullable MemberReport report, SocketAddress address);
+    void connected(MonitoredConnection made, @Nullable MemberReport report);
 
     void failed(ConnectFailure why);
   }
 
-  private final EndpointConnector connector;
+  private final EndpointPool pool;
+  private final Goal goal;
   private final Owner owner;
   private final Endpoint peer; // the endpoint, or the proxy before it
   private final BalancerContext context;
@@ -83,14 +88,14 @@ final class ConnectAttempt {
    *
    * @param maxPerAddress how many connections to one address may be under way at once
    */
-  ConnectAttempt(
-      EndpointConnector connector, BalancerContext context, Owner owner, int maxPerAddress) {
+  ConnectAttempt(EndpointPool pool, Goal goal, Owner owner, int maxPerAddress) {
     this.owner = owner;
     this.repeats = Math.min(maxPerAddress, MAX_PER_ADDRESS) - 1;
-    this.connector = connector;
-    this.context = context;
+    this.pool = pool;
+    this.goal = goal;
+    this.context = pool.context();
     this.proxy = context.channel().settings().proxy();
-    this.peer = proxy == null ? connector.endpoint() : proxy.address();
+    this.peer = proxy == null ? pool.endpoint() : proxy.address();
   }
 
   void start() {
@@ -122,7 +127,7 @@ final class ConnectAttempt {
     isLookingUp = true;
     try {
       List<SocketAddress> found = context.transport().addresses(peer);
-      inContext(() -> connect(found));
+      context.synchronization().execute(() -> connect(found));
     } catch (UnknownHostException e) {
       lookupFailed(
           Status.UNAVAILABLE.withDescription("cannot resolve host " + peer.host()).withCause(e));
@@ -135,15 +140,17 @@ final class ConnectAttempt {
     }
   }
 
-  private void inContext(Runnable task) {
-    context.synchronization().execute(task);
-  }
-
   private void connect(List<SocketAddress> addresses) {
     if (isOver) {
       return;
     }
-    untried.addAll(owner.select(addresses));
+    AddressRotation rotation = pool.addresses();
+    rotation.update(addresses);
+    if (goal == Goal.SOLE_CONNECTION) {
+      untried.addAll(addresses);
+    } else if (goal == Goal.FURTHER_MEMBER || rotation.hasUntried()) {
+      untried.add(rotation.next());
+    }
     repeats = untried.size() == 1 ? repeats : 0;
     if (untried.isEmpty()) {
       fail(NOTHING_TO_TRY);
@@ -156,13 +163,10 @@ final class ConnectAttempt {
     Timer.stop(next);
     SocketAddress address = untried.remove();
     if (!untried.isEmpty()) {
-      next =
-          context
-              .timers()
-              .schedule(
-                  this::tryNext, address.equals(untried.peek()) ? REPEAT_DELAY : ATTEMPT_DELAY);
+      Duration delay = address.equals(untried.peek()) ? REPEAT_DELAY : ATTEMPT_DELAY;
+      next = context.timers().schedule(this::tryNext, delay);
     }
-    AddressAttempt attempt = new AddressAttempt(connector, address, context, this);
+    AddressAttempt attempt = new AddressAttempt(pool, address, goal == Goal.SOLE_CONNECTION, this);
     tried.add(attempt);
     attempt.start();
   }
@@ -176,15 +180,14 @@ final class ConnectAttempt {
     }
   }
 
-  void admit(MemberReport report, Consumer<@Nullable ClusterIdMismatchException> verdict) {
-    owner.admit(report, verdict);
-  }
-
   /** Uses the connection to the first address with a usable member. */
-  void connected(AddressAttempt attempt, @Nullable MemberReport report) {
+  void connected(AddressAttempt attempt, MonitoredConnection made, @Nullable MemberReport report) {
     tried.remove(attempt);
     cancel(NOT_NEEDED);
-    owner.connected(attempt.connection(), report, attempt.address());
+    if (goal == Goal.SOLE_CONNECTION) {
+      pool.addresses().tried(attempt.address());
+    }
+    owner.connected(made, report);
   }
 
   /** Handles a failed attempt at one address. */
@@ -201,7 +204,7 @@ final class ConnectAttempt {
   }
 
   private void lookupFailed(Status why) {
-    inContext(() -> fail(ConnectFailure.of(why)));
+    context.synchronization().execute(() -> fail(ConnectFailure.of(why)));
   }
 
   private void fail(ConnectFailure why) {

@@ -5,10 +5,12 @@ import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.endpoint.ReachedMember;
 import dev.rondo.etcd.balancer.health.BalancedRequests;
+import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.MemberProber;
 import dev.rondo.etcd.balancer.probe.MemberReport;
+import dev.rondo.etcd.balancer.routing.RoutingRules;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import io.grpc.Status;
 import java.time.Duration;
@@ -27,15 +29,16 @@ final class ConnectedMember implements MemberProber.Listener {
   /** A proxy that sheds load seldom refuses so many probes in a row. */
   private static final int MAX_PROXY_ERRORS = 4;
 
-  private static final ConnectFailure REPLACED =
-      ConnectFailure.of(FailureKind.OTHER, "the member was replaced by another");
+  private static final Status REPLACED =
+      Status.UNAVAILABLE.withDescription("the member was replaced by another");
 
   private final MonitoredConnection monitored;
   private final EndpointConnection connection;
   private final MemberProber prober;
-  private final BalancerContext context;
+  private final ContextTimers timers;
+  private final LeaderMonitor leaders;
   private final BiConsumer<ConnectedMember, MemberReport> onReport;
-  private final BiConsumer<EndpointConnection, ConnectFailure> onGone;
+  private final BiConsumer<EndpointConnection, Status> onGone;
   private volatile @Nullable MemberReport report; // null if it does not report, as some proxies do
   private @Nullable Timer promotionProbe;
   private int proxyErrors; // since the last report
@@ -48,14 +51,16 @@ final class ConnectedMember implements MemberProber.Listener {
    */
   ConnectedMember(
       MonitoredConnection made,
-      BalancerContext context,
+      ContextTimers timers,
+      LeaderMonitor leaders,
       BiConsumer<ConnectedMember, MemberReport> onReport,
-      BiConsumer<EndpointConnection, ConnectFailure> onGone) {
+      BiConsumer<EndpointConnection, Status> onGone) {
     this.onGone = onGone;
     this.monitored = made;
     this.connection = made.connection();
     this.prober = made.prober();
-    this.context = context;
+    this.timers = timers;
+    this.leaders = leaders;
     this.onReport = onReport;
     prober.setListener(this);
   }
@@ -85,6 +90,10 @@ final class ConnectedMember implements MemberProber.Listener {
   boolean isVoter() {
     MemberReport latest = report;
     return latest == null || !latest.isLearner();
+  }
+
+  boolean isSoundVoter() {
+    return isVoter() && RoutingRules.isSound(connection.health().verdict());
   }
 
   /**
@@ -138,12 +147,12 @@ final class ConnectedMember implements MemberProber.Listener {
 
   @Override
   public void onQuorum(long startNanos) {
-    context.leaders().quorumConfirmed(startNanos);
+    leaders.quorumConfirmed(startNanos);
   }
 
   @Override
   public void onTerm(long term) {
-    context.leaders().termSeen(term);
+    leaders.termSeen(term);
   }
 
   /**
@@ -158,7 +167,7 @@ final class ConnectedMember implements MemberProber.Listener {
     if (++proxyErrors < MAX_PROXY_ERRORS) {
       prober.status();
     } else {
-      onGone.accept(connection, ConnectFailure.of(status));
+      onGone.accept(connection, status);
     }
   }
 
@@ -173,7 +182,7 @@ final class ConnectedMember implements MemberProber.Listener {
       connection.health().setLeaderless(latest.leaderId() == 0);
     }
     if (latest.isLearner() && promotionProbe == null) {
-      promotionProbe = context.timers().schedule(this::probeLearner, LEARNER_PROBE_INTERVAL);
+      promotionProbe = timers.schedule(this::probeLearner, LEARNER_PROBE_INTERVAL);
     }
   }
 

@@ -14,7 +14,6 @@ import dev.rondo.etcd.balancer.monitor.HealthMonitor;
 import dev.rondo.etcd.balancer.monitor.MonitorListener;
 import dev.rondo.etcd.balancer.probe.ProbeSender;
 import dev.rondo.etcd.balancer.routing.PickTargets;
-import dev.rondo.etcd.balancer.routing.RoutingRules;
 import dev.rondo.etcd.balancer.search.MemberSearch;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import io.grpc.LoadBalancer;
@@ -79,10 +78,10 @@ final class EndpointBalancer extends LoadBalancer {
         new LeaderMonitor(
             timers,
             cluster.handOverLeader(),
-            () -> members().toList(),
+            this::members,
             publisher::hasHeldCall,
             monitor,
-            channel.listener(),
+            channel.listener()::onEvent,
             this::publish);
     search =
         new MemberSearch(
@@ -106,7 +105,11 @@ final class EndpointBalancer extends LoadBalancer {
             monitor,
             leaders,
             cluster,
-            admission);
+            admission,
+            search,
+            this::members,
+            this::changed,
+            this::pickAgain);
   }
 
   LeaderMonitor leaders() {
@@ -143,7 +146,7 @@ final class EndpointBalancer extends LoadBalancer {
     for (Endpoint endpoint : wanted) {
       EndpointConnector connector = before.get(endpoint);
       if (connector == null) {
-        connector = new EndpointConnector(endpoint, context, this);
+        connector = new EndpointConnector(endpoint, context);
         made.add(connector);
       }
       after.put(endpoint, connector);
@@ -161,7 +164,7 @@ final class EndpointBalancer extends LoadBalancer {
   }
 
   /** Handles a change of the state of a connector. */
-  void changed() {
+  private void changed() {
     publish();
     channel.listener().onChange();
     if (hasNoEventLoops()) {
@@ -221,29 +224,6 @@ final class EndpointBalancer extends LoadBalancer {
     connectors.values().forEach(EndpointConnector::retryIfOverdue);
   }
 
-  /** Returns how many sound voters are connected; 0 if the leader is known, and not connected. */
-  long servingVoters() {
-    long leader = leaders.leaderId();
-    return leader != 0 && !isConnectedTo(leader)
-        ? 0
-        : members()
-            .filter(
-                member ->
-                    member.isVoter()
-                        && RoutingRules.isSound(member.connection().health().verdict()))
-            .count();
-  }
-
-  /** Returns whether this member is connected, behind any endpoint. */
-  boolean isConnectedTo(long memberId) {
-    return memberKeys().stream().anyMatch(key -> key.memberId() == memberId);
-  }
-
-  /** See {@link MemberSearch#mayHideMembers}. */
-  boolean mayHideMembers() {
-    return search.mayHideMembers();
-  }
-
   /** Returns whether no endpoint was ever reached, and waiting will not change that. */
   private boolean isMisconfigured() {
     return !context.cluster().wasReached()
@@ -255,7 +235,7 @@ final class EndpointBalancer extends LoadBalancer {
    * Has gRPC pick again for all waiting calls, because some of them may use a stream now. Called on
    * any thread, and often: one pick serves all streams that became free before it.
    */
-  void pickAgain() {
+  private void pickAgain() {
     if (isPickDue.compareAndSet(false, true)) {
       timers.schedule(
           () -> {
@@ -338,7 +318,7 @@ final class EndpointBalancer extends LoadBalancer {
   }
 
   private Stream<ConnectedMember> members() {
-    return connectors.values().stream().flatMap(connector -> connector.members().stream());
+    return connectors.values().stream().flatMap(connector -> connector.pool().members().stream());
   }
 
   /** Returns whether gRPC has shut this balancer down, or should have. Called on any thread. */

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.balancer.channel.ConnectAttempt.Goal;
 import dev.rondo.etcd.balancer.channel.ConnectorPhase.BackingOff;
 import dev.rondo.etcd.balancer.channel.ConnectorPhase.ConnectPause;
 import dev.rondo.etcd.balancer.channel.ConnectorPhase.Connected;
@@ -16,33 +17,28 @@ import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
-import dev.rondo.etcd.balancer.internal.time.GrowingTimeout;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.balancer.probe.SchemeProbe;
-import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import io.grpc.Status;
-import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps one endpoint connected. A {@link ConnectAttempt} makes the first connection of its {@link
- * EndpointPool}, or one that replaces all others. The next attempt starts immediately after the
- * last member was disconnected or became unresponsive, and after a {@linkplain #MAX_BACKOFF
- * backoff} if the endpoint could not be reached.
+ * Decides when to connect to one endpoint. A {@link ConnectAttempt} makes the first connection of
+ * its {@link EndpointPool}, or one that replaces all others. The next attempt starts immediately
+ * after the last member was disconnected or became unresponsive, and after a {@linkplain
+ * #MAX_BACKOFF backoff} if the endpoint could not be reached.
  *
- * <p>Runs in gRPC's synchronization context, except for {@link #connectorStatus} and {@link
- * #members}.
+ * <p>Runs in gRPC's synchronization context, except for {@link #connectorStatus}.
  */
-final class EndpointConnector implements ConnectAttempt.Owner {
+final class EndpointConnector implements ConnectAttempt.Owner, EndpointPool.Listener {
   private static final Logger log = ConnectionLog.get();
 
   /**
@@ -62,17 +58,12 @@ final class EndpointConnector implements ConnectAttempt.Owner {
       Status.UNAVAILABLE.withDescription("the connection was replaced by one with new credentials");
   private static final Status REMOVED =
       Status.CANCELLED.withDescription("the endpoint was removed from the endpoint list");
-  private static final ConnectFailure NO_RESPONSE =
-      ConnectFailure.of(FailureKind.OTHER, "unresponsive: no response to a probe");
 
   private final Endpoint endpoint;
   private final BalancerContext context;
-  private final EndpointBalancer balancer;
   private final EndpointPool pool;
   private final SchemeProbe schemeProbe;
   private final Backoff backoff;
-  private final GrowingTimeout connectTimeout =
-      new GrowingTimeout(AddressAttempt.TIMEOUT, AddressAttempt.TIMEOUT.multipliedBy(4));
 
   private ConnectorPhase phase = Resting.NEW;
   private @Nullable ConnectFailure lastFailure; // since the last successful attempt
@@ -80,13 +71,12 @@ final class EndpointConnector implements ConnectAttempt.Owner {
   private long connectedUntil; // the last disconnect, or the beginning
   private volatile ConnectorStatus connectorStatus;
 
-  EndpointConnector(Endpoint endpoint, BalancerContext context, EndpointBalancer balancer) {
+  EndpointConnector(Endpoint endpoint, BalancerContext context) {
     ChannelContext channel = context.channel();
     Scheduler scheduler = context.scheduler();
     this.endpoint = endpoint;
     this.context = context;
-    this.balancer = balancer;
-    this.pool = new EndpointPool(this, context);
+    this.pool = new EndpointPool(endpoint, context, this);
     this.schemeProbe =
         new SchemeProbe(endpoint, channel.hosts(), scheduler, channel.blockingExecutor());
     this.backoff = new Backoff(scheduler, MAX_BACKOFF);
@@ -100,11 +90,6 @@ final class EndpointConnector implements ConnectAttempt.Owner {
     return endpoint;
   }
 
-  /** Returns the timeout of the next attempt, which grows while the member is there, but slow. */
-  GrowingTimeout connectTimeout() {
-    return connectTimeout;
-  }
-
   ConnectorStatus connectorStatus() {
     return connectorStatus;
   }
@@ -113,23 +98,8 @@ final class EndpointConnector implements ConnectAttempt.Owner {
     return pool;
   }
 
-  /** Returns the members that serve, the oldest connection first. */
-  List<ConnectedMember> members() {
-    return pool.members();
-  }
-
   boolean isConnected() {
-    return !members().isEmpty();
-  }
-
-  /** Returns whether the endpoint may stand for several members. */
-  boolean mayHideMembers() {
-    return balancer.mayHideMembers();
-  }
-
-  /** Returns whether this member is connected, behind any endpoint. */
-  boolean isReachedAnywhere(long memberId) {
-    return balancer.isConnectedTo(memberId);
+    return pool.isConnected();
   }
 
   /**
@@ -174,7 +144,7 @@ final class EndpointConnector implements ConnectAttempt.Owner {
     if (phase instanceof BackingOff waiting
         && context.scheduler().since(waiting.pause().start()).compareTo(MAX_BACKOFF) > 0) {
       connect();
-      balancer.changed();
+      context.onChange().run();
     }
   }
 
@@ -201,7 +171,8 @@ final class EndpointConnector implements ConnectAttempt.Owner {
   private ConnectAttempt newAttempt() {
     boolean hasHung = lastFailure != null && lastFailure.kind() == FailureKind.UNRESPONSIVE;
     int limit = context.channel().settings().maxConnectionsPerEndpoint();
-    return new ConnectAttempt(this, context, this, mayHideMembers() && !hasHung ? limit : 1);
+    boolean mayRepeat = context.search().mayHideMembers() && !hasHung;
+    return new ConnectAttempt(pool, Goal.SOLE_CONNECTION, this, mayRepeat ? limit : 1);
   }
 
   private void stopTrying(Status why) {
@@ -213,27 +184,12 @@ final class EndpointConnector implements ConnectAttempt.Owner {
   }
 
   @Override
-  public List<SocketAddress> select(List<SocketAddress> found) {
-    pool.addresses().update(found);
-    return found;
-  }
-
-  @Override
-  public void admit(MemberReport report, Consumer<@Nullable ClusterIdMismatchException> verdict) {
-    context.admission().check(endpoint, report, verdict);
-  }
-
-  @Override
-  public void connected(
-      MonitoredConnection made, @Nullable MemberReport report, SocketAddress address) {
-    List<ConnectedMember> before = members();
-    pool.stopLooking(REPLACED);
-    pool.remove(before);
-    pool.addresses().tried(address);
+  public void connected(MonitoredConnection made, @Nullable MemberReport report) {
+    List<ConnectedMember> before = pool.clear(REPLACED);
     context.admission().attemptEnded(endpoint);
     lastFailure = null;
     backoff.reset();
-    ConnectedMember member = add(made, report);
+    ConnectedMember member = pool.add(made, report);
     enter(new Connected());
     if (report != null) {
       context.leaders().reportReceived(report);
@@ -241,51 +197,10 @@ final class EndpointConnector implements ConnectAttempt.Owner {
     if (before.isEmpty()) {
       context.channel().listener().onEvent(new ConnectionEvent.Connected(endpoint));
     }
-    balancer.changed(); // before retire(): evicted streams must find the new connection
+    // before retire(): evicted streams must find the new connection
+    context.onChange().run();
     before.forEach(old -> old.connection().retire(REPLACED));
     member.greet();
-  }
-
-  /** Uses a further connection, which leads to another member. */
-  void join(MonitoredConnection made, MemberReport report) {
-    ConnectedMember member = add(made, report);
-    publishStatus();
-    context.leaders().reportReceived(report);
-    balancer.changed();
-    member.greet();
-  }
-
-  private ConnectedMember add(MonitoredConnection made, @Nullable MemberReport report) {
-    ConnectedMember member = new ConnectedMember(made, context, this::reportReceived, this::drop);
-    context
-        .cluster()
-        .reached(
-            made.connection().member(), report == null ? "" : report.version(), !isConnected());
-    if (report != null) {
-      member.accept(report);
-    }
-    pool.add(member);
-    return member;
-  }
-
-  /**
-   * Handles a response of another member on a connection. One connection then reaches them all, so
-   * the others are closed, unless streams would have to move for that.
-   */
-  void balancesRequests(EndpointConnection connection) {
-    if (pool.memberOf(connection).isEmpty() || connection.health().balanced() != null) {
-      return;
-    }
-    log.debug("{} spreads the requests of one connection over several members", endpoint);
-    List<ConnectedMember> before = members();
-    List<ConnectedMember> spare =
-        before.stream().skip(1).filter(member -> !member.connection().hasStreams()).toList();
-    pool.stopLooking(EndpointPool.NOT_NEEDED);
-    pool.remove(spare);
-    members().forEach(ConnectedMember::becomeBalancer);
-    publishStatus();
-    balancer.changed();
-    spare.forEach(member -> member.connection().drain(EndpointPool.NOT_NEEDED));
   }
 
   @Override
@@ -304,18 +219,17 @@ final class EndpointConnector implements ConnectAttempt.Owner {
       keepCurrent(why);
       return;
     }
-    disconnected(withScheme(why), false);
+    disconnected(withScheme(why));
     // All clients lose a member at once, and there is no hurry while others serve.
-    boolean canWait = balancer.memberKeys().size() > 1;
+    boolean canWait = context.members().get().count() > 1;
     Duration delay = canWait ? backoff.longest() : backoff.next();
     // an attempt at a silent member takes seconds by itself
     Duration down =
         why.kind() == FailureKind.UNRESPONSIVE
             ? Duration.ZERO
             : context.scheduler().since(connectedUntil);
-    backOff(
-        delay, new ConnectPause(context.scheduler().nanoTime(), down, balancer.servingVoters()));
-    balancer.changed();
+    backOff(delay, new ConnectPause(context.scheduler().nanoTime(), down, context.servingVoters()));
+    context.onChange().run();
   }
 
   private void backOff(Duration step, ConnectPause pause) {
@@ -326,7 +240,7 @@ final class EndpointConnector implements ConnectAttempt.Owner {
   private void stepEnded(ConnectPause pause) {
     Duration step = backoff.longest();
     if (pause.mayLast(
-        context.scheduler().since(pause.start()).plus(step), balancer.servingVoters())) {
+        context.scheduler().since(pause.start()).plus(step), context.servingVoters())) {
       backOff(step, pause);
     } else {
       connect();
@@ -362,65 +276,23 @@ final class EndpointConnector implements ConnectAttempt.Owner {
     enter(new Outdated(context.timers().schedule(this::connect, REPLACEMENT_RETRY_DELAY)));
   }
 
-  /**
-   * Handles a connection that is closed, or that the server is about to close (GOAWAY). Calls in
-   * flight may complete on it.
-   */
-  void lost(EndpointConnection gone) {
-    Optional<ConnectedMember> member = pool.memberOf(gone);
-    if (member.isPresent()) {
-      disconnect(member.get(), ConnectFailure.CONNECTION_LOST);
-      gone.retire(ConnectFailure.CONNECTION_LOST.status());
-    } else {
-      gone.close();
-    }
-  }
-
-  /** Stops using a connection. Calls in flight may complete on it. */
-  void drop(EndpointConnection gone, ConnectFailure why) {
-    pool.memberOf(gone)
-        .ifPresent(
-            member -> {
-              disconnect(member, why);
-              gone.drain(ConnectFailure.CONNECTION_LOST.status());
-            });
-  }
-
-  /** Disconnects an unresponsive member and evicts the attempts on its connection. */
-  void unresponsive(EndpointConnection gone) {
-    pool.memberOf(gone).ifPresent(member -> disconnect(member, NO_RESPONSE));
-    gone.evictAll(NO_RESPONSE.status());
-  }
-
-  /** Lets attempts start that have waited for a stream. Called on any thread. */
-  void streamFreed() {
-    balancer.pickAgain();
-  }
-
-  private void disconnect(ConnectedMember member, ConnectFailure why) {
-    pool.remove(List.of(member));
-    if (!isConnected()) {
-      reconnect(member.report(), why);
-      return;
-    }
-    String id = Long.toHexString(member.connection().member().memberId());
-    log.debug("lost member {} behind {}: {}", id, endpoint, FailureReason.of(why.status()));
+  @Override
+  public void onMembersChanged() {
     publishStatus();
-    context.leaders().memberDisconnected(member.report());
-    balancer.changed(); // before attempts are evicted: their retries must find the other members
   }
 
   /** Goes on with the attempt of a replacement, or starts one. */
-  private void reconnect(@Nullable MemberReport report, ConnectFailure why) {
-    pool.stopLooking(why.status());
+  @Override
+  public void onLastMemberLost(@Nullable MemberReport report, ConnectFailure why) {
     ConnectAttempt started = phase.attempt();
     ConnectAttempt attempt = started == null ? newAttempt() : started;
     Timer.stop(phase.retry());
     connectedUntil = context.scheduler().nanoTime();
-    disconnected(why, true);
+    disconnected(why);
     enter(new Connecting(attempt));
     context.leaders().memberDisconnected(report);
-    balancer.changed(); // before attempts are evicted: their retries must find the other endpoints
+    // before attempts are evicted: their retries must find the other endpoints
+    context.onChange().run();
     if (started == null) {
       attempt.start();
     }
@@ -430,10 +302,10 @@ final class EndpointConnector implements ConnectAttempt.Owner {
    * Reports a disconnect, or a failed attempt if its error code differs from that of the last one.
    * Descriptions are not compared, because they may alternate between attempts.
    */
-  private void disconnected(ConnectFailure why, boolean wasConnected) {
+  private void disconnected(ConnectFailure why) {
     EndpointFailure now = why.describe(endpoint);
     boolean isNews =
-        wasConnected
+        connectorStatus.state() == State.CONNECTED
             || connectorStatus.description().filter(last -> last.code() == now.code()).isEmpty();
     lastFailure = why;
     if (isNews) {
@@ -444,48 +316,10 @@ final class EndpointConnector implements ConnectAttempt.Owner {
     }
   }
 
-  private void reportReceived(ConnectedMember member, MemberReport report) {
-    if (members().equals(List.of(member))) {
-      context.admission().check(endpoint, report, mismatch -> checked(member, report, mismatch));
-    } else if (members().contains(member)) {
-      context
-          .admission()
-          .checkFurther(endpoint, report, mismatch -> checked(member, report, mismatch));
-    }
-  }
-
-  private void checked(
-      ConnectedMember member, MemberReport report, @Nullable ClusterIdMismatchException mismatch) {
-    if (!members().contains(member)) {
-      return;
-    }
-    if (mismatch != null) { // it did not report at first
-      drop(member.connection(), ConnectFailure.of(mismatch.toStatus()));
-      return;
-    }
-    boolean isNews = !report.equals(member.report());
-    if (isNews) {
-      // it may have needed a token
-      context
-          .cluster()
-          .reached(member.connection().member(), report.version(), members().size() == 1);
-      context.leaders().memberChanged(member.report(), report);
-    }
-    member.accept(report);
-    publishStatus();
-    context.leaders().reportReceived(report);
-    context.leaders().forgetUnlessReported();
-    if (isNews) {
-      balancer.changed();
-    }
-  }
-
   /** Stops connecting. Attempts in flight may complete, except for streams, which are evicted. */
   void close() {
-    List<ConnectedMember> last = members();
     stopTrying(REMOVED);
-    pool.stopLooking(REMOVED);
-    pool.remove(last);
+    List<ConnectedMember> last = pool.clear(REMOVED);
     leavePhase();
     phase = Resting.CLOSED; // the status stays, for callers that ask why their calls have failed
     last.forEach(member -> member.connection().retire(REMOVED));
@@ -513,7 +347,7 @@ final class EndpointConnector implements ConnectAttempt.Owner {
             state == before.state() ? before.since() : context.scheduler().now(),
             failure,
             failure.map(why -> why.describe(endpoint)),
-            members());
+            pool.members());
   }
 
   private State state() {

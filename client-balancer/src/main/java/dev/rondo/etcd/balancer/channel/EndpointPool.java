@@ -1,16 +1,19 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.balancer.channel.ConnectAttempt.Goal;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
+import dev.rondo.etcd.balancer.internal.MemberKey;
+import dev.rondo.etcd.balancer.internal.time.GrowingTimeout;
 import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.balancer.search.AddressRotation;
 import dev.rondo.etcd.balancer.search.SearchedEndpoint;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
+import dev.rondo.etcd.balancer.transport.FailureReason;
 import io.grpc.Status;
-import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,25 +21,40 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * The members that are connected behind one endpoint, with one connection each. Usually that is
- * one. The {@link EndpointConnector} makes the first connection, and the search asks for more.
+ * one. The {@link EndpointConnector} makes the first connection, and the search asks for more. The
+ * pool checks what its members report, and removes those that are lost.
  *
  * <p>Runs in gRPC's synchronization context, except for {@link #members}.
  */
 final class EndpointPool implements SearchedEndpoint {
   private static final Logger log = ConnectionLog.get();
 
-  static final Status NOT_NEEDED =
+  private static final Status NOT_NEEDED =
       Status.UNAVAILABLE.withDescription("another connection to the endpoint takes its place");
 
-  private final EndpointConnector connector;
+  private static final ConnectFailure NO_RESPONSE =
+      ConnectFailure.of(FailureKind.OTHER, "unresponsive: no response to a probe");
+
+  /** Hears of the changes that it has not made itself. */
+  interface Listener {
+    /** Called when members have come or gone, and at least one is left. */
+    void onMembersChanged();
+
+    /** Called with the last report of that member; null if it had not reported. */
+    void onLastMemberLost(@Nullable MemberReport report, ConnectFailure why);
+  }
+
+  private final Endpoint endpoint;
+  private final Listener listener;
   private final BalancerContext context;
+  private final GrowingTimeout connectTimeout =
+      new GrowingTimeout(AddressAttempt.TIMEOUT, AddressAttempt.TIMEOUT.multipliedBy(4));
   private final AddressRotation addresses = new AddressRotation();
   private final List<FurtherAttempt> attempts = new ArrayList<>(); // in flight
   private final Set<Long> shownMembers = new HashSet<>();
@@ -44,8 +62,9 @@ final class EndpointPool implements SearchedEndpoint {
   private Duration connectTime = Duration.ZERO;
   private boolean isOtherClusterLogged;
 
-  EndpointPool(EndpointConnector connector, BalancerContext context) {
-    this.connector = connector;
+  EndpointPool(Endpoint endpoint, BalancerContext context, Listener listener) {
+    this.endpoint = endpoint;
+    this.listener = listener;
     this.context = context;
   }
 
@@ -53,7 +72,15 @@ final class EndpointPool implements SearchedEndpoint {
     return members;
   }
 
-  Optional<ConnectedMember> memberOf(EndpointConnection connection) {
+  boolean isConnected() {
+    return !members.isEmpty();
+  }
+
+  BalancerContext context() {
+    return context;
+  }
+
+  private Optional<ConnectedMember> memberOf(EndpointConnection connection) {
     return members.stream().filter(member -> member.connection() == connection).findFirst();
   }
 
@@ -61,21 +88,148 @@ final class EndpointPool implements SearchedEndpoint {
     return addresses;
   }
 
-  void add(ConnectedMember member) {
-    long id = member.connection().member().memberId();
-    if (id != 0) {
-      shownMembers.add(id);
+  /** Returns the timeout of the next attempt, which grows while the member is there, but slow. */
+  GrowingTimeout connectTimeout() {
+    return connectTimeout;
+  }
+
+  /** Adds the member behind a connection. The caller announces it. */
+  ConnectedMember add(MonitoredConnection made, @Nullable MemberReport report) {
+    ConnectedMember member =
+        new ConnectedMember(
+            made, context.timers(), context.leaders(), this::reportReceived, this::drop);
+    MemberKey key = made.connection().member();
+    context.cluster().reached(key, report == null ? "" : report.version(), !isConnected());
+    if (report != null) {
+      member.accept(report);
+    }
+    if (key.memberId() != 0) {
+      shownMembers.add(key.memberId());
     }
     members = Stream.concat(members.stream(), Stream.of(member)).toList();
+    return member;
+  }
+
+  /** Uses a further connection, which leads to another member. */
+  private void join(MonitoredConnection made, MemberReport report) {
+    ConnectedMember member = add(made, report);
+    listener.onMembersChanged();
+    context.leaders().reportReceived(report);
+    context.onChange().run();
+    member.greet();
+  }
+
+  /**
+   * Handles a response of another member on a connection. One connection then reaches them all, so
+   * the others are closed, unless streams would have to move for that.
+   */
+  void balancesRequests(EndpointConnection connection) {
+    if (memberOf(connection).isEmpty() || connection.health().balanced() != null) {
+      return;
+    }
+    log.debug("{} spreads the requests of one connection over several members", endpoint);
+    List<ConnectedMember> spare =
+        members.stream().skip(1).filter(member -> !member.connection().hasStreams()).toList();
+    stopLooking(NOT_NEEDED);
+    remove(spare);
+    members.forEach(ConnectedMember::becomeBalancer);
+    listener.onMembersChanged();
+    context.onChange().run();
+    spare.forEach(member -> member.connection().drain(NOT_NEEDED));
+  }
+
+  /**
+   * Handles a connection that is closed, or that the server is about to close (GOAWAY). Calls in
+   * flight may complete on it.
+   */
+  void lost(EndpointConnection gone) {
+    if (disconnect(gone, ConnectFailure.CONNECTION_LOST)) {
+      gone.retire(ConnectFailure.CONNECTION_LOST.status());
+    } else {
+      gone.close();
+    }
+  }
+
+  /** Stops using a connection. Calls in flight may complete on it. */
+  void drop(EndpointConnection gone, Status why) {
+    if (disconnect(gone, ConnectFailure.of(why))) {
+      gone.drain(ConnectFailure.CONNECTION_LOST.status());
+    }
+  }
+
+  /** Disconnects an unresponsive member and evicts the attempts on its connection. */
+  void unresponsive(EndpointConnection gone) {
+    disconnect(gone, NO_RESPONSE);
+    gone.evictAll(NO_RESPONSE.status());
+  }
+
+  /** Removes the member behind a connection. Returns false if there is none. */
+  private boolean disconnect(EndpointConnection gone, ConnectFailure why) {
+    ConnectedMember member = memberOf(gone).orElse(null);
+    if (member == null) {
+      return false;
+    }
+    remove(List.of(member));
+    if (!isConnected()) {
+      stopLooking(why.status());
+      listener.onLastMemberLost(member.report(), why);
+      return true;
+    }
+    String id = Long.toHexString(member.connection().member().memberId());
+    log.debug("lost member {} behind {}: {}", id, endpoint, FailureReason.of(why.status()));
+    listener.onMembersChanged();
+    context.leaders().memberDisconnected(member.report());
+    // before attempts are evicted: their retries must find the other members
+    context.onChange().run();
+    return true;
+  }
+
+  private void reportReceived(ConnectedMember member, MemberReport report) {
+    if (members.contains(member)) {
+      boolean isAlone = members.size() == 1;
+      context.admission().check(endpoint, report, isAlone, why -> checked(member, report, why));
+    }
+  }
+
+  private void checked(ConnectedMember member, MemberReport report, @Nullable Status mismatch) {
+    if (!members.contains(member)) {
+      return;
+    }
+    if (mismatch != null) { // it did not report at first
+      drop(member.connection(), mismatch);
+      return;
+    }
+    boolean isNews = !report.equals(member.report());
+    if (isNews) {
+      // it may have needed a token
+      context
+          .cluster()
+          .reached(member.connection().member(), report.version(), members.size() == 1);
+      context.leaders().memberChanged(member.report(), report);
+    }
+    member.accept(report);
+    context.leaders().reportReceived(report);
+    context.leaders().forgetUnlessReported();
+    if (isNews) {
+      context.onChange().run();
+    }
+  }
+
+  /** Removes and returns all members, and leaves their connections to the caller. */
+  List<ConnectedMember> clear(Status why) {
+    List<ConnectedMember> before = members;
+    stopLooking(why);
+    members = List.of();
+    return before;
   }
 
   /** Removes members, and leaves their connections to the caller. */
-  void remove(List<ConnectedMember> gone) {
+  private void remove(List<ConnectedMember> gone) {
     members = members.stream().filter(member -> !gone.contains(member)).toList();
   }
 
   /** Cancels the attempts at further connections. */
-  void stopLooking(Status why) {
+  private void stopLooking(Status why) {
     for (FurtherAttempt further : List.copyOf(attempts)) {
       further.attempt.cancel(why);
       further.ended();
@@ -84,7 +238,7 @@ final class EndpointPool implements SearchedEndpoint {
 
   @Override
   public Endpoint endpoint() {
-    return connector.endpoint();
+    return endpoint;
   }
 
   @Override
@@ -113,7 +267,8 @@ final class EndpointPool implements SearchedEndpoint {
 
   @Override
   public void tryAnother(boolean isForNewAddress, Runnable then) {
-    FurtherAttempt further = new FurtherAttempt(isForNewAddress, then);
+    Goal goal = isForNewAddress ? Goal.NEW_ADDRESS : Goal.FURTHER_MEMBER;
+    FurtherAttempt further = new FurtherAttempt(goal, then);
     attempts.add(further);
     further.attempt.start();
   }
@@ -121,33 +276,19 @@ final class EndpointPool implements SearchedEndpoint {
   /** One attempt to reach another member, at one address. */
   private final class FurtherAttempt implements ConnectAttempt.Owner {
     private final ConnectAttempt attempt;
-    private final boolean isForNewAddress;
     private final Runnable then;
 
-    FurtherAttempt(boolean isForNewAddress, Runnable then) {
-      this.attempt = new ConnectAttempt(connector, context, this, 1);
-      this.isForNewAddress = isForNewAddress;
+    FurtherAttempt(Goal goal, Runnable then) {
+      this.attempt = new ConnectAttempt(EndpointPool.this, goal, this, 1);
       this.then = then;
     }
 
     @Override
-    public List<SocketAddress> select(List<SocketAddress> found) {
-      addresses.update(found);
-      return isForNewAddress && !addresses.hasUntried() ? List.of() : List.of(addresses.next());
-    }
-
-    @Override
-    public void admit(MemberReport report, Consumer<@Nullable ClusterIdMismatchException> verdict) {
-      context.admission().checkFurther(endpoint(), report, verdict);
-    }
-
-    @Override
-    public void connected(
-        MonitoredConnection made, @Nullable MemberReport report, SocketAddress address) {
+    public void connected(MonitoredConnection made, @Nullable MemberReport report) {
       ended();
       if (report != null && isWanted(report.memberId())) {
         log.debug("found member {} behind {}", Long.toHexString(report.memberId()), endpoint());
-        connector.join(made, report);
+        join(made, report);
       } else {
         made.connection().discard(NOT_NEEDED);
       }
@@ -156,7 +297,7 @@ final class EndpointPool implements SearchedEndpoint {
     private boolean isWanted(long memberId) {
       return memberId != 0
           && members.size() < context.channel().settings().maxConnectionsPerEndpoint()
-          && !connector.isReachedAnywhere(memberId);
+          && !context.isConnectedTo(memberId);
     }
 
     @Override

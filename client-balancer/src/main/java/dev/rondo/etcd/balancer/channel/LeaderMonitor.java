@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,10 +34,10 @@ final class LeaderMonitor {
 
   private final ContextTimers timers;
   private final LeaderTracker tracker;
-  private final Supplier<List<ConnectedMember>> members;
+  private final Supplier<Stream<ConnectedMember>> members;
   private final BooleanSupplier hasHeldCall;
   private final HealthMonitor health;
-  private final ChannelListener listener;
+  private final Consumer<ConnectionEvent> events;
   private final Runnable onChange;
   private long lostAt; // when the leader was last disconnected
   private boolean isUrgent; // writes would wait for a leader
@@ -55,17 +56,17 @@ final class LeaderMonitor {
   LeaderMonitor(
       ContextTimers timers,
       LeaderTracker tracker,
-      Supplier<List<ConnectedMember>> members,
+      Supplier<Stream<ConnectedMember>> members,
       BooleanSupplier hasHeldCall,
       HealthMonitor health,
-      ChannelListener listener,
+      Consumer<ConnectionEvent> events,
       Runnable onChange) {
     this.timers = timers;
     this.tracker = tracker;
     this.members = members;
     this.hasHeldCall = hasHeldCall;
     this.health = health;
-    this.listener = listener;
+    this.events = events;
     this.onChange = onChange;
   }
 
@@ -95,8 +96,7 @@ final class LeaderMonitor {
       probeAll(); // each member reports itself whether it leads; at the start, all do so anyway
     }
     if (report.leaderId() != 0) {
-      listener.onEvent(
-          new ConnectionEvent.LeaderSeen(MemberId.of(report.leaderId()), report.term()));
+      events.accept(new ConnectionEvent.LeaderSeen(MemberId.of(report.leaderId()), report.term()));
     }
     onChange.run();
   }
@@ -150,11 +150,11 @@ final class LeaderMonitor {
 
   void clusterChanged(ConnectionEvent.ClusterChanged change) {
     tracker.reset();
-    listener.onEvent(change);
+    events.accept(change);
   }
 
   private Stream<MemberReport> reports() {
-    return members.get().stream().map(ConnectedMember::report).filter(Objects::nonNull);
+    return members.get().map(ConnectedMember::report).filter(Objects::nonNull);
   }
 
   /** Asks all connected members for their leader. */
@@ -163,7 +163,7 @@ final class LeaderMonitor {
   }
 
   private Stream<MemberProber> probers() {
-    return members.get().stream().map(ConnectedMember::prober);
+    return members.get().map(ConnectedMember::prober);
   }
 
   /**
