@@ -72,7 +72,7 @@ final class AddressAttempt {
     this.startedAt = context.scheduler().nanoTime();
     Endpoint endpoint = pool.endpoint();
     NettyView netty = new NettyView();
-    Subchannel subchannel = subchannel(endpoint, context.transport().dial(address), netty);
+    Subchannel subchannel = subchannel(endpoint, context.channel().dial(address), netty);
     this.connection =
         new EndpointConnection(
             endpoint, subchannel, netty, context.monitor().newHealth(), context.onStreamFreed());

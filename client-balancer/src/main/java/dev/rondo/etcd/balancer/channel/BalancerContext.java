@@ -26,7 +26,6 @@ import java.util.stream.Stream;
 record BalancerContext(
     Helper helper,
     ChannelContext channel,
-    Transport transport,
     MonitoredContext synchronization,
     ContextTimers timers,
     ProbeSender probes,

@@ -4,9 +4,14 @@ import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.dns.HostLookup;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
+import dev.rondo.etcd.balancer.internal.Environment;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.probe.ProbeCredentials;
 import dev.rondo.etcd.balancer.transport.ContextClassLoaderGuard;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnknownHostException;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -36,6 +41,18 @@ public record ChannelContext(
   public ChannelContext {
     Executor given = blockingExecutor;
     blockingExecutor = task -> given.execute(() -> ContextClassLoaderGuard.start(task));
+  }
+
+  /** Returns at least one address, in the order in which they should be tried. May block. */
+  List<SocketAddress> addresses(Endpoint endpoint) throws UnknownHostException {
+    Environment simulated = settings.environment();
+    return simulated == null ? hosts.addresses(endpoint) : simulated.lookUp(endpoint);
+  }
+
+  /** Returns what gRPC has to connect to, for one attempt at one of those addresses. */
+  SocketAddress dial(SocketAddress address) {
+    Environment simulated = settings.environment();
+    return simulated == null ? address : simulated.dial((InetSocketAddress) address);
   }
 
   /** Returns the authority of requests to {@code endpoint}. */

@@ -126,7 +126,7 @@ final class ConnectAttempt {
   private void lookUp() {
     isLookingUp = true;
     try {
-      List<SocketAddress> found = context.transport().addresses(peer);
+      List<SocketAddress> found = context.channel().addresses(peer);
       context.synchronization().execute(() -> connect(found));
     } catch (UnknownHostException e) {
       lookupFailed(

@@ -19,13 +19,14 @@ import java.util.Optional;
  * @param members those that serve, the oldest connection first
  */
 record ConnectorStatus(
+    Endpoint endpoint,
     State state,
     Instant since,
     Optional<ConnectFailure> lastFailure,
     Optional<EndpointFailure> description,
     List<ConnectedMember> members) {
   /** Returns what users see of the endpoint, while the member with this ID leads. */
-  EndpointStatus describe(Endpoint endpoint, long leader) {
+  EndpointStatus describe(long leader) {
     Optional<ConnectedMember> first = members.stream().findFirst();
     Optional<ReachedMember> named = first.flatMap(member -> member.status(leader));
     Optional<MemberHealth> health = first.map(member -> member.connection().health());

@@ -3,7 +3,6 @@ package dev.rondo.etcd.balancer.channel;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.MonitoredContext;
@@ -59,7 +58,6 @@ final class EndpointBalancer extends LoadBalancer {
   EndpointBalancer(
       Helper helper,
       ChannelContext channel,
-      Transport transport,
       ProbeSender probes,
       KnownCluster cluster,
       Runnable onOver) {
@@ -98,7 +96,6 @@ final class EndpointBalancer extends LoadBalancer {
         new BalancerContext(
             helper,
             channel,
-            transport,
             synchronization,
             timers,
             probes,
@@ -112,6 +109,10 @@ final class EndpointBalancer extends LoadBalancer {
             this::pickAgain);
   }
 
+  PickerPublisher publisher() {
+    return publisher;
+  }
+
   LeaderMonitor leaders() {
     return leaders;
   }
@@ -121,11 +122,11 @@ final class EndpointBalancer extends LoadBalancer {
     return synchronization;
   }
 
-  /** Uses the endpoints of {@link EndpointResolver}, which may be the same as before. */
+  /** Uses the endpoints of {@link EndpointResolverProvider}, which may be the same as before. */
   @Override
   public Status acceptResolvedAddresses(ResolvedAddresses resolved) {
     List<Endpoint> wanted =
-        Objects.requireNonNull(resolved.getAttributes().get(EndpointResolver.ENDPOINTS));
+        Objects.requireNonNull(resolved.getAttributes().get(EndpointResolverProvider.ENDPOINTS));
     // if there are none yet, calls wait until an endpoint source provides some
     if (!wanted.isEmpty() && !wanted.equals(List.copyOf(connectors.keySet()))) {
       replace(wanted);
@@ -193,7 +194,7 @@ final class EndpointBalancer extends LoadBalancer {
     publisher.publish(
         targets,
         connectors.values(),
-        isMisconfigured() ? Reachability.misconfiguration(statuses(), failureKinds()) : null);
+        isMisconfigured() ? Reachability.misconfiguration(statuses()) : null);
   }
 
   private void updateSearch() {
@@ -273,7 +274,7 @@ final class EndpointBalancer extends LoadBalancer {
       return;
     }
     member.onRefusal(code);
-    if (!member.hasLeaderInfo() && leader().equals(Optional.of(key))) {
+    if (!member.hasLeaderInfo() && publisher.leader().equals(Optional.of(key))) {
       leaders.probeAll(); // only the others have said that it leads
     }
   }
@@ -281,35 +282,13 @@ final class EndpointBalancer extends LoadBalancer {
   /**
    * Returns the status of all endpoints, in the order of the endpoint list. Called on any thread.
    */
-  List<EndpointStatus> statuses() {
-    long leader = leaders.leaderId();
-    return connectors.values().stream()
-        .map(connector -> connector.connectorStatus().describe(connector.endpoint(), leader))
-        .toList();
-  }
-
-  /** Returns the kind of the last failure of each endpoint that has one. Called on any thread. */
-  List<FailureKind> failureKinds() {
-    return connectors.values().stream()
-        .map(connector -> connector.connectorStatus().lastFailure())
-        .flatMap(Optional::stream)
-        .map(ConnectFailure::kind)
-        .toList();
+  List<ConnectorStatus> statuses() {
+    return connectors.values().stream().map(EndpointConnector::connectorStatus).toList();
   }
 
   /** Returns the members that are connected. Called on any thread. */
   List<MemberKey> memberKeys() {
     return members().map(member -> member.connection().member()).toList();
-  }
-
-  /** Returns the member that gets all writes, although there are others. Called on any thread. */
-  Optional<MemberKey> leader() {
-    return publisher.leader();
-  }
-
-  /** See {@link PickerPublisher#awaitsLeader}. Called on any thread. */
-  boolean awaitsLeader() {
-    return publisher.awaitsLeader();
   }
 
   /** Returns whether no connected member sees a leader. Called on any thread. */

@@ -67,7 +67,7 @@ public final class EndpointChannel extends Channel {
 
   @Override
   public String authority() {
-    return keeper.current().channel().authority();
+    return keeper.current().intercepted().authority();
   }
 
   /**
@@ -79,11 +79,7 @@ public final class EndpointChannel extends Channel {
     isIncompatible = false;
     CountDownLatch inUse = new CountDownLatch(1);
     ContextClassLoaderGuard.start(
-        () ->
-            keeper
-                .working()
-                .balancer()
-                .run(balancer -> balancer.updateEndpoints(inUse::countDown)));
+        () -> keeper.working().run(balancer -> balancer.updateEndpoints(inUse::countDown)));
     try {
       var unused = inUse.await(1, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
@@ -95,7 +91,7 @@ public final class EndpointChannel extends Channel {
   public void fail(LinkageError error) {
     isIncompatible = true;
     Status failure = FailureReason.incompatibleLibrary(error);
-    keeper.working().balancer().run(balancer -> balancer.handleNameResolutionError(failure));
+    keeper.working().run(balancer -> balancer.handleNameResolutionError(failure));
   }
 
   /** Returns whether no endpoint can be found because a library is missing or incompatible. */
@@ -113,34 +109,38 @@ public final class EndpointChannel extends Channel {
    * Unary calls complete on the old connections; streams are evicted.
    */
   public void replaceConnections() {
-    ContextClassLoaderGuard.start(
-        () -> keeper.working().balancer().run(EndpointBalancer::replaceConnections));
+    ContextClassLoaderGuard.start(() -> keeper.working().run(EndpointBalancer::replaceConnections));
   }
 
   /** Returns the status of all endpoints, in the order of the endpoint list. */
   public List<EndpointStatus> statuses() {
-    return keeper.current().balancer().statuses();
+    long leader = cluster.leader().leaderId();
+    return connectorStatuses().stream().map(status -> status.describe(leader)).toList();
+  }
+
+  List<ConnectorStatus> connectorStatuses() {
+    return keeper.current().read(EndpointBalancer::statuses, List.of());
   }
 
   /** Returns the members that are connected. */
   public List<MemberKey> members() {
-    return keeper.current().balancer().members();
+    return keeper.current().read(EndpointBalancer::memberKeys, List.of());
   }
 
   /** Returns whether a read may find a second member for its copy. */
   public boolean hasChoice() {
-    return endpoints.size() > 1 || keeper.current().balancer().hasChoice();
+    return endpoints.size() > 1 || keeper.current().read(EndpointBalancer::hasChoice, true);
   }
 
   /** Looks for the members that are missing at once, because a call waits for one of them. */
   public void lookAgain() {
-    keeper.current().balancer().run(EndpointBalancer::lookAgain);
+    keeper.current().run(EndpointBalancer::lookAgain);
   }
 
   /** Prepares for a pinned call, whose member may have come back during a long backoff. */
   public void prepareFor(Pin pin) {
     if (members().stream().noneMatch(pin::allows)) {
-      keeper.current().balancer().run(EndpointBalancer::retryOverdue);
+      keeper.current().run(EndpointBalancer::retryOverdue);
     }
   }
 
@@ -152,7 +152,7 @@ public final class EndpointChannel extends Channel {
 
   /** Returns the member to which all writes go; empty if there is none, or several. */
   public Optional<MemberKey> leader() {
-    return keeper.current().balancer().leader();
+    return keeper.current().read(balancer -> balancer.publisher().leader(), Optional.empty());
   }
 
   /**
@@ -174,29 +174,25 @@ public final class EndpointChannel extends Channel {
     return cluster;
   }
 
-  List<FailureKind> failureKinds() {
-    return keeper.current().balancer().failureKinds();
-  }
-
   boolean isLeaderless() {
-    return keeper.current().balancer().isLeaderless();
+    return keeper.current().read(EndpointBalancer::isLeaderless, false);
   }
 
   /** Returns whether members take calls, but those for the leader have to wait. */
   public boolean awaitsLeader() {
-    return keeper.current().balancer().awaitsLeader();
+    return keeper.current().read(balancer -> balancer.publisher().awaitsLeader(), false);
   }
 
   /** Handles the Raft term of a response. */
   public void observeTerm(long seen) {
     if (cluster.leader().isNewTerm(seen)) {
-      keeper.current().balancer().run(balancer -> balancer.leaders().probeAll());
+      keeper.current().run(balancer -> balancer.leaders().probeAll());
     }
   }
 
   /** Handles a new token, with which members may report more. */
   public void tokenChanged() {
-    keeper.current().balancer().run(EndpointBalancer::tokenChanged);
+    keeper.current().run(EndpointBalancer::tokenChanged);
   }
 
   /** Handles a refusal that shows a learner, a member without a leader, or one that may be gone. */
@@ -204,13 +200,13 @@ public final class EndpointChannel extends Channel {
     if (code == Code.NOT_SUPPORTED_FOR_LEARNER
         || code == Code.NO_LEADER
         || code == Code.UNAVAILABLE) {
-      keeper.current().balancer().run(balancer -> balancer.refused(member, code));
+      keeper.current().run(balancer -> balancer.refused(member, code));
     }
   }
 
   /** Blocks for a moment, and then ends the calls that gRPC has not ended after {@link #close}. */
   public void endLeftoverCalls() {
-    keeper.current().balancer().endLeftoverCalls();
+    keeper.current().endLeftoverCalls();
   }
 
   /**

@@ -83,7 +83,12 @@ final class EndpointConnector implements ConnectAttempt.Owner, EndpointPool.List
     this.connectedUntil = scheduler.nanoTime();
     this.connectorStatus =
         new ConnectorStatus(
-            State.CONNECTING, scheduler.now(), Optional.empty(), Optional.empty(), List.of());
+            endpoint,
+            State.CONNECTING,
+            scheduler.now(),
+            Optional.empty(),
+            Optional.empty(),
+            List.of());
   }
 
   Endpoint endpoint() {
@@ -100,15 +105,6 @@ final class EndpointConnector implements ConnectAttempt.Owner, EndpointPool.List
 
   boolean isConnected() {
     return pool.isConnected();
-  }
-
-  /**
-   * Returns why the endpoint cannot be reached; null in any state but {@link State#DISCONNECTED}.
-   */
-  @Nullable Status failure() {
-    return connectorStatus.state() == State.DISCONNECTED && lastFailure != null
-        ? lastFailure.status()
-        : null;
   }
 
   /** Returns whether the last attempt has failed for a reason that waiting does not mend. */
@@ -343,6 +339,7 @@ final class EndpointConnector implements ConnectAttempt.Owner, EndpointPool.List
     Optional<ConnectFailure> failure = Optional.ofNullable(lastFailure);
     connectorStatus =
         new ConnectorStatus(
+            endpoint,
             state,
             state == before.state() ? before.since() : context.scheduler().now(),
             failure,

@@ -2,10 +2,10 @@ package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.internal.MemberKey;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.routing.EndpointPicker;
 import dev.rondo.etcd.balancer.routing.PickStrategy;
 import dev.rondo.etcd.balancer.routing.PickTargets;
@@ -24,7 +24,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,12 +32,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class PickerPublisher {
   private final Helper helper;
-  private final Executor synchronization;
-  private final Scheduler scheduler;
+  private final ContextTimers timers;
   private final Runnable onHeld;
   // separate cursors, so that calls of each kind are spread evenly
   private final Map<RequiredMember, PickStrategy> strategies = new EnumMap<>(RequiredMember.class);
-  private volatile @Nullable PickTargets inEffect; // those of the picker that new calls get
+  private volatile PickTargets inEffect = PickTargets.NONE; // of the picker that new calls get
   private @Nullable PickTargets published;
   private @Nullable SubchannelPicker picker; // for the published targets
   private Map<Endpoint, Code> publishedFailures = Map.of();
@@ -46,10 +44,9 @@ final class PickerPublisher {
   PickerPublisher(Helper helper, ContextTimers timers, PickPolicy policy, Runnable onHeld) {
     this.onHeld = () -> timers.schedule(onHeld, Duration.ZERO); // gRPC may pick under a lock
     this.helper = helper;
-    this.synchronization = timers.context();
-    this.scheduler = timers.scheduler();
+    this.timers = timers;
     for (RequiredMember requiredMember : RequiredMember.values()) {
-      strategies.put(requiredMember, PickStrategy.of(policy, scheduler));
+      strategies.put(requiredMember, PickStrategy.of(policy, timers.scheduler()));
     }
   }
 
@@ -62,10 +59,15 @@ final class PickerPublisher {
       PickTargets targets,
       Collection<EndpointConnector> connectors,
       @Nullable Status misconfiguration) {
-    Map<Endpoint, Status> failures = failures(connectors);
+    Map<Endpoint, Status> failures = new LinkedHashMap<>();
     Map<Endpoint, Code> codes = new HashMap<>(); // descriptions may alternate between attempts
-    failures.forEach(
-        (endpoint, why) -> codes.put(endpoint, FailureReason.failure(endpoint, why).code()));
+    for (EndpointConnector connector : connectors) {
+      ConnectorStatus status = connector.connectorStatus();
+      if (status.state() == State.DISCONNECTED) {
+        failures.put(status.endpoint(), status.lastFailure().orElseThrow().status());
+        codes.put(status.endpoint(), status.description().orElseThrow().code());
+      }
+    }
     boolean isSame = targets.equals(published) && codes.equals(publishedFailures);
     published = targets;
     publishedFailures = codes;
@@ -73,45 +75,31 @@ final class PickerPublisher {
       return; // with each new picker, gRPC picks again for all waiting calls
     }
     boolean isOutage = failures.size() == connectors.size();
+    Optional<Status> incompatible =
+        failures.values().stream().filter(FailureReason::isIncompatibleLibrary).findFirst();
     picker =
-        failures.values().stream()
-            .filter(
-                failure -> targets.all().isEmpty() && FailureReason.isIncompatibleLibrary(failure))
-            .findFirst()
-            .map(PickerPublisher::dropping)
-            .orElseGet(
-                () ->
-                    new EndpointPicker(
-                        targets,
-                        failures,
-                        isOutage,
-                        misconfiguration,
-                        strategies,
-                        scheduler,
-                        onHeld));
+        targets.all().isEmpty() && incompatible.isPresent()
+            ? dropping(incompatible.get())
+            : new EndpointPicker(
+                targets,
+                failures,
+                isOutage,
+                misconfiguration,
+                strategies,
+                timers.scheduler(),
+                onHeld);
     // TRANSIENT_FAILURE would have no effect: the picker decides which calls wait and which fail
     boolean isConnected = connectors.stream().anyMatch(EndpointConnector::isConnected);
     helper.updateBalancingState(
         isConnected ? ConnectivityState.READY : ConnectivityState.CONNECTING, picker);
-    synchronization.execute(() -> inEffect = targets); // gRPC may swap pickers in a task of its own
-  }
-
-  private static Map<Endpoint, Status> failures(Collection<EndpointConnector> connectors) {
-    Map<Endpoint, Status> failures = new LinkedHashMap<>();
-    for (EndpointConnector connector : connectors) {
-      Status failure = connector.failure();
-      if (failure != null) {
-        failures.put(connector.endpoint(), failure);
-      }
-    }
-    return failures;
+    timers.context().execute(() -> inEffect = targets); // gRPC may swap pickers in its own task
   }
 
   /** Fails all calls, because none of them can succeed. */
   void failAll(Status why) {
     published = null;
     helper.updateBalancingState(ConnectivityState.TRANSIENT_FAILURE, dropping(why));
-    synchronization.execute(() -> inEffect = null);
+    timers.context().execute(() -> inEffect = PickTargets.NONE);
   }
 
   private static SubchannelPicker dropping(Status why) {
@@ -138,13 +126,13 @@ final class PickerPublisher {
   /** Returns whether members take calls, but those for the leader have to wait. */
   boolean awaitsLeader() {
     PickTargets targets = inEffect;
-    return targets != null && targets.leader().isEmpty() && !targets.voters().isEmpty();
+    return targets.leader().isEmpty() && !targets.voters().isEmpty();
   }
 
   /** Returns the member that gets all writes, although there are others. */
   Optional<MemberKey> leader() {
     PickTargets targets = inEffect;
-    return targets != null && targets.leader().size() == 1 && targets.voters().size() > 1
+    return targets.leader().size() == 1 && targets.voters().size() > 1
         ? Optional.of(targets.leader().get(0).member())
         : Optional.empty();
   }

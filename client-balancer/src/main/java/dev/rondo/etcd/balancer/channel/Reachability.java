@@ -4,7 +4,6 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MisconfigurationException;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
-import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import io.grpc.Status;
@@ -33,7 +32,8 @@ public final class Reachability {
 
   /** Returns whether any endpoint is connected. */
   public boolean isConnected() {
-    return channel.statuses().stream().anyMatch(status -> status.state() == State.CONNECTED);
+    return channel.connectorStatuses().stream()
+        .anyMatch(status -> status.state() == State.CONNECTED);
   }
 
   /** Returns whether a member is connected that is not in {@code visited}. */
@@ -43,7 +43,7 @@ public final class Reachability {
 
   /** Returns whether the last attempt to connect has failed for every endpoint. */
   public boolean isOutage() {
-    List<EndpointStatus> statuses = channel.statuses();
+    List<ConnectorStatus> statuses = channel.connectorStatuses();
     return !statuses.isEmpty()
         && statuses.stream().allMatch(status -> status.state() == State.DISCONNECTED);
   }
@@ -53,13 +53,13 @@ public final class Reachability {
    * as {@link Code#NOT_ETCD}, or {@link Code#UNAVAILABLE}.
    */
   public Code code() {
-    return channel.isIncompatible() ? Code.INCOMPATIBLE_LIBRARY : code(channel.statuses());
+    return channel.isIncompatible() ? Code.INCOMPATIBLE_LIBRARY : code(channel.connectorStatuses());
   }
 
-  private static Code code(List<EndpointStatus> statuses) {
+  private static Code code(List<ConnectorStatus> statuses) {
     List<Code> codes =
         statuses.stream()
-            .flatMap(status -> status.lastFailure().stream())
+            .flatMap(status -> status.description().stream())
             .map(EndpointFailure::code)
             .distinct()
             .toList();
@@ -77,17 +77,14 @@ public final class Reachability {
    * @param within how long the caller waited, such as {@code " within PT5S"}, or empty
    */
   public String unreachable(String within) {
-    return unreachable(within, channel.statuses(), channel.failureKinds(), discoveryFailure.get());
+    return unreachable(within, channel.connectorStatuses(), discoveryFailure.get());
   }
 
   private static String unreachable(
-      String within,
-      List<EndpointStatus> statuses,
-      List<FailureKind> kinds,
-      Optional<String> discoveryFailure) {
+      String within, List<ConnectorStatus> statuses, Optional<String> discoveryFailure) {
     String advice =
-        kinds.stream()
-            .flatMap(kind -> kind.advice().stream())
+        statuses.stream()
+            .flatMap(status -> status.lastFailure().flatMap(why -> why.kind().advice()).stream())
             .distinct()
             .map(sentence -> ". " + sentence)
             .collect(Collectors.joining());
@@ -99,30 +96,30 @@ public final class Reachability {
   }
 
   /** Returns the status that ends calls because all of these endpoints are misconfigured. */
-  static Status misconfiguration(List<EndpointStatus> statuses, List<FailureKind> kinds) {
+  static Status misconfiguration(List<ConnectorStatus> statuses) {
     return Status.UNAVAILABLE.withCause(
         new MisconfigurationException(
             code(statuses),
             new EtcdException.Call("connect", null, 0),
-            unreachable("", statuses, kinds, Optional.empty()),
-            statuses.get(0).lastFailure().flatMap(EndpointFailure::cause).orElse(null)));
+            unreachable("", statuses, Optional.empty()),
+            statuses.get(0).description().flatMap(EndpointFailure::cause).orElse(null)));
   }
 
   /** Describes the state of each endpoint, and why no others were found. */
   public String description() {
-    return description(channel.statuses(), discoveryFailure.get());
+    return description(channel.connectorStatuses(), discoveryFailure.get());
   }
 
   private static String description(
-      List<EndpointStatus> statuses, Optional<String> discoveryFailure) {
+      List<ConnectorStatus> statuses, Optional<String> discoveryFailure) {
     return Stream.concat(statuses.stream().map(Reachability::describe), discoveryFailure.stream())
         .collect(Collectors.joining("; "));
   }
 
-  private static String describe(EndpointStatus status) {
+  private static String describe(ConnectorStatus status) {
     String state = status.state() == State.CONNECTED ? "connected" : "still connecting";
     return status.endpoint()
         + ": "
-        + status.lastFailure().map(EndpointFailure::reason).orElse(state);
+        + status.description().map(EndpointFailure::reason).orElse(state);
   }
 }

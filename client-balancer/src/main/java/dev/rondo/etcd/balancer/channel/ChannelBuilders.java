@@ -1,0 +1,120 @@
+package dev.rondo.etcd.balancer.channel;
+
+import dev.rondo.etcd.balancer.credentials.CredentialBundle;
+import dev.rondo.etcd.balancer.dns.EventLoops;
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.Environment;
+import dev.rondo.etcd.balancer.transport.HttpProxy;
+import dev.rondo.etcd.balancer.transport.MessageMemory;
+import dev.rondo.etcd.balancer.transport.NettyView;
+import dev.rondo.etcd.balancer.transport.ProxyHandshake;
+import dev.rondo.etcd.balancer.transport.SharedEventLoops;
+import io.grpc.ChannelCredentials;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import java.net.InetSocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Sets up the gRPC channels of one connection, over sockets or the network of a simulation. */
+final class ChannelBuilders {
+  private static final String TARGET = "rondo:///etcd";
+
+  /**
+   * The builder of one channel.
+   *
+   * @param ownLoops the event loops that end with that channel; null if it has none
+   */
+  record ChannelSetup(ManagedChannelBuilder<?> builder, @Nullable EventLoopGroup ownLoops) {}
+
+  private final ChannelContext context;
+  private final Supplier<List<Endpoint>> endpoints;
+  private final @Nullable SharedEventLoops sharedLoops; // only for TCP
+
+  ChannelBuilders(ChannelContext context, Supplier<List<Endpoint>> endpoints) {
+    this.context = context;
+    this.endpoints = endpoints;
+    boolean isTcp = context.settings().environment() == null && !context.scheme().isSocketFile();
+    this.sharedLoops = isTcp ? SharedEventLoops.open() : null;
+  }
+
+  /**
+   * Sets up a channel with Rondo's settings, which the user's tuning may then change.
+   *
+   * @param needsOwnLoops whether the event loops that channels share have ended or are blocked
+   */
+  ChannelSetup setUp(boolean needsOwnLoops) {
+    Environment simulated = context.settings().environment();
+    if (simulated != null) {
+      ManagedChannelBuilder<?> builder = simulated.newChannel(TARGET);
+      configure(builder);
+      return new ChannelSetup(builder, null);
+    }
+    NettyChannelBuilder builder = nettyBuilder();
+    configure(builder);
+    MessageMemory.configure(builder);
+    EventLoopGroup ownLoops = null;
+    if (sharedLoops == null) {
+      ownLoops = EventLoops.one("rondo-socket-file");
+      builder
+          .eventLoopGroup(ownLoops)
+          .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
+          .withOption(ChannelOption.SO_KEEPALIVE, null); // gRPC sets it, and Netty would warn
+    } else {
+      sharedLoops.addTo(builder);
+      builder.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, 3_000);
+    }
+    context.settings().tuning().channel().accept(builder);
+    if (needsOwnLoops && ownLoops == null) {
+      ownLoops = EventLoops.one("rondo-loop");
+      builder.eventLoopGroup(ownLoops).channelType(NioSocketChannel.class, InetSocketAddress.class);
+    }
+    return new ChannelSetup(builder, ownLoops);
+  }
+
+  /**
+   * Returns a builder that bypasses gRPC's transport registry, which may prefer another transport
+   * on the class path.
+   */
+  private NettyChannelBuilder nettyBuilder() {
+    ChannelCredentials credentials =
+        NettyView.observedBy(CredentialBundle.following(context.credentials()));
+    HttpProxy proxy = context.settings().proxy();
+    if (proxy != null) {
+      credentials = ProxyHandshake.before(credentials, proxy);
+    }
+    return NettyChannelBuilder.forTarget(TARGET, credentials);
+  }
+
+  @SuppressWarnings("deprecation") // nameResolverFactory has no replacement before gRPC 1.83
+  private void configure(ManagedChannelBuilder<?> builder) {
+    builder
+        .nameResolverFactory(new EndpointResolverProvider(endpoints))
+        .userAgent(context.settings().userAgent())
+        .disableServiceConfigLookUp()
+        .disableRetry() // see RetryRules; gRPC's own layer takes 1.4 kB for each call
+        .directExecutor() // our listeners never block; code that may has its own executor
+        .offloadExecutor(context.blockingExecutor())
+        .idleTimeout(Integer.MAX_VALUE, TimeUnit.DAYS) // endpoints stay connected between calls
+        .maxInboundMessageSize(context.settings().maxResponseBytes());
+  }
+
+  /** Returns whether one of the event loops that channels share has ended. */
+  boolean hasEndedEventLoop() {
+    return sharedLoops != null && sharedLoops.hasEndedLoop();
+  }
+
+  /** Ends what the channels have shared, and waits for that. Call it once. */
+  void close() {
+    if (sharedLoops != null) {
+      sharedLoops.close();
+    }
+  }
+}
