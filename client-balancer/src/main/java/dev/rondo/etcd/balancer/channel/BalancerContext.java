@@ -43,7 +43,7 @@ record BalancerContext(
 
   /** Returns whether this member is connected, behind any endpoint. */
   boolean isConnectedTo(long memberId) {
-    return members.get().anyMatch(member -> member.connection().member().memberId() == memberId);
+    return members.get().anyMatch(member -> member.key().memberId() == memberId);
   }
 
   /** Returns how many sound voters are connected; 0 if the leader is known, and not connected. */

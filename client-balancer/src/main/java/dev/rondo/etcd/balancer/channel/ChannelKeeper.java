@@ -5,7 +5,6 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +35,6 @@ final class ChannelKeeper {
 
   private final ChannelContext context;
   private final KnownCluster cluster;
-  private final Scheduler scheduler;
   private final ChannelBuilders builders;
   private final ReentrantLock lock = new ReentrantLock();
   private final Backoff backoff; // guarded by the lock
@@ -48,8 +46,7 @@ final class ChannelKeeper {
   ChannelKeeper(ChannelContext context, KnownCluster cluster, Supplier<List<Endpoint>> endpoints) {
     this.context = context;
     this.cluster = cluster;
-    this.scheduler = context.scheduler();
-    this.backoff = new Backoff(scheduler, MAX_BACKOFF);
+    this.backoff = new Backoff(context.scheduler(), MAX_BACKOFF);
     this.builders = new ChannelBuilders(context, endpoints);
     try {
       this.current = open(false);
@@ -62,7 +59,7 @@ final class ChannelKeeper {
   /** Starts to connect, and to check the channel until the scheduler is closed. */
   void start() {
     current.start();
-    scheduler.every(CHECK_INTERVAL, Runnable::run, this::check);
+    context.scheduler().every(CHECK_INTERVAL, Runnable::run, this::check);
   }
 
   private ChannelGeneration open(boolean needsOwnLoops) {
@@ -115,7 +112,7 @@ final class ChannelKeeper {
             replaceLater(gone);
           }
         };
-    scheduler.after(IDLE_REPLACE_DELAY, replace);
+    context.scheduler().after(IDLE_REPLACE_DELAY, replace);
   }
 
   /** Replaces a channel whose event loop has ended or is blocked. Called on any thread. */

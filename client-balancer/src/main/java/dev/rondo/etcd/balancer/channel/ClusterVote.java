@@ -2,7 +2,6 @@ package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.probe.MemberReport;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,7 +14,6 @@ import java.util.Set;
  * once. Confined to one thread.
  */
 final class ClusterVote {
-  private record Votes(long clusterId, int members) {}
 
   private final Map<Endpoint, MemberReport> reports = new HashMap<>();
   private final Set<Endpoint> awaited;
@@ -64,21 +62,15 @@ final class ClusterVote {
 
   /** Returns the cluster that has the most members, whatever the awaited endpoints may report. */
   OptionalLong winner() {
-    List<Votes> ranking = ranking();
-    int second = ranking.size() > 1 ? ranking.get(1).members() : 0;
-    return !ranking.isEmpty() && ranking.get(0).members() > second + awaited.size()
-        ? OptionalLong.of(ranking.get(0).clusterId())
-        : OptionalLong.empty();
-  }
-
-  private List<Votes> ranking() {
     Map<Long, Set<Long>> members = new HashMap<>(); // by cluster
     for (MemberReport report : reports.values()) {
       members.computeIfAbsent(report.clusterId(), id -> new HashSet<>()).add(report.memberId());
     }
+    List<Integer> sizes = members.values().stream().map(Set::size).sorted().toList();
+    int second = sizes.size() > 1 ? sizes.get(sizes.size() - 2) : 0;
     return members.entrySet().stream()
-        .map(cluster -> new Votes(cluster.getKey(), cluster.getValue().size()))
-        .sorted(Comparator.comparingInt(Votes::members).reversed())
-        .toList();
+        .filter(cluster -> cluster.getValue().size() > second + awaited.size())
+        .mapToLong(Map.Entry::getKey)
+        .findAny();
   }
 }

@@ -6,6 +6,7 @@ import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.endpoint.ReachedMember;
 import dev.rondo.etcd.balancer.health.BalancedRequests;
 import dev.rondo.etcd.balancer.health.ContextTimers;
+import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.MemberProber;
@@ -73,6 +74,10 @@ final class ConnectedMember implements MemberProber.Listener {
     return connection;
   }
 
+  MemberKey key() {
+    return connection.member();
+  }
+
   MemberProber prober() {
     return prober;
   }
@@ -117,7 +122,7 @@ final class ConnectedMember implements MemberProber.Listener {
 
   /** Records that the connection leads to a balancer of requests, and so to no single member. */
   void becomeBalancer() {
-    long first = connection.member().memberId();
+    long first = key().memberId();
     BalancedRequests balanced = connection.becomeBalancer();
     MemberReport latest = report;
     if (latest != null) {

@@ -7,9 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /** What an {@link EndpointConnector} is doing. Each phase has only what exists in it. */
 sealed interface ConnectorPhase {
-  /** Before the first attempt, and after the close. */
+  /** No attempt is in flight or planned. */
   enum Resting implements ConnectorPhase {
     NEW,
+    CONNECTED,
     CLOSED
   }
 
@@ -34,8 +35,6 @@ sealed interface ConnectorPhase {
           && length.compareTo(Durations.min(down.dividedBy(3), MAX)) <= 0;
     }
   }
-
-  record Connected() implements ConnectorPhase {}
 
   /**
    * The members serve, while a connection with new credentials is made.

@@ -269,7 +269,7 @@ final class EndpointBalancer extends LoadBalancer {
   /** See {@link EndpointChannel#refused}. */
   void refused(MemberKey key, Code code) {
     ConnectedMember member =
-        members().filter(each -> each.connection().member().equals(key)).findFirst().orElse(null);
+        members().filter(each -> each.key().equals(key)).findFirst().orElse(null);
     if (member == null) {
       return;
     }
@@ -288,7 +288,7 @@ final class EndpointBalancer extends LoadBalancer {
 
   /** Returns the members that are connected. Called on any thread. */
   List<MemberKey> memberKeys() {
-    return members().map(member -> member.connection().member()).toList();
+    return members().map(ConnectedMember::key).toList();
   }
 
   /** Returns whether no connected member sees a leader. Called on any thread. */

@@ -4,7 +4,6 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.channel.ConnectAttempt.Goal;
 import dev.rondo.etcd.balancer.channel.ConnectorPhase.BackingOff;
 import dev.rondo.etcd.balancer.channel.ConnectorPhase.ConnectPause;
-import dev.rondo.etcd.balancer.channel.ConnectorPhase.Connected;
 import dev.rondo.etcd.balancer.channel.ConnectorPhase.Connecting;
 import dev.rondo.etcd.balancer.channel.ConnectorPhase.Outdated;
 import dev.rondo.etcd.balancer.channel.ConnectorPhase.Replacing;
@@ -61,6 +60,7 @@ final class EndpointConnector implements ConnectAttempt.Owner, EndpointPool.List
 
   private final Endpoint endpoint;
   private final BalancerContext context;
+  private final Scheduler scheduler;
   private final EndpointPool pool;
   private final SchemeProbe schemeProbe;
   private final Backoff backoff;
@@ -73,7 +73,7 @@ final class EndpointConnector implements ConnectAttempt.Owner, EndpointPool.List
 
   EndpointConnector(Endpoint endpoint, BalancerContext context) {
     ChannelContext channel = context.channel();
-    Scheduler scheduler = context.scheduler();
+    this.scheduler = context.scheduler();
     this.endpoint = endpoint;
     this.context = context;
     this.pool = new EndpointPool(endpoint, context, this);
@@ -138,7 +138,7 @@ final class EndpointConnector implements ConnectAttempt.Owner, EndpointPool.List
   /** Ends a long backoff, because a call needs this endpoint. */
   void retryIfOverdue() {
     if (phase instanceof BackingOff waiting
-        && context.scheduler().since(waiting.pause().start()).compareTo(MAX_BACKOFF) > 0) {
+        && scheduler.since(waiting.pause().start()).compareTo(MAX_BACKOFF) > 0) {
       connect();
       context.onChange().run();
     }
@@ -186,7 +186,7 @@ final class EndpointConnector implements ConnectAttempt.Owner, EndpointPool.List
     lastFailure = null;
     backoff.reset();
     ConnectedMember member = pool.add(made, report);
-    enter(new Connected());
+    enter(Resting.CONNECTED);
     if (report != null) {
       context.leaders().reportReceived(report);
     }
@@ -209,8 +209,7 @@ final class EndpointConnector implements ConnectAttempt.Owner, EndpointPool.List
     }
     context.admission().attemptEnded(endpoint);
     ConnectFailure why =
-        new ConnectFailure(
-            reason.kind(), credentials.explain(reason.status(), context.scheduler().now()));
+        new ConnectFailure(reason.kind(), credentials.explain(reason.status(), scheduler.now()));
     if (isConnected()) {
       keepCurrent(why);
       return;
@@ -221,10 +220,8 @@ final class EndpointConnector implements ConnectAttempt.Owner, EndpointPool.List
     Duration delay = canWait ? backoff.longest() : backoff.next();
     // an attempt at a silent member takes seconds by itself
     Duration down =
-        why.kind() == FailureKind.UNRESPONSIVE
-            ? Duration.ZERO
-            : context.scheduler().since(connectedUntil);
-    backOff(delay, new ConnectPause(context.scheduler().nanoTime(), down, context.servingVoters()));
+        why.kind() == FailureKind.UNRESPONSIVE ? Duration.ZERO : scheduler.since(connectedUntil);
+    backOff(delay, new ConnectPause(scheduler.nanoTime(), down, context.servingVoters()));
     context.onChange().run();
   }
 
@@ -235,8 +232,7 @@ final class EndpointConnector implements ConnectAttempt.Owner, EndpointPool.List
   /** A long pause has short steps, so that the loss of another member ends it. */
   private void stepEnded(ConnectPause pause) {
     Duration step = backoff.longest();
-    if (pause.mayLast(
-        context.scheduler().since(pause.start()).plus(step), context.servingVoters())) {
+    if (pause.mayLast(scheduler.since(pause.start()).plus(step), context.servingVoters())) {
       backOff(step, pause);
     } else {
       connect();
@@ -283,7 +279,7 @@ final class EndpointConnector implements ConnectAttempt.Owner, EndpointPool.List
     ConnectAttempt started = phase.attempt();
     ConnectAttempt attempt = started == null ? newAttempt() : started;
     Timer.stop(phase.retry());
-    connectedUntil = context.scheduler().nanoTime();
+    connectedUntil = scheduler.nanoTime();
     disconnected(why);
     enter(new Connecting(attempt));
     context.leaders().memberDisconnected(report);
@@ -341,7 +337,7 @@ final class EndpointConnector implements ConnectAttempt.Owner, EndpointPool.List
         new ConnectorStatus(
             endpoint,
             state,
-            state == before.state() ? before.since() : context.scheduler().now(),
+            state == before.state() ? before.since() : scheduler.now(),
             failure,
             failure.map(why -> why.describe(endpoint)),
             pool.members());
@@ -360,6 +356,6 @@ final class EndpointConnector implements ConnectAttempt.Owner, EndpointPool.List
     return dropIn != null
         && lastFailure != null
         && lastFailure.kind() == FailureKind.UNRESPONSIVE
-        && context.scheduler().since(connectedUntil).compareTo(dropIn.patience()) < 0;
+        && scheduler.since(connectedUntil).compareTo(dropIn.patience()) < 0;
   }
 }

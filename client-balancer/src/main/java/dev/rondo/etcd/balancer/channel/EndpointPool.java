@@ -98,7 +98,7 @@ final class EndpointPool implements SearchedEndpoint {
     ConnectedMember member =
         new ConnectedMember(
             made, context.timers(), context.leaders(), this::reportReceived, this::drop);
-    MemberKey key = made.connection().member();
+    MemberKey key = member.key();
     context.cluster().reached(key, report == null ? "" : report.version(), !isConnected());
     if (report != null) {
       member.accept(report);
@@ -175,7 +175,7 @@ final class EndpointPool implements SearchedEndpoint {
       listener.onLastMemberLost(member.report(), why);
       return true;
     }
-    String id = Long.toHexString(member.connection().member().memberId());
+    String id = Long.toHexString(member.key().memberId());
     log.debug("lost member {} behind {}: {}", id, endpoint, FailureReason.of(why.status()));
     listener.onMembersChanged();
     context.leaders().memberDisconnected(member.report());
@@ -202,9 +202,7 @@ final class EndpointPool implements SearchedEndpoint {
     boolean isNews = !report.equals(member.report());
     if (isNews) {
       // it may have needed a token
-      context
-          .cluster()
-          .reached(member.connection().member(), report.version(), members.size() == 1);
+      context.cluster().reached(member.key(), report.version(), members.size() == 1);
       context.leaders().memberChanged(member.report(), report);
     }
     member.accept(report);
