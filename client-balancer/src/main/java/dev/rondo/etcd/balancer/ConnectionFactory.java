@@ -3,7 +3,7 @@ package dev.rondo.etcd.balancer;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.balancer.channel.ConnectionSettings;
+import dev.rondo.etcd.balancer.connector.ConnectionSettings;
 import dev.rondo.etcd.balancer.discovery.EndpointSource;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;

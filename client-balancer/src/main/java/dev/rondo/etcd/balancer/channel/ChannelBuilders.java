@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.channel;
 
+import dev.rondo.etcd.balancer.connector.ChannelContext;
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.dns.EventLoops;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;

@@ -1,5 +1,8 @@
 package dev.rondo.etcd.balancer.channel;
 
+import dev.rondo.etcd.balancer.cluster.KnownCluster;
+import dev.rondo.etcd.balancer.connector.ChannelContext;
+import dev.rondo.etcd.balancer.connector.ConnectorStatus;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.probe.ProbeSender;
 import dev.rondo.etcd.balancer.transport.ContextClassLoaderGuard;

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer.channel;
 
+import dev.rondo.etcd.balancer.cluster.KnownCluster;
+import dev.rondo.etcd.balancer.connector.ChannelContext;
 import dev.rondo.etcd.balancer.dns.EventLoops;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;

@@ -1,6 +1,17 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.balancer.cluster.ClusterAdmission;
+import dev.rondo.etcd.balancer.cluster.ConnectedMember;
+import dev.rondo.etcd.balancer.cluster.KnownCluster;
+import dev.rondo.etcd.balancer.cluster.LeaderMonitor;
+import dev.rondo.etcd.balancer.connector.BalancerContext;
+import dev.rondo.etcd.balancer.connector.ChannelContext;
+import dev.rondo.etcd.balancer.connector.ConnectGracePeriod;
+import dev.rondo.etcd.balancer.connector.ConnectionSettings;
+import dev.rondo.etcd.balancer.connector.ConnectorStatus;
+import dev.rondo.etcd.balancer.connector.EndpointConnector;
+import dev.rondo.etcd.balancer.connector.ReplacementQueue;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;

@@ -1,6 +1,10 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.balancer.cluster.KnownCluster;
+import dev.rondo.etcd.balancer.connector.ChannelContext;
+import dev.rondo.etcd.balancer.connector.ConnectionSettings;
+import dev.rondo.etcd.balancer.connector.ConnectorStatus;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.MemberKey;

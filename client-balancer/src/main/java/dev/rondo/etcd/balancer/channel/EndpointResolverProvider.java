@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves the target of a channel to the endpoints of its connection, whether these were given or
- * found. {@link EndpointBalancer} gets them as an attribute, not as addresses, because each {@link
- * EndpointConnector} looks up its host whenever it connects. Registered with one channel only.
+ * found. {@link EndpointBalancer} gets them as an attribute, not as addresses, because each
+ * connector looks up its host whenever it connects. Registered with one channel only.
  */
 final class EndpointResolverProvider extends NameResolverProvider {
   static final Attributes.Key<List<Endpoint>> ENDPOINTS =

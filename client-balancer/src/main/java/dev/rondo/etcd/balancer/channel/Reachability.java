@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.channel;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MisconfigurationException;
+import dev.rondo.etcd.balancer.connector.ConnectorStatus;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.internal.MemberKey;

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer.discovery;
 
-import dev.rondo.etcd.balancer.channel.KnownCluster;
+import dev.rondo.etcd.balancer.cluster.KnownCluster;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;

@@ -82,6 +82,7 @@ class ArchitectureTest {
   /** The packages that may use unstable API of gRPC and Netty. */
   private static final String[] MAY_USE_UNSTABLE_API = {
     ROOT + ".balancer.channel",
+    ROOT + ".balancer.connector",
     ROOT + ".balancer.routing",
     ROOT + ".balancer.probe",
     ROOT + ".balancer.monitor",

@@ -1,7 +1,8 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.connector;
 
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.balancer.channel.ConnectAttempt.Goal;
+import dev.rondo.etcd.balancer.cluster.ConnectedMember;
+import dev.rondo.etcd.balancer.connector.ConnectAttempt.Goal;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
@@ -32,7 +33,7 @@ import org.slf4j.Logger;
  *
  * <p>Runs in gRPC's synchronization context, except for {@link #members}.
  */
-final class EndpointPool implements SearchedEndpoint {
+public final class EndpointPool implements SearchedEndpoint {
   private static final Logger log = ConnectionLog.get();
 
   private static final Status NOT_NEEDED =
@@ -68,7 +69,7 @@ final class EndpointPool implements SearchedEndpoint {
     this.context = context;
   }
 
-  List<ConnectedMember> members() {
+  public List<ConnectedMember> members() {
     return members;
   }
 

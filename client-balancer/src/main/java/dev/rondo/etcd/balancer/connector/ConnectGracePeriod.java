@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.connector;
 
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
 import dev.rondo.etcd.balancer.health.ContextTimers;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * an outage. Otherwise that one would get all calls and streams that have waited, and the logins of
  * a whole fleet. Runs in gRPC's synchronization context.
  */
-final class ConnectGracePeriod {
+public final class ConnectGracePeriod {
   /** After an outage, the other endpoints only begin to connect when the first one is back. */
   private static final Duration MIN_WAIT_AFTER_OUTAGE = Duration.ofMillis(100);
 
@@ -31,13 +31,13 @@ final class ConnectGracePeriod {
   private Phase phase = Phase.NEVER_CONNECTED;
   private @Nullable Timer timer;
 
-  ConnectGracePeriod(ContextTimers timers, Runnable onTimeout) {
+  public ConnectGracePeriod(ContextTimers timers, Runnable onTimeout) {
     this.timers = timers;
     this.onTimeout = onTimeout;
   }
 
   /** Handles a change of the endpoints. */
-  void update(Collection<EndpointConnector> connectors) {
+  public void update(Collection<EndpointConnector> connectors) {
     if (connectors.stream().noneMatch(EndpointConnector::isConnected)) {
       enter(phase == Phase.NEVER_CONNECTED ? phase : Phase.OUTAGE);
       return;
@@ -66,11 +66,11 @@ final class ConnectGracePeriod {
   }
 
   /** Returns whether calls should wait for further endpoints. */
-  boolean isWaiting() {
+  public boolean isWaiting() {
     return phase == Phase.WAITING_FOR_OTHERS;
   }
 
-  void stop() {
+  public void stop() {
     Timer.stop(timer);
   }
 

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.connector;
 
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -8,14 +8,14 @@ import java.util.Queue;
  * Replaces connections one endpoint at a time, so that the other endpoints keep serving calls. Runs
  * in gRPC's synchronization context.
  */
-final class ReplacementQueue {
+public final class ReplacementQueue {
   private final Queue<EndpointConnector> waiting = new ArrayDeque<>();
   private boolean isReplacing;
 
   /**
    * Replaces the connections of all these endpoints, also those that were replaced a moment ago.
    */
-  void replace(Collection<EndpointConnector> connectors) {
+  public void replace(Collection<EndpointConnector> connectors) {
     waiting.clear();
     waiting.addAll(connectors);
     if (!isReplacing) {

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.connector;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
@@ -10,7 +10,7 @@ import io.grpc.Status;
  * Why an endpoint is not connected. The kind is decided where the failure occurs, and all decisions
  * use it. The status only gathers what a message will say.
  */
-record ConnectFailure(FailureKind kind, Status status) {
+public record ConnectFailure(FailureKind kind, Status status) {
   static final ConnectFailure CONNECTION_LOST = of(FailureKind.OTHER, "connection lost");
 
   /** Classifies a failure of the transport. */

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.connector;
 
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.dns.HostLookup;
@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * @param blockingExecutor runs tasks that block, such as host lookups
  * @param scheduler sends probes to members and runs timers
  * @param probeCredentials the user's token, for probes
- * @param allowsNewCluster see {@link ClusterAdmission}
+ * @param allowsNewCluster see {@code ClusterAdmission}
  */
 public record ChannelContext(
     ConnectionSettings settings,

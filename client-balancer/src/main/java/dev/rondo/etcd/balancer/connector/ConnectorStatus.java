@@ -1,5 +1,6 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.connector;
 
+import dev.rondo.etcd.balancer.cluster.ConnectedMember;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
@@ -18,7 +19,7 @@ import java.util.Optional;
  * @param description that of {@code lastFailure}
  * @param members those that serve, the oldest connection first
  */
-record ConnectorStatus(
+public record ConnectorStatus(
     Endpoint endpoint,
     State state,
     Instant since,
@@ -26,7 +27,7 @@ record ConnectorStatus(
     Optional<EndpointFailure> description,
     List<ConnectedMember> members) {
   /** Returns what users see of the endpoint, while the member with this ID leads. */
-  EndpointStatus describe(long leader) {
+  public EndpointStatus describe(long leader) {
     Optional<ConnectedMember> first = members.stream().findFirst();
     Optional<ReachedMember> named = first.flatMap(member -> member.status(leader));
     Optional<MemberHealth> health = first.map(member -> member.connection().health());

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.cluster;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.ClusterChanged;
@@ -26,7 +26,7 @@ import org.slf4j.Logger;
  *
  * <p>Runs in gRPC's synchronization context.
  */
-final class ClusterAdmission {
+public final class ClusterAdmission {
   private static final Logger log = ConnectionLog.get();
 
   /**
@@ -37,6 +37,19 @@ final class ClusterAdmission {
 
   private static final int VOTE_TICKS = 10;
 
+  /** What keeps one endpoint connected. */
+  public interface Connector {
+    Endpoint endpoint();
+
+    boolean isConnected();
+
+    /** Returns whether the last attempt reached a member of this cluster and rejected it. */
+    boolean hasRefused(long clusterId);
+
+    /** Ends the backoff, if the endpoint could not be reached. */
+    void retryNow();
+  }
+
   /** A member that waits for the vote. */
   private record Applicant(Endpoint endpoint, long clusterId, Consumer<@Nullable Status> verdict) {}
 
@@ -46,7 +59,7 @@ final class ClusterAdmission {
   private final boolean followsFirst;
   private final Consumer<ClusterChanged> onChange;
   private final List<Applicant> applicants = new ArrayList<>();
-  private Map<Endpoint, EndpointConnector> connectors = Map.of();
+  private Map<Endpoint, ? extends Connector> connectors = Map.of();
   private ClusterVote vote = new ClusterVote(Set.of()); // empty unless a vote is under way
   private @Nullable Timer tick;
 
@@ -58,7 +71,7 @@ final class ClusterAdmission {
    * @param followsFirst whether any endpoint may do so while no other one is connected
    * @param onChange is called before the first member of another cluster is admitted
    */
-  ClusterAdmission(
+  public ClusterAdmission(
       KnownCluster cluster,
       ContextTimers timers,
       boolean allowsNewCluster,
@@ -72,7 +85,7 @@ final class ClusterAdmission {
   }
 
   /** Handles a new endpoint list, before its new endpoints connect. */
-  void endpointsChanged(Map<Endpoint, EndpointConnector> changed) {
+  public void endpointsChanged(Map<Endpoint, ? extends Connector> changed) {
     connectors = changed;
     cluster.endpointsChanged(changed.keySet());
     applicants.removeIf(applicant -> !changed.containsKey(applicant.endpoint()));
@@ -90,7 +103,7 @@ final class ClusterAdmission {
    * @param isAlone false for a member beside others of its endpoint; it cannot change the cluster
    * @param verdict receives why the member may not be used; null if it may
    */
-  void check(
+  public void check(
       Endpoint endpoint, MemberReport report, boolean isAlone, Consumer<@Nullable Status> verdict) {
     if (report.clusterId() == 0) {
       verdict.accept(null);
@@ -107,7 +120,7 @@ final class ClusterAdmission {
   }
 
   /** Handles the end of an attempt to connect, after which the endpoint has no more to report. */
-  void attemptEnded(Endpoint endpoint) {
+  public void attemptEnded(Endpoint endpoint) {
     if (!vote.isEmpty()) {
       vote.stopWaitingFor(endpoint);
       timers.context().execute(this::count); // once the connector has its new state
@@ -116,7 +129,7 @@ final class ClusterAdmission {
 
   private void startVote() {
     vote = new ClusterVote(connectors.keySet());
-    for (EndpointConnector connector : connectors.values()) {
+    for (Connector connector : connectors.values()) {
       if (connector.isConnected()) {
         vote.stopWaitingFor(connector.endpoint());
       } else {
@@ -164,9 +177,9 @@ final class ClusterAdmission {
     if (!isAlone) {
       return mismatch(clusterId, "which is not the cluster of the members that are connected");
     }
-    List<EndpointConnector> others =
+    List<? extends Connector> others =
         connectors.values().stream().filter(other -> !other.endpoint().equals(endpoint)).toList();
-    if (others.stream().anyMatch(EndpointConnector::isConnected)) {
+    if (others.stream().anyMatch(Connector::isConnected)) {
       return notOfTheOthers(clusterId);
     }
     if (followsFirst) {
@@ -181,7 +194,7 @@ final class ClusterAdmission {
       }
     }
     choose(clusterId);
-    others.forEach(EndpointConnector::retryNow);
+    others.forEach(Connector::retryNow);
     return null;
   }
 
@@ -190,7 +203,7 @@ final class ClusterAdmission {
     List<Endpoint> agreeing =
         connectors.values().stream()
             .filter(each -> each.endpoint().equals(reporter) || each.hasRefused(clusterId))
-            .map(EndpointConnector::endpoint)
+            .map(Connector::endpoint)
             .toList();
     List<Endpoint> deciding =
         connectors.keySet().stream().filter(each -> !cluster.isFallback(each)).toList();
@@ -235,7 +248,7 @@ final class ClusterAdmission {
   }
 
   /** Ends a vote without a result. */
-  void stop() {
+  public void stop() {
     endVote();
     applicants.clear();
   }

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.cluster;
 
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import java.util.List;
@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Tracks the leader of the cluster from the reports of its members. Used in gRPC's synchronization
  * context, except for {@link #term}, {@link #leaderId}, {@link #isNewTerm} and {@link #successor}.
  */
-final class LeaderTracker {
+public final class LeaderTracker {
   private volatile long term;
   private volatile long leaderId; // 0 while no member has reported a leader in this term
   private boolean isLost; // the leader was disconnected from this client
@@ -30,7 +30,7 @@ final class LeaderTracker {
    * Returns whether a response shows a term that no member has reported. True only once per term,
    * because some servers, such as proxies, never report it.
    */
-  boolean isNewTerm(long seen) {
+  public boolean isNewTerm(long seen) {
     if (seen <= term || seen <= probedTerm) {
       return false;
     }
@@ -39,12 +39,12 @@ final class LeaderTracker {
   }
 
   /** Returns the latest term that a member has reported. */
-  long term() {
+  public long term() {
     return term;
   }
 
   /** Returns the ID of the leader; 0 if there is none or it is unknown. */
-  long leaderId() {
+  public long leaderId() {
     return leaderId;
   }
 

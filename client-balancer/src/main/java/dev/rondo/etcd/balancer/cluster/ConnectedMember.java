@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.cluster;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.MemberId;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The member behind one connection, and what it has reported. Runs in gRPC's synchronization
  * context, except for {@link #status}.
  */
-final class ConnectedMember implements MemberProber.Listener {
+public final class ConnectedMember implements MemberProber.Listener {
   /** The interval at which a learner is probed, to detect its promotion to a voter. */
   private static final Duration LEARNER_PROBE_INTERVAL = Duration.ofSeconds(1);
 
@@ -50,7 +50,7 @@ final class ConnectedMember implements MemberProber.Listener {
    * @param onReport decides whether a report is {@linkplain #accept accepted}
    * @param onGone is called when only a proxy is left of the connection
    */
-  ConnectedMember(
+  public ConnectedMember(
       MonitoredConnection made,
       ContextTimers timers,
       LeaderMonitor leaders,
@@ -66,15 +66,15 @@ final class ConnectedMember implements MemberProber.Listener {
     prober.setListener(this);
   }
 
-  MonitoredConnection monitored() {
+  public MonitoredConnection monitored() {
     return monitored;
   }
 
-  EndpointConnection connection() {
+  public EndpointConnection connection() {
     return connection;
   }
 
-  MemberKey key() {
+  public MemberKey key() {
     return connection.member();
   }
 
@@ -82,29 +82,29 @@ final class ConnectedMember implements MemberProber.Listener {
     return prober;
   }
 
-  @Nullable MemberReport report() {
+  public @Nullable MemberReport report() {
     return report;
   }
 
-  boolean hasLeaderInfo() {
+  public boolean hasLeaderInfo() {
     MemberReport latest = report;
     return latest != null && latest.hasLeaderInfo();
   }
 
   /** Returns whether the member is a voter; true if that is unknown. */
-  boolean isVoter() {
+  public boolean isVoter() {
     MemberReport latest = report;
     return latest == null || !latest.isLearner();
   }
 
-  boolean isSoundVoter() {
+  public boolean isSoundVoter() {
     return isVoter() && RoutingRules.isSound(connection.health().verdict());
   }
 
   /**
    * Returns what users see of the member, while this ID leads; empty if it has not named itself.
    */
-  Optional<ReachedMember> status(long leader) {
+  public Optional<ReachedMember> status(long leader) {
     MemberReport latest = report;
     if (latest == null || latest.memberId() == 0) {
       return Optional.empty();
@@ -121,7 +121,7 @@ final class ConnectedMember implements MemberProber.Listener {
   }
 
   /** Records that the connection leads to a balancer of requests, and so to no single member. */
-  void becomeBalancer() {
+  public void becomeBalancer() {
     long first = key().memberId();
     BalancedRequests balanced = connection.becomeBalancer();
     MemberReport latest = report;
@@ -177,7 +177,7 @@ final class ConnectedMember implements MemberProber.Listener {
   }
 
   /** Takes a report. A learner is probed again after a delay, because it may be promoted. */
-  void accept(MemberReport latest) {
+  public void accept(MemberReport latest) {
     report = latest;
     prober.setLearner(latest.isLearner());
     if (!latest.version().isEmpty()) {
@@ -197,14 +197,14 @@ final class ConnectedMember implements MemberProber.Listener {
   }
 
   /** Sends the first probes after the member was identified. */
-  void greet() {
+  public void greet() {
     prober.introduceToken(hasLeaderInfo());
     probeWithToken();
     prober.status(); // the first probe of a JVM loads classes, and does not show the distance
   }
 
   /** Probes with the user's current token if the member does not report its leader without one. */
-  void probeWithToken() {
+  public void probeWithToken() {
     prober.tokenChanged();
     MemberReport latest = report;
     if (latest != null && !latest.hasLeaderInfo()) {

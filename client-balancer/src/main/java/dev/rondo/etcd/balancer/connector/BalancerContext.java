@@ -1,5 +1,9 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.connector;
 
+import dev.rondo.etcd.balancer.cluster.ClusterAdmission;
+import dev.rondo.etcd.balancer.cluster.ConnectedMember;
+import dev.rondo.etcd.balancer.cluster.KnownCluster;
+import dev.rondo.etcd.balancer.cluster.LeaderMonitor;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.MonitoredContext;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
@@ -23,7 +27,7 @@ import java.util.stream.Stream;
  * @param onChange tells the balancer that a connector or its members have changed
  * @param onStreamFreed lets attempts start that have waited for a stream; runs on any thread
  */
-record BalancerContext(
+public record BalancerContext(
     Helper helper,
     ChannelContext channel,
     MonitoredContext synchronization,

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.cluster;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.MemberKey;
@@ -34,7 +34,7 @@ public final class KnownCluster {
     return store;
   }
 
-  LeaderTracker leader() {
+  public LeaderTracker leader() {
     return leader;
   }
 
@@ -42,7 +42,7 @@ public final class KnownCluster {
    * Hands the term and the leader to the balancer of a new channel. The previous balancer, which
    * may still run on another thread, cannot change them any more.
    */
-  synchronized LeaderTracker handOverLeader() {
+  public synchronized LeaderTracker handOverLeader() {
     LeaderTracker next = leader.successor();
     leader = next;
     return next;
@@ -78,7 +78,7 @@ public final class KnownCluster {
   }
 
   /** Returns whether any endpoint has ever been connected. */
-  synchronized boolean wasReached() {
+  public synchronized boolean wasReached() {
     return wasReached;
   }
 
@@ -88,7 +88,7 @@ public final class KnownCluster {
    * @param version empty if it does not report it
    * @param isAlone whether it is the only one at its endpoint, where it may have replaced another
    */
-  synchronized void reached(MemberKey member, String version, boolean isAlone) {
+  public synchronized void reached(MemberKey member, String version, boolean isAlone) {
     wasReached = true;
     if (isAlone && !version.isEmpty()) {
       fragile.removeIf(earlier -> earlier.endpoint().equals(member.endpoint()));

@@ -1,13 +1,16 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.connector;
 
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.balancer.channel.ConnectAttempt.Goal;
-import dev.rondo.etcd.balancer.channel.ConnectorPhase.BackingOff;
-import dev.rondo.etcd.balancer.channel.ConnectorPhase.ConnectPause;
-import dev.rondo.etcd.balancer.channel.ConnectorPhase.Connecting;
-import dev.rondo.etcd.balancer.channel.ConnectorPhase.Outdated;
-import dev.rondo.etcd.balancer.channel.ConnectorPhase.Replacing;
-import dev.rondo.etcd.balancer.channel.ConnectorPhase.Resting;
+import dev.rondo.etcd.balancer.cluster.ClusterAdmission;
+import dev.rondo.etcd.balancer.cluster.ClusterIdMismatchException;
+import dev.rondo.etcd.balancer.cluster.ConnectedMember;
+import dev.rondo.etcd.balancer.connector.ConnectAttempt.Goal;
+import dev.rondo.etcd.balancer.connector.ConnectorPhase.BackingOff;
+import dev.rondo.etcd.balancer.connector.ConnectorPhase.ConnectPause;
+import dev.rondo.etcd.balancer.connector.ConnectorPhase.Connecting;
+import dev.rondo.etcd.balancer.connector.ConnectorPhase.Outdated;
+import dev.rondo.etcd.balancer.connector.ConnectorPhase.Replacing;
+import dev.rondo.etcd.balancer.connector.ConnectorPhase.Resting;
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
@@ -37,7 +40,8 @@ import org.slf4j.Logger;
  *
  * <p>Runs in gRPC's synchronization context, except for {@link #connectorStatus}.
  */
-final class EndpointConnector implements ConnectAttempt.Owner, EndpointPool.Listener {
+public final class EndpointConnector
+    implements ConnectAttempt.Owner, EndpointPool.Listener, ClusterAdmission.Connector {
   private static final Logger log = ConnectionLog.get();
 
   /**
@@ -71,7 +75,7 @@ final class EndpointConnector implements ConnectAttempt.Owner, EndpointPool.List
   private long connectedUntil; // the last disconnect, or the beginning
   private volatile ConnectorStatus connectorStatus;
 
-  EndpointConnector(Endpoint endpoint, BalancerContext context) {
+  public EndpointConnector(Endpoint endpoint, BalancerContext context) {
     ChannelContext channel = context.channel();
     this.scheduler = context.scheduler();
     this.endpoint = endpoint;
@@ -91,32 +95,34 @@ final class EndpointConnector implements ConnectAttempt.Owner, EndpointPool.List
             List.of());
   }
 
-  Endpoint endpoint() {
+  @Override
+  public Endpoint endpoint() {
     return endpoint;
   }
 
-  ConnectorStatus connectorStatus() {
+  public ConnectorStatus connectorStatus() {
     return connectorStatus;
   }
 
-  EndpointPool pool() {
+  public EndpointPool pool() {
     return pool;
   }
 
-  boolean isConnected() {
+  @Override
+  public boolean isConnected() {
     return pool.isConnected();
   }
 
   /** Returns whether the last attempt has failed for a reason that waiting does not mend. */
-  boolean isMisconfigured() {
+  public boolean isMisconfigured() {
     boolean waitsForHosts = context.channel().settings().dropIn() != null;
     return lastFailure != null
         && lastFailure.kind().isMisconfiguration()
         && !(waitsForHosts && lastFailure.kind() == FailureKind.UNKNOWN_HOST);
   }
 
-  /** Returns whether the last attempt reached a member of this cluster and rejected it. */
-  boolean hasRefused(long clusterId) {
+  @Override
+  public boolean hasRefused(long clusterId) {
     return !isConnected()
         && lastFailure != null
         && lastFailure.status().getCause() instanceof ClusterIdMismatchException other
@@ -124,19 +130,19 @@ final class EndpointConnector implements ConnectAttempt.Owner, EndpointPool.List
   }
 
   /** Starts an attempt to connect, and cancels the one in flight. */
-  void connect() {
+  public void connect() {
     replace(() -> {});
   }
 
-  /** Ends the backoff, if the endpoint could not be reached. */
-  void retryNow() {
+  @Override
+  public void retryNow() {
     if (connectorStatus.state() == State.DISCONNECTED) {
       connect();
     }
   }
 
   /** Ends a long backoff, because a call needs this endpoint. */
-  void retryIfOverdue() {
+  public void retryIfOverdue() {
     if (phase instanceof BackingOff waiting
         && scheduler.since(waiting.pause().start()).compareTo(MAX_BACKOFF) > 0) {
       connect();
@@ -309,7 +315,7 @@ final class EndpointConnector implements ConnectAttempt.Owner, EndpointPool.List
   }
 
   /** Stops connecting. Attempts in flight may complete, except for streams, which are evicted. */
-  void close() {
+  public void close() {
     stopTrying(REMOVED);
     List<ConnectedMember> last = pool.clear(REMOVED);
     leavePhase();

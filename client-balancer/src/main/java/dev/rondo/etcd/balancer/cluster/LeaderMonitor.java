@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.cluster;
 
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * responds through another member. Runs in gRPC's synchronization context, except for {@link
  * #leaderId}.
  */
-final class LeaderMonitor {
+public final class LeaderMonitor {
   private static final Duration RELAXED_INTERVAL = Duration.ofSeconds(1);
   private static final Duration URGENT_INTERVAL = Duration.ofMillis(50);
   private static final Duration MAX_URGENT_INTERVAL = Duration.ofMillis(500);
@@ -53,7 +53,7 @@ final class LeaderMonitor {
    * @param hasHeldCall whether a call has found no connection to go to
    * @param onChange runs when writes may have to go elsewhere
    */
-  LeaderMonitor(
+  public LeaderMonitor(
       ContextTimers timers,
       LeaderTracker tracker,
       Supplier<Stream<ConnectedMember>> members,
@@ -71,22 +71,22 @@ final class LeaderMonitor {
   }
 
   /** See {@link LeaderTracker#leaderId}. */
-  long leaderId() {
+  public long leaderId() {
     return tracker.leaderId();
   }
 
   /** Returns the ID of the leader; 0 also if it was disconnected and may be down. */
-  long workingLeaderId() {
+  public long workingLeaderId() {
     return tracker.isMissing() ? 0 : tracker.leaderId();
   }
 
   /** See {@link LeaderTracker#leaderTargets}. */
-  List<ConnectedMember> targets(List<ConnectedMember> connectedVoters) {
+  public List<ConnectedMember> targets(List<ConnectedMember> connectedVoters) {
     return tracker.leaderTargets(connectedVoters);
   }
 
   /** Handles a report of a member. */
-  void reportReceived(MemberReport report) {
+  public void reportReceived(MemberReport report) {
     boolean wasTermKnown = tracker.term() != 0;
     if (!tracker.reportReceived(report)) {
       return;
@@ -105,7 +105,7 @@ final class LeaderMonitor {
    * Forgets the leader once no member says anything about it, as after the token has expired.
    * Writes would otherwise wait for news that needs a login, which only their refusal brings about.
    */
-  void forgetUnlessReported() {
+  public void forgetUnlessReported() {
     if (tracker.term() != 0 && reports().noneMatch(MemberReport::hasLeaderInfo)) {
       tracker.reset();
       onChange.run();
@@ -113,7 +113,7 @@ final class LeaderMonitor {
   }
 
   /** Handles the disconnect of a member, with its last report; null if it had not reported. */
-  void memberDisconnected(@Nullable MemberReport member) {
+  public void memberDisconnected(@Nullable MemberReport member) {
     if (member != null && tracker.isLeader(member)) {
       lostAt = timers.scheduler().nanoTime();
     }
@@ -125,7 +125,7 @@ final class LeaderMonitor {
   }
 
   /** Handles news from a member, which may have been restored while a proxy kept its connection. */
-  void memberChanged(@Nullable MemberReport earlier, MemberReport report) {
+  public void memberChanged(@Nullable MemberReport earlier, MemberReport report) {
     if (report.hasGoneBackFrom(earlier)) {
       tracker.termUnconfirmed();
     } else if (report.memberId() != 0) {
@@ -148,7 +148,7 @@ final class LeaderMonitor {
     }
   }
 
-  void clusterChanged(ConnectionEvent.ClusterChanged change) {
+  public void clusterChanged(ConnectionEvent.ClusterChanged change) {
     tracker.reset();
     events.accept(change);
   }
@@ -158,7 +158,7 @@ final class LeaderMonitor {
   }
 
   /** Asks all connected members for their leader. */
-  void probeAll() {
+  public void probeAll() {
     probers().forEach(MemberProber::leader);
   }
 
@@ -171,7 +171,7 @@ final class LeaderMonitor {
    *
    * @param isUrgent whether writes would wait for a leader
    */
-  void update(boolean isUrgent) {
+  public void update(boolean isUrgent) {
     if (isStopped || (next != null && isUrgent == this.isUrgent)) {
       return;
     }
@@ -188,7 +188,7 @@ final class LeaderMonitor {
   }
 
   /** Handles a call that has found no connection to go to. */
-  void callHeld() {
+  public void callHeld() {
     if (isUrgent && !isHurrying && !isStopped) {
       cancelNext();
       search();
@@ -205,7 +205,7 @@ final class LeaderMonitor {
   }
 
   /** Stops permanently, because the channel is closed. */
-  void stop() {
+  public void stop() {
     isStopped = true;
     cancelNext();
   }

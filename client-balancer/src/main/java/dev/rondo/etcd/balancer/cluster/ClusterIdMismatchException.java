@@ -1,8 +1,7 @@
-package dev.rondo.etcd.balancer.channel;
-
+package dev.rondo.etcd.balancer.cluster;
 
 /** An endpoint was rejected because its member belongs to another cluster than the connection. */
-final class ClusterIdMismatchException extends IllegalStateException {
+public final class ClusterIdMismatchException extends IllegalStateException {
   private static final long serialVersionUID = 1;
 
   private final long clusterId;
@@ -18,7 +17,7 @@ final class ClusterIdMismatchException extends IllegalStateException {
     this.clusterId = clusterId;
   }
 
-  long clusterId() {
+  public long clusterId() {
     return clusterId;
   }
 }

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.connector;
 
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.channel;
+package dev.rondo.etcd.balancer.connector;
 
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.dns.HostLookup;
@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The well-known reasons why an endpoint cannot be reached, and what helps against each. */
-enum FailureKind {
+public enum FailureKind {
   PROXY_DOWN(false, "Check that the proxy runs there"),
   PROXY_DENIES(true, "Correct httpProxy(...) or the rules of the proxy"),
   REFUSED(false, "Check that etcd runs there; its client port is usually 2379"),
@@ -81,7 +81,7 @@ enum FailureKind {
   }
 
   /** Returns what helps against this failure, if that is known. */
-  Optional<String> advice() {
+  public Optional<String> advice() {
     return this == OTHER ? Optional.empty() : Optional.of(advice);
   }
 }
