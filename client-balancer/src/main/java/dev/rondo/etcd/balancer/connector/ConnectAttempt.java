@@ -52,7 +52,7 @@ final class ConnectAttempt {
           FailureKind.OTHER, "this process has no thread or no memory to look up the host");
 
   /** What an attempt is for. */
-  enum Goal {
+  enum ConnectGoal {
     /** The only connection of the endpoint, at any address. It replaces all others. */
     SOLE_CONNECTION,
     /** A further member, at the address whose turn it is. */
@@ -70,7 +70,7 @@ final class ConnectAttempt {
   }
 
   private final EndpointPool pool;
-  private final Goal goal;
+  private final ConnectGoal goal;
   private final Owner owner;
   private final Endpoint peer; // the endpoint, or the proxy before it
   private final BalancerContext context;
@@ -88,7 +88,7 @@ final class ConnectAttempt {
    *
    * @param maxPerAddress how many connections to one address may be under way at once
    */
-  ConnectAttempt(EndpointPool pool, Goal goal, Owner owner, int maxPerAddress) {
+  ConnectAttempt(EndpointPool pool, ConnectGoal goal, Owner owner, int maxPerAddress) {
     this.owner = owner;
     this.repeats = Math.min(maxPerAddress, MAX_PER_ADDRESS) - 1;
     this.pool = pool;
@@ -146,9 +146,9 @@ final class ConnectAttempt {
     }
     AddressRotation rotation = pool.addresses();
     rotation.update(addresses);
-    if (goal == Goal.SOLE_CONNECTION) {
+    if (goal == ConnectGoal.SOLE_CONNECTION) {
       untried.addAll(addresses);
-    } else if (goal == Goal.FURTHER_MEMBER || rotation.hasUntried()) {
+    } else if (goal == ConnectGoal.FURTHER_MEMBER || rotation.hasUntried()) {
       untried.add(rotation.next());
     }
     repeats = untried.size() == 1 ? repeats : 0;
@@ -166,7 +166,8 @@ final class ConnectAttempt {
       Duration delay = address.equals(untried.peek()) ? REPEAT_DELAY : ATTEMPT_DELAY;
       next = context.timers().schedule(this::tryNext, delay);
     }
-    AddressAttempt attempt = new AddressAttempt(pool, address, goal == Goal.SOLE_CONNECTION, this);
+    AddressAttempt attempt =
+        new AddressAttempt(pool, address, goal == ConnectGoal.SOLE_CONNECTION, this);
     tried.add(attempt);
     attempt.start();
   }
@@ -184,7 +185,7 @@ final class ConnectAttempt {
   void connected(AddressAttempt attempt, MonitoredConnection made, @Nullable MemberReport report) {
     tried.remove(attempt);
     cancel(NOT_NEEDED);
-    if (goal == Goal.SOLE_CONNECTION) {
+    if (goal == ConnectGoal.SOLE_CONNECTION) {
       pool.addresses().tried(attempt.address());
     }
     owner.connected(made, report);

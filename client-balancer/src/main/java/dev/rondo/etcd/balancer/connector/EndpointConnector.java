@@ -4,7 +4,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.cluster.ClusterAdmission;
 import dev.rondo.etcd.balancer.cluster.ClusterIdMismatchException;
 import dev.rondo.etcd.balancer.cluster.ConnectedMember;
-import dev.rondo.etcd.balancer.connector.ConnectAttempt.Goal;
+import dev.rondo.etcd.balancer.connector.ConnectAttempt.ConnectGoal;
 import dev.rondo.etcd.balancer.connector.ConnectorPhase.BackingOff;
 import dev.rondo.etcd.balancer.connector.ConnectorPhase.ConnectPause;
 import dev.rondo.etcd.balancer.connector.ConnectorPhase.Connecting;
@@ -41,7 +41,7 @@ import org.slf4j.Logger;
  * <p>Runs in gRPC's synchronization context, except for {@link #connectorStatus}.
  */
 public final class EndpointConnector
-    implements ConnectAttempt.Owner, EndpointPool.Listener, ClusterAdmission.Connector {
+    implements ConnectAttempt.Owner, EndpointPool.PoolListener, ClusterAdmission.Connector {
   private static final Logger log = ConnectionLog.get();
 
   /**
@@ -174,7 +174,7 @@ public final class EndpointConnector
     boolean hasHung = lastFailure != null && lastFailure.kind() == FailureKind.UNRESPONSIVE;
     int limit = context.channel().settings().maxConnectionsPerEndpoint();
     boolean mayRepeat = context.search().mayHideMembers() && !hasHung;
-    return new ConnectAttempt(pool, Goal.SOLE_CONNECTION, this, mayRepeat ? limit : 1);
+    return new ConnectAttempt(pool, ConnectGoal.SOLE_CONNECTION, this, mayRepeat ? limit : 1);
   }
 
   private void stopTrying(Status why) {

@@ -2,7 +2,7 @@ package dev.rondo.etcd.balancer.connector;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.cluster.ConnectedMember;
-import dev.rondo.etcd.balancer.connector.ConnectAttempt.Goal;
+import dev.rondo.etcd.balancer.connector.ConnectAttempt.ConnectGoal;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
@@ -42,8 +42,8 @@ public final class EndpointPool implements SearchedEndpoint {
   private static final ConnectFailure NO_RESPONSE =
       ConnectFailure.of(FailureKind.OTHER, "unresponsive: no response to a probe");
 
-  /** Hears of the changes that it has not made itself. */
-  interface Listener {
+  /** Is notified of all changes but those that it makes with {@link #add} and {@link #clear}. */
+  interface PoolListener {
     /** Called when members have come or gone, and at least one is left. */
     void onMembersChanged();
 
@@ -52,7 +52,7 @@ public final class EndpointPool implements SearchedEndpoint {
   }
 
   private final Endpoint endpoint;
-  private final Listener listener;
+  private final PoolListener listener;
   private final BalancerContext context;
   private final GrowingTimeout connectTimeout =
       new GrowingTimeout(AddressAttempt.TIMEOUT, AddressAttempt.TIMEOUT.multipliedBy(4));
@@ -63,7 +63,7 @@ public final class EndpointPool implements SearchedEndpoint {
   private Duration connectTime = Duration.ZERO;
   private boolean isOtherClusterLogged;
 
-  EndpointPool(Endpoint endpoint, BalancerContext context, Listener listener) {
+  EndpointPool(Endpoint endpoint, BalancerContext context, PoolListener listener) {
     this.endpoint = endpoint;
     this.listener = listener;
     this.context = context;
@@ -266,7 +266,7 @@ public final class EndpointPool implements SearchedEndpoint {
 
   @Override
   public void tryAnother(boolean isForNewAddress, Runnable then) {
-    Goal goal = isForNewAddress ? Goal.NEW_ADDRESS : Goal.FURTHER_MEMBER;
+    ConnectGoal goal = isForNewAddress ? ConnectGoal.NEW_ADDRESS : ConnectGoal.FURTHER_MEMBER;
     FurtherAttempt further = new FurtherAttempt(goal, then);
     attempts.add(further);
     further.attempt.start();
@@ -277,7 +277,7 @@ public final class EndpointPool implements SearchedEndpoint {
     private final ConnectAttempt attempt;
     private final Runnable then;
 
-    FurtherAttempt(Goal goal, Runnable then) {
+    FurtherAttempt(ConnectGoal goal, Runnable then) {
       this.attempt = new ConnectAttempt(EndpointPool.this, goal, this, 1);
       this.then = then;
     }
