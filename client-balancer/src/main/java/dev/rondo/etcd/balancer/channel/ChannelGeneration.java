@@ -4,7 +4,7 @@ import dev.rondo.etcd.balancer.cluster.KnownCluster;
 import dev.rondo.etcd.balancer.connector.ChannelContext;
 import dev.rondo.etcd.balancer.connector.ConnectorStatus;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
-import dev.rondo.etcd.balancer.probe.ProbeSender;
+import dev.rondo.etcd.balancer.probe.ProbeChannel;
 import dev.rondo.etcd.balancer.transport.ContextClassLoaderGuard;
 import dev.rondo.etcd.balancer.transport.InterceptedChannel;
 import io.grpc.Channel;
@@ -31,7 +31,7 @@ final class ChannelGeneration {
   private static final AtomicLong CHANNELS = new AtomicLong();
 
   private final ChannelContext context;
-  private final ProbeSender probes;
+  private final ProbeChannel probes;
   private final KnownCluster cluster;
   private final Consumer<ChannelGeneration> onOver;
   private final BalancerProvider provider;
@@ -58,13 +58,13 @@ final class ChannelGeneration {
     this.cluster = cluster;
     this.onOver = onOver;
     this.ownLoops = setup.ownLoops();
-    this.probes = new ProbeSender(context.scheduler(), context.probeCredentials(), cluster.store());
+    this.probes = new ProbeChannel(this::intercepted, context.probeCredentials(), cluster.store());
     this.provider = new BalancerProvider();
     this.channel = ContextClassLoaderGuard.start(() -> provider.build(setup.builder()));
     this.intercepted =
         new InterceptedChannel(
             channel, context.settings().tuning().interceptors(), () -> onLoopEnded.accept(this));
-    probes.setChannel(intercepted);
+
     this.madeAt = context.scheduler().nanoTime();
   }
 

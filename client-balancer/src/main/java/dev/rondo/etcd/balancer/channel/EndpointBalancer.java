@@ -11,18 +11,18 @@ import dev.rondo.etcd.balancer.connector.ConnectGracePeriod;
 import dev.rondo.etcd.balancer.connector.ConnectionSettings;
 import dev.rondo.etcd.balancer.connector.ConnectorStatus;
 import dev.rondo.etcd.balancer.connector.EndpointConnector;
+import dev.rondo.etcd.balancer.connector.MonitoredContext;
 import dev.rondo.etcd.balancer.connector.ReplacementQueue;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.health.ContextTimers;
-import dev.rondo.etcd.balancer.health.MonitoredContext;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.monitor.HealthMonitor;
 import dev.rondo.etcd.balancer.monitor.MonitorListener;
-import dev.rondo.etcd.balancer.probe.ProbeSender;
+import dev.rondo.etcd.balancer.probe.ProbeChannel;
 import dev.rondo.etcd.balancer.routing.PickTargets;
 import dev.rondo.etcd.balancer.search.MemberSearch;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
@@ -69,7 +69,7 @@ final class EndpointBalancer extends LoadBalancer {
   EndpointBalancer(
       Helper helper,
       ChannelContext channel,
-      ProbeSender probes,
+      ProbeChannel probes,
       KnownCluster cluster,
       Runnable onOver) {
     this.helper = helper;
@@ -213,7 +213,7 @@ final class EndpointBalancer extends LoadBalancer {
     List<ConnectedMember> connected = members().toList();
     hasChoice =
         connected.size() != 1
-            || connected.get(0).connection().health().balanced() != null
+            || connected.get(0).connection().health().isBalancer()
             || search.isLooking();
   }
 

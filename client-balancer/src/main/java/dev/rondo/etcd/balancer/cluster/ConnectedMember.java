@@ -11,6 +11,7 @@ import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.MemberProber;
 import dev.rondo.etcd.balancer.probe.MemberReport;
+import dev.rondo.etcd.balancer.probe.QuorumProber;
 import dev.rondo.etcd.balancer.routing.RoutingRules;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import io.grpc.Status;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * The member behind one connection, and what it has reported. Runs in gRPC's synchronization
  * context, except for {@link #status}.
  */
-public final class ConnectedMember implements MemberProber.Listener {
+public final class ConnectedMember
+    implements MemberProber.StatusListener, QuorumProber.QuorumListener {
   /** The interval at which a learner is probed, to detect its promotion to a voter. */
   private static final Duration LEARNER_PROBE_INTERVAL = Duration.ofSeconds(1);
 
@@ -64,6 +66,7 @@ public final class ConnectedMember implements MemberProber.Listener {
     this.leaders = leaders;
     this.onReport = onReport;
     prober.setListener(this);
+    made.quorum().setListener(this);
   }
 
   public MonitoredConnection monitored() {
@@ -76,10 +79,6 @@ public final class ConnectedMember implements MemberProber.Listener {
 
   public MemberKey key() {
     return connection.member();
-  }
-
-  MemberProber prober() {
-    return prober;
   }
 
   public @Nullable MemberReport report() {
@@ -143,7 +142,7 @@ public final class ConnectedMember implements MemberProber.Listener {
   @Override
   public void onReport(MemberReport latest) {
     proxyErrors = 0;
-    if (connection.health().balanced() == null) {
+    if (!connection.health().isBalancer()) {
       onReport.accept(this, latest);
     } else if (latest.leaderId() != 0 || !latest.hasLeaderInfo()) {
       onReport.accept(this, latest.ofAnyMember());
@@ -151,13 +150,9 @@ public final class ConnectedMember implements MemberProber.Listener {
   }
 
   @Override
-  public void onQuorum(long startNanos) {
-    leaders.quorumConfirmed(startNanos);
-  }
-
-  @Override
-  public void onTerm(long term) {
+  public void onQuorum(long startNanos, long term) {
     leaders.termSeen(term);
+    leaders.quorumConfirmed(startNanos);
   }
 
   /**
@@ -166,7 +161,7 @@ public final class ConnectedMember implements MemberProber.Listener {
    */
   @Override
   public void onProxyError(Status status, long startNanos) {
-    if (connection.health().balanced() != null || connection.hasAttemptFrom(startNanos)) {
+    if (connection.health().isBalancer() || connection.hasAttemptFrom(startNanos)) {
       return;
     }
     if (++proxyErrors < MAX_PROXY_ERRORS) {
@@ -179,7 +174,7 @@ public final class ConnectedMember implements MemberProber.Listener {
   /** Takes a report. A learner is probed again after a delay, because it may be promoted. */
   public void accept(MemberReport latest) {
     report = latest;
-    prober.setLearner(latest.isLearner());
+    monitored.quorum().setLearner(latest.isLearner());
     if (!latest.version().isEmpty()) {
       connection.health().setVersion(latest.version(), latest.mayRenewWhenDeposed());
     }
@@ -198,7 +193,7 @@ public final class ConnectedMember implements MemberProber.Listener {
 
   /** Sends the first probes after the member was identified. */
   public void greet() {
-    prober.introduceToken(hasLeaderInfo());
+    monitored.tokenCheck().introduce(hasLeaderInfo() && isVoter());
     probeWithToken();
     prober.status(); // the first probe of a JVM loads classes, and does not show the distance
   }
@@ -222,7 +217,7 @@ public final class ConnectedMember implements MemberProber.Listener {
     if (code == Code.NO_LEADER) {
       connection.health().setLeaderless(true);
     }
-    if (connection.health().balanced() == null && contradicts(code, report)) {
+    if (!connection.health().isBalancer() && contradicts(code, report)) {
       prober.status();
     }
   }

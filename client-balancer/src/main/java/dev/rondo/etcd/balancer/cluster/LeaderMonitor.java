@@ -6,7 +6,6 @@ import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.monitor.HealthMonitor;
-import dev.rondo.etcd.balancer.probe.MemberProber;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import java.time.Duration;
 import java.util.List;
@@ -159,11 +158,7 @@ public final class LeaderMonitor {
 
   /** Asks all connected members for their leader. */
   public void probeAll() {
-    probers().forEach(MemberProber::leader);
-  }
-
-  private Stream<MemberProber> probers() {
-    return members.get().map(ConnectedMember::prober);
+    members.get().forEach(member -> member.monitored().prober().leader());
   }
 
   /**
@@ -227,7 +222,7 @@ public final class LeaderMonitor {
     }
     probeAll();
     if (isUrgent && tracker.isMissing()) {
-      probers().forEach(MemberProber::quorum);
+      members.get().forEach(member -> member.monitored().quorum().probe());
     }
     update(isUrgent);
   }
@@ -236,7 +231,7 @@ public final class LeaderMonitor {
   private void monitorIfLeader(ConnectedMember member) {
     MemberReport report = member.report();
     if (report != null && tracker.isLeader(report)) {
-      member.prober().expectResponse();
+      member.monitored().probes().expectResponse();
     }
   }
 }

@@ -2,11 +2,9 @@ package dev.rondo.etcd.balancer.connector;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
-import dev.rondo.etcd.balancer.probe.ConnectTimeout;
-import dev.rondo.etcd.balancer.probe.MemberProber;
 import dev.rondo.etcd.balancer.probe.MemberReport;
+import dev.rondo.etcd.balancer.probe.ProbeSender;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
-import dev.rondo.etcd.balancer.transport.EventLoopPulse;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.NettyView;
 import dev.rondo.etcd.balancer.transport.ProxyHandshake;
@@ -82,10 +80,10 @@ final class AddressAttempt {
     connection.detectOtherCluster(
         () -> context.synchronization().execute(() -> pool.drop(connection, OTHER_CLUSTER)));
     this.monitored =
-        new MonitoredConnection(
+        MonitoredConnection.of(
             connection,
-            new MemberProber(connection, context.probes(), context.timers()),
-            new EventLoopPulse(netty),
+            new ProbeSender(connection, context.probes(), context.timers()),
+            netty,
             () -> pool.unresponsive(connection));
     context.monitor().add(monitored);
     this.limit = pool.connectTimeout().current();
@@ -165,7 +163,7 @@ final class AddressAttempt {
       long start = context.scheduler().nanoTime();
       monitored
           .prober()
-          .identify(limit, (report, status) -> memberIdentified(report, status, start));
+          .identify(limit.toNanos(), (report, status) -> memberIdentified(report, status, start));
     }
   }
 

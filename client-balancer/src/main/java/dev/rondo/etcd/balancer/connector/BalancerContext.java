@@ -5,10 +5,9 @@ import dev.rondo.etcd.balancer.cluster.ConnectedMember;
 import dev.rondo.etcd.balancer.cluster.KnownCluster;
 import dev.rondo.etcd.balancer.cluster.LeaderMonitor;
 import dev.rondo.etcd.balancer.health.ContextTimers;
-import dev.rondo.etcd.balancer.health.MonitoredContext;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.monitor.HealthMonitor;
-import dev.rondo.etcd.balancer.probe.ProbeSender;
+import dev.rondo.etcd.balancer.probe.ProbeChannel;
 import dev.rondo.etcd.balancer.search.MemberSearch;
 import io.grpc.LoadBalancer.Helper;
 import java.util.function.Supplier;
@@ -32,7 +31,7 @@ public record BalancerContext(
     ChannelContext channel,
     MonitoredContext synchronization,
     ContextTimers timers,
-    ProbeSender probes,
+    ProbeChannel probes,
     HealthMonitor monitor,
     LeaderMonitor leaders,
     KnownCluster cluster,

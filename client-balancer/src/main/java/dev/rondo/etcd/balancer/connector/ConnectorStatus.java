@@ -48,6 +48,6 @@ public record ConnectorStatus(
             .or(() -> description.map(EndpointFailure::reason))
             .orElse("still connecting"),
         members.stream().flatMap(member -> member.status(leader).stream()).toList(),
-        health.map(MemberHealth::balanced).isPresent());
+        health.filter(MemberHealth::isBalancer).isPresent());
   }
 }

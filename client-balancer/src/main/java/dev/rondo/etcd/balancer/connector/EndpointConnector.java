@@ -23,7 +23,6 @@ import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.MemberReport;
-import dev.rondo.etcd.balancer.probe.SchemeProbe;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import io.grpc.Status;
 import java.time.Duration;

@@ -125,7 +125,7 @@ public final class EndpointPool implements SearchedEndpoint {
    * the others are closed, unless streams would have to move for that.
    */
   void balancesRequests(EndpointConnection connection) {
-    if (memberOf(connection).isEmpty() || connection.health().balanced() != null) {
+    if (memberOf(connection).isEmpty() || connection.health().isBalancer()) {
       return;
     }
     log.debug("{} spreads the requests of one connection over several members", endpoint);

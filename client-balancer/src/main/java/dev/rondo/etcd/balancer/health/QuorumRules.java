@@ -54,9 +54,7 @@ final class QuorumRules {
         quorum.isAwaited()
             ? member.now - quorum.probe().startedAt() >= Math.min(heartbeat, Limits.REPEAT)
             : untilHeartbeat(member, heartbeat) <= 0;
-    member.wantIf(
-        WantedAction.HEARTBEAT,
-        isDue && member.connection.isVoter() && !quorum.probe().isInFlight());
+    member.wantIf(WantedAction.HEARTBEAT, isDue && !quorum.probe().isInFlight());
 
     boolean isOverdue =
         quorum.awaitedFor() >= Limits.STALE

@@ -140,6 +140,7 @@ final class SilenceRules {
   private static boolean isHealthCheckDue(Assessment member, Probed probed) {
     return member.life.healthReply() == HealthReply.NOT_ASKED
         && member.connection.isOpen()
+        && !member.connection.isBalancer() // it would reach any member
         && probed.aloneFor() >= Math.max(TICK, Limits.wholeTicks(member.limits.probeTimeout() / 4))
         && (probed.elsewhere().isHeard() || probed.waited() >= member.limits.loneDisconnect() / 4);
   }

@@ -1,11 +1,10 @@
 /**
- * The evidence about one member, and its verdict. These classes do no I/O. Not for users.
+ * From the evidence about members to their verdicts. These classes do no I/O. Not for users.
  *
- * <p>Start with {@code MemberHealth}. {@code LivenessState} says whether the member is silent,
- * within the limits of {@code LivenessSettings}; its {@code isOvertaken} says why a write still
- * waits there. {@code Freshness} says when the member was last current, and {@code QuorumState}
- * whether it may have lost its quorum. {@code PendingWrite} decides about a write, and {@code
- * Uploads} how long large requests may take to arrive. All count the ticks of a {@code TickClock}.
+ * <p>Start with {@code Judge}. At each tick it gets a {@code MemberEvidence} for each connection,
+ * and returns a {@code Ruling}. Its {@code SilenceRules} find members that do not respond, {@code
+ * LagRules} those that are not current, and {@code QuorumRules} those that may have lost their
+ * quorum. Other packages see only {@code MemberHealth}.
  *
  * <p>The reasons are in {@code failover.md} and {@code writes.md} in {@code docs/decisions}.
  */

@@ -236,7 +236,7 @@ public record Limits(
     /** One password would have been hashed by now, so the member is asked whether it is alive. */
     public static final long FIRST_PROBE = millis(250);
 
-    /** The least time between two probes, or a fleet would keep busy members from their hashes. */
+    /** Between the probes for a login or a token, or a fleet would keep members from hashing. */
     public static final long PROBE_PAUSE = millis(2_000);
 
     /** A login leaves a member that is silent for this long. Each move doubles it. */

@@ -157,7 +157,7 @@ final class CallMover {
       // A call that keeps being late may need that long at any member.
       int unexplained = attempt.request().previousAttempts() - BalancerLimits.UNLUCKY_REQUESTS;
       if (call.waited() > Limits.doubled(2 * pause, unexplained / 2) && witness.isFaultShown()) {
-        witness.prober().skipTurns();
+        witness.probes().skipTurns();
         call.evict(MISDIRECTED);
       }
     }

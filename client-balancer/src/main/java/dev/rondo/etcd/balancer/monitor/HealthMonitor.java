@@ -116,7 +116,7 @@ public final class HealthMonitor {
     member.connection().evictAttempts();
     MonitoredConnection witness = member.connection().isEnded() ? standIn(member) : member;
     if (LostWriteDetector.check(member.connection(), witness.connection())) {
-      witness.prober().quorum();
+      witness.quorum().probe();
     }
     calls.check(member.connection(), witness);
   }
@@ -129,7 +129,7 @@ public final class HealthMonitor {
   private void measure(EndpointConnection connection, ReadPath path) {
     members.stream()
         .filter(member -> member.connection() == connection)
-        .forEach(member -> member.prober().measure(path));
+        .forEach(member -> member.measure(path));
   }
 
   /**
@@ -144,7 +144,7 @@ public final class HealthMonitor {
           connection.has(attempt -> attempt.kind() != CallAttempt.Kind.STREAM)
               || (connection.hasWatches() && heartbeat.compareTo(keepWarmInterval) < 0);
       if (connection.isReady() && !isUsed) {
-        member.prober().expectResponse();
+        member.probes().expectResponse();
         member.prober().status();
       }
     }

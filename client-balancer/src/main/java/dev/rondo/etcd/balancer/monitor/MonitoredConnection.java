@@ -3,10 +3,15 @@ package dev.rondo.etcd.balancer.monitor;
 import dev.rondo.etcd.balancer.health.ConnectionState;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.WantedAction;
+import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.probe.MemberProber;
+import dev.rondo.etcd.balancer.probe.ProbeSender;
+import dev.rondo.etcd.balancer.probe.QuorumProber;
+import dev.rondo.etcd.balancer.probe.TokenCheck;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.EventLoopPulse;
+import dev.rondo.etcd.balancer.transport.NettyView;
 
 /**
  * A connection, and what the {@link HealthMonitor} needs to look after it.
@@ -16,9 +21,25 @@ import dev.rondo.etcd.balancer.transport.EventLoopPulse;
  */
 public record MonitoredConnection(
     EndpointConnection connection,
+    ProbeSender probes,
     MemberProber prober,
+    QuorumProber quorum,
+    TokenCheck tokenCheck,
     EventLoopPulse pulse,
     Runnable onUnresponsive) {
+
+  /** Gives a connection its probers. */
+  public static MonitoredConnection of(
+      EndpointConnection connection, ProbeSender probes, NettyView netty, Runnable onUnresponsive) {
+    return new MonitoredConnection(
+        connection,
+        probes,
+        new MemberProber(probes),
+        new QuorumProber(probes),
+        new TokenCheck(probes),
+        new EventLoopPulse(netty),
+        onUnresponsive);
+  }
 
   MemberHealth health() {
     return connection.health();
@@ -31,7 +52,7 @@ public record MonitoredConnection(
 
   /** Returns the state of the connection. Called once in a tick. */
   ConnectionState poll() {
-    return connection.state(prober.canConfirmQuorum(), health().isProbed() ? pulse.poll() : 0);
+    return connection.state(quorum.canConfirm(), health().isProbed() ? pulse.poll() : 0);
   }
 
   void sendWantedProbes() {
@@ -42,13 +63,13 @@ public record MonitoredConnection(
       prober.healthCheck();
     }
     if (health().wants(WantedAction.HEARTBEAT)) {
-      prober.heartbeat(connection.readableKey());
+      quorum.heartbeat();
     } else if (health().wants(WantedAction.PROBE_QUORUM)) {
-      prober.quorum();
+      quorum.probe();
     }
     Token doubted = connection.takeDoubtedToken();
-    if (doubted != null) {
-      prober.token(doubted);
+    if (doubted != null && quorum.canConfirm()) {
+      tokenCheck.start(doubted);
     }
   }
 
@@ -57,8 +78,17 @@ public record MonitoredConnection(
    */
   boolean isFaultShown() {
     if (!health().hasFaultyMember()) {
-      prober.lookForFault();
+      quorum.lookForFault();
     }
     return health().hasFaultyMember();
+  }
+
+  /** Sends a probe along this path, and records its time. */
+  void measure(ReadPath path) {
+    probes.expectResponse();
+    switch (path) {
+      case LOCAL -> prober.roundTrip();
+      case QUORUM -> quorum.probe();
+    }
   }
 }

@@ -139,7 +139,7 @@ final class StreamMover {
           episode,
           stream,
           () -> {
-            member.prober().skipTurns();
+            member.probes().skipTurns();
             attempt.attempt().evict(MISDIRECTED);
           });
       if (episode.length >= MoveLimits.HUNG_STREAM) {
@@ -178,7 +178,7 @@ final class StreamMover {
     StreamProgress progress = stream.progress();
     long stuckFor = attempt.openFor();
     if (!stream.isRenewal() && progress.hasBegun()) {
-      progress.tick(health, member.prober().latestRevision(), stream.canRequestProgress());
+      progress.tick(health, member.probes().latestRevision(), stream.canRequestProgress());
       if (progress.isRequestDue()) {
         stream.requestProgress();
       }
@@ -196,7 +196,7 @@ final class StreamMover {
     boolean wasOvertaken = episode.isOvertaken;
     episode.isOvertaken = member.health().isCurrentAt(episode.startNanos);
     if (!episode.isOvertaken) {
-      member.prober().lookForFault();
+      member.quorum().lookForFault();
     }
     return wasOvertaken && (episode.length >= episode.patience() || member.isFaultShown());
   }

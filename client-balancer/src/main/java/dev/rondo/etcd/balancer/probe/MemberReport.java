@@ -1,6 +1,6 @@
 package dev.rondo.etcd.balancer.probe;
 
-import dev.rondo.etcd.wire.ResponseHeader;
+import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.wire.StatusResponse;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -20,27 +20,23 @@ public record MemberReport(
   private static final Pattern RENEWS_WHEN_DEPOSED =
       Pattern.compile("3\\.([0-3]\\.\\d+|4\\.([12]?\\d|30)|5\\.(\\d|1[0-2]))(\\D.*)?");
 
-  /** The report of a learner that reveals nothing else without permission. */
-  static final MemberReport OF_LEARNER = new MemberReport(0, 0, 0, 0, true);
-
-  /** Creates a report without a version. */
-  public MemberReport(long clusterId, long memberId, long term, long leaderId, boolean isLearner) {
-    this(clusterId, memberId, term, leaderId, isLearner, "");
-  }
-
-  static MemberReport of(StatusResponse status) {
-    return new MemberReport(
-        status.getHeader().getClusterId(),
-        status.getHeader().getMemberId(),
-        status.getRaftTerm(),
-        status.getLeader(),
-        status.getIsLearner(),
-        status.getVersion());
-  }
-
-  /** Returns the report of a voter that reveals only its identity without permission. */
-  static MemberReport of(ResponseHeader header) {
-    return new MemberReport(header.getClusterId(), header.getMemberId(), 0, 0, false);
+  /** Returns what a response reveals: a status, or only who has sent it; null for nothing. */
+  static @Nullable MemberReport of(ProbeResponse<?> response) {
+    long clusterId = response.header().getClusterId();
+    long memberId = response.header().getMemberId();
+    if (response.message() instanceof StatusResponse status) {
+      return new MemberReport(
+          clusterId,
+          memberId,
+          status.getRaftTerm(),
+          status.getLeader(),
+          status.getIsLearner(),
+          status.getVersion());
+    }
+    boolean isLearner = response.code() == Code.NOT_SUPPORTED_FOR_LEARNER;
+    return response.message() != null || isLearner
+        ? new MemberReport(clusterId, memberId, 0, 0, isLearner, "")
+        : null;
   }
 
   /** Returns the part of this report that holds for whichever member gets the next request. */

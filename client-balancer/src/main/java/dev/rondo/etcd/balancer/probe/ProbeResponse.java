@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.probe;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
+import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.wire.MemberListResponse;
 import dev.rondo.etcd.wire.RangeResponse;
@@ -9,7 +10,6 @@ import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.StatusResponse;
 import dev.rondo.etcd.wire.TxnResponse;
 import io.grpc.Status;
-import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param message null if the probe has failed
  */
-record ProbeResponse<R>(@Nullable R message, Status status, Duration took) {
-  /** A probe that fails later than this has waited in vain. */
-  private static final Duration LONG_WAIT = Duration.ofMillis(500);
+record ProbeResponse<R>(@Nullable R message, Status status, long took) {
 
   /** The codes with which etcd refuses requests without a login. */
   private static final Set<Status.Code> AUTH_REFUSALS =
@@ -46,6 +44,11 @@ record ProbeResponse<R>(@Nullable R message, Status status, Duration took) {
         : ResponseHeader.getDefaultInstance();
   }
 
+  /** etcd checks permissions last, so that refusal has taken all the work of an answer. */
+  boolean isServed() {
+    return message != null || isAuthRefusal();
+  }
+
   boolean isAuthRefusal() {
     return AUTH_REFUSALS.contains(status.getCode()) || code() == Code.USER_NOT_FOUND;
   }
@@ -61,10 +64,10 @@ record ProbeResponse<R>(@Nullable R message, Status status, Duration took) {
         && reply.getLeader() == 0) {
       return ProbeResult.REFUSED; // its data gets older and older
     }
-    if (message != null || isAuthRefusal()) {
+    if (isServed()) {
       return ProbeResult.ANSWERED;
     }
-    boolean hasWaited = took.compareTo(LONG_WAIT) >= 0;
+    boolean hasWaited = took >= Limits.LATE;
     return switch (code()) {
       case DEADLINE_EXCEEDED, SERVER_DEADLINE_EXCEEDED -> ProbeResult.TIMED_OUT;
       case NO_LEADER, LEADER_CHANGED -> ProbeResult.REFUSED;

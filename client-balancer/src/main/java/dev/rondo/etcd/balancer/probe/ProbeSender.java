@@ -1,129 +1,170 @@
 package dev.rondo.etcd.balancer.probe;
 
-import dev.rondo.etcd.balancer.health.SignsOfLife;
+import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.latency.ReadPath;
+import dev.rondo.etcd.balancer.latency.TimedProbe;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
+import dev.rondo.etcd.balancer.limits.Limits.ProbeLimits;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.MemberProbe;
-import dev.rondo.etcd.wire.RangeRequest;
-import io.grpc.Channel;
+import dev.rondo.etcd.wire.RangeResponse;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import java.time.Duration;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the gRPC calls for all probes of one channel. Thread-safe. It runs the application's
- * interceptors, so it must not be called in gRPC's synchronization context.
+ * Sends the probes of one connection, and reports what any response shows. Callers get it in gRPC's
+ * synchronization context. The request starts outside of that, because it runs the application's
+ * interceptors.
  */
 public final class ProbeSender {
+  final EndpointConnection connection;
+  final ProbeCredentials credentials;
+  final ContextTimers timers;
+  private final ProbeChannel shared;
   private final Scheduler scheduler;
-  private final ProbeCredentials credentials;
-  private final RestoreDetector store;
-  private volatile @Nullable Channel channel;
 
-  public ProbeSender(Scheduler scheduler, ProbeCredentials credentials, RestoreDetector store) {
-    this.store = store;
-    this.scheduler = scheduler;
-    this.credentials = credentials;
+  public ProbeSender(EndpointConnection connection, ProbeChannel shared, ContextTimers timers) {
+    this.connection = connection;
+    this.credentials = shared.credentials();
+    this.timers = timers;
+    this.shared = shared;
+    this.scheduler = timers.scheduler();
   }
 
-  /** Sets the channel for the probes. Must be called before the first probe. */
-  public void setChannel(Channel channel) {
-    this.channel = channel;
+  /** Returns the highest revision in any response of the cluster. */
+  public long latestRevision() {
+    return shared.store().latest().revision();
   }
 
-  RestoreDetector store() {
-    return store;
+  /** Has the member checked for silence unless data arrives, although no call waits there. */
+  public void expectResponse() {
+    connection.health().signs().expectResponse();
   }
 
-  ProbeCredentials credentials() {
-    return credentials;
-  }
-
-  /** Sends a probe. {@code then} is called on a thread of gRPC. */
-  <Q, R> void send(
-      EndpointConnection connection,
-      MethodDescriptor<Q, R> method,
-      Q request,
-      Metadata headers,
-      @Nullable Token token,
-      Duration limit,
-      Consumer<ProbeResponse<R>> then) {
-    if (!connection.health().isBalancer() && !connection.mayBeBalancer()) {
-      sendOnce(connection, method, request, headers, token, limit, then);
-      return;
+  /**
+   * Sends up to two small requests, by chance. A balancer that goes round would otherwise give each
+   * retry of its only client to the same member of three, if two probes come in between. Called on
+   * any thread.
+   */
+  public void skipTurns() {
+    for (int turns = scheduler.random().nextInt(3); turns > 0; turns--) {
+      scheduler.execute(
+          () -> sendOnce(ProbeRequest.EMPTY_TXN, null, ProbeLimits.MIN_TIMEOUT, response -> {}));
     }
-    Consumer<Consumer<ProbeResponse<R>>> once =
-        callback -> {
-          Metadata own = new Metadata(); // gRPC changes the headers that it gets
-          own.merge(headers);
-          sendOnce(connection, method, request, own, token, limit, callback);
-        };
-    new RepeatedProbe<>(scheduler, connection.health(), request instanceof RangeRequest, once, then)
-        .start();
   }
 
-  /** As {@link #send}, but the request is not repeated at a balancer of requests. */
-  <Q, R> void sendOnce(
-      EndpointConnection connection,
-      MethodDescriptor<Q, R> method,
-      Q request,
-      Metadata headers,
+  /** Returns the user's token; null if there is none, or this member has refused it. */
+  @Nullable Token token() {
+    return credentials.tokenFor(connection.member());
+  }
+
+  <R> void send(
+      ProbeRequest<?, R> request,
       @Nullable Token token,
-      Duration limit,
+      long timeout,
+      Consumer<ProbeResponse<R>> then) {
+    scheduler.execute(() -> start(request, token, timeout, inContext(then)));
+  }
+
+  /** As {@link #send}, and records the time for the comparison of the members. */
+  <R> void sendTimed(
+      ProbeRequest<?, R> request,
+      @Nullable Token token,
+      long timeout,
+      Consumer<ProbeResponse<R>> then) {
+    TimedProbe probe = connection.health().latency(request.path()).newProbe(scheduler.nanoTime());
+    Consumer<ProbeResponse<R>> ended =
+        response -> {
+          probe.ended(scheduler.nanoTime(), response.result());
+          inContext(then).accept(response);
+        };
+    scheduler.execute(
+        () -> {
+          probe.sent(scheduler.nanoTime());
+          start(request, token, timeout, ended);
+        });
+  }
+
+  private <R> Consumer<ProbeResponse<R>> inContext(Consumer<ProbeResponse<R>> then) {
+    return response -> timers.context().execute(() -> then.accept(response));
+  }
+
+  private <R> void start(
+      ProbeRequest<?, R> request,
+      @Nullable Token token,
+      long timeout,
+      Consumer<ProbeResponse<R>> then) {
+    Consumer<Consumer<ProbeResponse<R>>> once =
+        callback -> sendOnce(request, token, timeout, callback);
+    if (connection.health().isBalancer() || connection.mayBeBalancer()) {
+      new RepeatedProbe<>(scheduler, connection.health(), request.path(), once, then).start();
+    } else {
+      once.accept(then);
+    }
+  }
+
+  private <Q, R> void sendOnce(
+      ProbeRequest<Q, R> request,
+      @Nullable Token token,
+      long timeout,
       Consumer<ProbeResponse<R>> then) {
     if (scheduler.isClosed()) {
       then.accept(
-          new ProbeResponse<>(
-              null, Status.CANCELLED.withDescription("the client was closed"), Duration.ZERO));
+          new ProbeResponse<>(null, Status.CANCELLED.withDescription("the client was closed"), 0));
       return;
     }
+    Metadata headers = request.headers().get();
     if (token != null) {
       token.addTo(headers);
     }
     long start = scheduler.nanoTime();
+    RestoreDetector.StorePosition begun = shared.store().latest();
     MemberProbe.send(
-        Objects.requireNonNull(channel),
+        shared.channel().get(),
         connection,
-        method,
-        request,
+        request.method(),
+        request.message(),
         headers,
-        scheduler.deadline(limit.toNanos()),
+        scheduler.deadline(timeout),
         (message, status) -> {
-          var response = new ProbeResponse<R>(message, status, scheduler.since(start));
-          connection.respondedBy(response.header());
-          if (FailureReason.isProxyError(status)) {
-            connection.health().signs().expectResponse();
+          var response = new ProbeResponse<R>(message, status, scheduler.nanoTime() - start);
+          reportLife(request, response);
+          if (token != null) {
+            reportToken(token, response);
           }
-          if (!method.equals(HealthCheck.METHOD)) { // that is quick even where etcd is not
-            recordTime(connection.health().signs(), request, response);
-          }
-          if (token != null && TokenRefusal.isTokenRefused(response.code())) {
-            credentials.refused(token, connection.member());
-          } else if (token != null && response.result() == ProbeResult.ANSWERED) {
-            token.acceptedBy(connection.member());
-          } else if (response.result() == ProbeResult.TIMED_OUT) {
-            connection.doubt(token);
+          if (message instanceof RangeResponse) {
+            shared.store().observe(begun, response.header(), /* isOfQuorum= */ true);
           }
           then.accept(response);
         });
   }
 
-  /** A read also waits for the leader, and so for an election. */
-  private static void recordTime(SignsOfLife signs, Object request, ProbeResponse<?> response) {
-    boolean isAnswered = response.message() != null || response.isAuthRefusal();
-    if (isAnswered && !(request instanceof RangeRequest)) {
-      signs.probeAnswered(response.took().toNanos());
-    } else if (isAnswered) {
-      signs.responded(response.took().toNanos());
+  /** A health check is quick even where etcd is not, and a read also waits for an election. */
+  private void reportLife(ProbeRequest<?, ?> request, ProbeResponse<?> response) {
+    connection.respondedBy(response.header());
+    if (FailureReason.isProxyError(response.status())) {
+      expectResponse();
+    } else if (response.isServed() && request.path() == ReadPath.QUORUM) {
+      connection.health().signs().responded(response.took());
+    } else if (response.isServed() && !request.equals(ProbeRequest.HEALTH_CHECK)) {
+      connection.health().signs().probeAnswered(response.took());
+    }
+  }
+
+  private void reportToken(Token token, ProbeResponse<?> response) {
+    if (TokenRefusal.isTokenRefused(response.code())) {
+      credentials.refused(token, connection.member());
+    } else if (response.result() == ProbeResult.ANSWERED) {
+      token.acceptedBy(connection.member());
+    } else if (response.result() == ProbeResult.TIMED_OUT) {
+      connection.doubt(token);
     }
   }
 }

@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.health.BalancedRequests;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
 import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.Limits.BalancerLimits;
@@ -26,7 +27,7 @@ final class RepeatedProbe<R> {
   private final MemberHealth health;
   private final Consumer<Consumer<ProbeResponse<R>>> request;
   private final Consumer<ProbeResponse<R>> then;
-  private final boolean isOfQuorum;
+  private final ReadPath path;
   private final long start;
 
   // guarded by this
@@ -38,20 +39,19 @@ final class RepeatedProbe<R> {
   /**
    * Creates a probe that was not sent.
    *
-   * @param isOfQuorum whether it is a linearizable read, whose time says how slow the cluster is
    * @param request sends one request, and passes on its response
    */
   RepeatedProbe(
       Scheduler scheduler,
       MemberHealth health,
-      boolean isOfQuorum,
+      ReadPath path,
       Consumer<Consumer<ProbeResponse<R>>> request,
       Consumer<ProbeResponse<R>> then) {
     this.scheduler = scheduler;
     this.health = health;
     this.request = request;
     this.then = then;
-    this.isOfQuorum = isOfQuorum;
+    this.path = path;
     this.start = scheduler.nanoTime();
   }
 
@@ -97,7 +97,7 @@ final class RepeatedProbe<R> {
     if (result == ProbeResult.ANSWERED && balanced != null) {
       balanced.repeats().earn(earlier > 0 ? 3 : 1); // a repetition that helps earns more
 
-      Duration sinceFirst = scheduler.since(start);
+      long sinceFirst = scheduler.nanoTime() - start;
       Runnable report = () -> report(balanced, earlier, response.took(), sinceFirst);
       if (earlier == 0) {
         report.run();
@@ -126,13 +126,13 @@ final class RepeatedProbe<R> {
 
   /** If no member is faulty, the time of the last request would understate a stall of all. */
   private synchronized void report(
-      BalancedRequests balanced, int answered, Duration took, Duration sinceFirst) {
+      BalancedRequests balanced, int answered, long took, long sinceFirst) {
     boolean isFaultShown = unanswered.previousSetBit(answered - 1) >= 0;
     if (isFaultShown) {
       balanced.memberFailed();
     }
-    if (isOfQuorum) {
-      health.confirmations().probeTook((isFaultShown ? took : sinceFirst).toNanos());
+    if (path == ReadPath.QUORUM) {
+      health.confirmations().probeTook(isFaultShown ? took : sinceFirst);
     }
   }
 }

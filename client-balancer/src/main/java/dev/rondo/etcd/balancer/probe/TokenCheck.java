@@ -1,23 +1,18 @@
 package dev.rondo.etcd.balancer.probe;
 
 import dev.rondo.etcd.balancer.health.ContextTimers;
-import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
+import dev.rondo.etcd.balancer.limits.Limits;
+import dev.rondo.etcd.balancer.limits.Limits.LoginLimits;
+import dev.rondo.etcd.balancer.limits.Limits.ProbeLimits;
 import dev.rondo.etcd.balancer.login.Token;
-import dev.rondo.etcd.balancer.transport.EndpointConnection;
-import dev.rondo.etcd.wire.KVGrpc;
-import dev.rondo.etcd.wire.TxnRequest;
-import dev.rondo.etcd.wire.TxnResponse;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether a token is from before a restore. etcd judges a simple token only once it has
- * applied the index at its end. A restore begins the log anew, so requests with an old token wait
- * for good.
+ * Finds out whether a member has forgotten the token, or whether that is from before a restore.
+ * etcd judges a simple token only once it has applied the index at its end. A restore begins the
+ * log anew, so requests with an old token wait for good.
  *
  * <p>A member that has answered a linearizable read has applied the index of every earlier token of
  * its cluster. So each round sends a request with the token. If that is late, the same request
@@ -27,30 +22,40 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Runs in gRPC's synchronization context.
  */
-final class TokenCheck {
-  private static final int ROUNDS = 3;
-  private static final Duration HEAD_START = Duration.ofMillis(300);
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+public final class TokenCheck {
 
-  /** The least time between two checks. */
-  private static final Duration PAUSE = Duration.ofSeconds(2);
-
-  private final EndpointConnection connection;
   private final ProbeSender sender;
   private final ContextTimers timers;
   private @Nullable Run running;
   private long nextAt;
 
-  TokenCheck(EndpointConnection connection, ProbeSender sender, ContextTimers timers) {
-    this.connection = connection;
+  public TokenCheck(ProbeSender sender) {
     this.sender = sender;
-    this.timers = timers;
+    this.timers = sender.timers;
     this.nextAt = timers.scheduler().nanoTime();
   }
 
-  /** Starts a check, unless one is under way or has just ended. */
-  void start(Token token) {
-    if (running == null && timers.scheduler().nanoTime() - nextAt >= 0) {
+  /**
+   * Shows the token to a member that was just connected, before a call does.
+   *
+   * @param needsRequest false if the request for its status will do that
+   */
+  public void introduce(boolean needsRequest) {
+    Token token = sender.token();
+    if (token == null || !token.isSimple()) {
+      return;
+    }
+    token.connectedTo(sender.connection.member());
+    if (needsRequest && !token.isYoung()) {
+      sender.send(ProbeRequest.EMPTY_TXN, token, Limits.LONE_TIMEOUT, response -> {});
+    }
+  }
+
+  /** Checks whether it is this token that makes requests wait, unless that was just done. */
+  public void start(Token token) {
+    if (!sender.credentials.isDiscarded(token)
+        && running == null
+        && timers.scheduler().nanoTime() - nextAt >= 0) {
       running = new Run(token);
       running.round(1);
     }
@@ -64,7 +69,8 @@ final class TokenCheck {
     }
 
     void round(int number) {
-      sendEmptyTxn(
+      send(
+          ProbeRequest.EMPTY_TXN,
           token,
           response -> {
             if (response.result() == ProbeResult.ANSWERED) {
@@ -72,19 +78,20 @@ final class TokenCheck {
             }
             end();
           });
-      timers.schedule(() -> overtake(number), HEAD_START);
+      timers.schedule(() -> overtake(number), ProbeLimits.TOKEN_HEAD_START);
     }
 
     private void overtake(int number) {
-      sendEmptyTxn(
+      send(
+          ProbeRequest.EMPTY_TXN,
           null,
           twin -> {
             if (twin.message() == null) {
               end();
-            } else if (number < ROUNDS) {
+            } else if (number < ProbeLimits.TOKEN_ROUNDS) {
               read(number);
             } else {
-              sender.credentials().discard(token);
+              sender.credentials.discard(token);
               end();
             }
           });
@@ -92,50 +99,35 @@ final class TokenCheck {
 
     private void read(int number) {
       send(
-          KVGrpc.getRangeMethod(),
-          Rpcs.Kv.EMPTY_READ,
-          Rpcs.Kv.GET.headers(),
+          ProbeRequest.READ,
           null,
           response -> {
             if (response.result() == ProbeResult.ANSWERED) {
               round(number + 1);
             } else { // a restored cluster has no leader at first
-              timers.schedule(() -> read(number), HEAD_START);
+              timers.schedule(() -> read(number), ProbeLimits.TOKEN_HEAD_START);
             }
           });
     }
 
     private void end() {
       running = null;
-      nextAt = timers.scheduler().nanoTime() + PAUSE.toNanos();
-    }
-
-    private void sendEmptyTxn(@Nullable Token sent, Consumer<ProbeResponse<TxnResponse>> then) {
-      send(KVGrpc.getTxnMethod(), TxnRequest.getDefaultInstance(), new Metadata(), sent, then);
+      nextAt = timers.scheduler().nanoTime() + LoginLimits.PROBE_PAUSE;
     }
 
     /** Nothing is sent, and no response counts, after the end of this run. */
-    private <Q, R> void send(
-        MethodDescriptor<Q, R> method,
-        Q request,
-        Metadata headers,
-        @Nullable Token sent,
-        Consumer<ProbeResponse<R>> then) {
-      Consumer<ProbeResponse<R>> inContext =
-          response ->
-              timers
-                  .context()
-                  .execute(
-                      () -> {
-                        if (equals(running)) {
-                          then.accept(response);
-                        }
-                      });
+    private void send(
+        ProbeRequest<?, ?> request, @Nullable Token sent, Consumer<ProbeResponse<?>> then) {
       if (equals(running)) {
-        timers
-            .scheduler()
-            .execute(
-                () -> sender.send(connection, method, request, headers, sent, TIMEOUT, inContext));
+        sender.send(
+            request,
+            sent,
+            ProbeLimits.MAX_TIMEOUT,
+            response -> {
+              if (equals(running)) {
+                then.accept(response);
+              }
+            });
       }
     }
   }

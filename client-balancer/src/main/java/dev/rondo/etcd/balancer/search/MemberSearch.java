@@ -281,11 +281,11 @@ public final class MemberSearch {
 
   /** Another connection is of no use at a server without an identity, or a balancer of requests. */
   private static boolean isOneMember(MonitoredConnection member) {
-    return memberId(member) != 0 || member.prober().isLearner();
+    return memberId(member) != 0 || !member.quorum().canConfirm(); // a learner may name no ID
   }
 
   private static boolean isSound(MonitoredConnection member) {
-    return member.prober().canConfirmQuorum()
+    return member.quorum().canConfirm()
         && RoutingRules.isSound(member.connection().health().verdict());
   }
 }

@@ -17,7 +17,7 @@ class ClusterVoteTest {
   private final ClusterVote vote = new ClusterVote(Set.of(A, B, C));
 
   private static MemberReport member(long cluster, long id) {
-    return new MemberReport(cluster, id, 2, id, false);
+    return new MemberReport(cluster, id, 2, id, false, "");
   }
 
   @Test

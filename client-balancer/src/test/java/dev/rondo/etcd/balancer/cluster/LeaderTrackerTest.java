@@ -6,8 +6,8 @@ import dev.rondo.etcd.balancer.probe.MemberReport;
 import org.junit.jupiter.api.Test;
 
 class LeaderTrackerTest {
-  private static final MemberReport FIRST_LEADS = new MemberReport(1, 1, 2, 1, false);
-  private static final MemberReport SECOND_LEADS = new MemberReport(1, 2, 2, 2, false);
+  private static final MemberReport FIRST_LEADS = new MemberReport(1, 1, 2, 1, false, "");
+  private static final MemberReport SECOND_LEADS = new MemberReport(1, 2, 2, 2, false, "");
 
   @Test
   void aSecondLeaderOfOneTermIsBelievedOnlyOnceAfterADisconnect() {

@@ -7,12 +7,11 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.limits.LivenessSettings;
-import dev.rondo.etcd.balancer.probe.MemberProber;
+import dev.rondo.etcd.balancer.probe.ProbeChannel;
 import dev.rondo.etcd.balancer.probe.ProbeCredentials;
 import dev.rondo.etcd.balancer.probe.ProbeSender;
 import dev.rondo.etcd.balancer.routing.PickTargets;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
-import dev.rondo.etcd.balancer.transport.EventLoopPulse;
 import dev.rondo.etcd.balancer.transport.MemberProbe;
 import dev.rondo.etcd.balancer.transport.NettyView;
 import dev.rondo.etcd.testing.FakeTime;
@@ -89,16 +88,16 @@ class HealthMonitorTest {
   private EndpointConnection connected() {
     EndpointConnection connection = FakeConnections.connecting(monitor.newHealth());
     var sender =
-        new ProbeSender(
-            timers.scheduler(),
+        new ProbeChannel(
+            SilentChannel::new,
             new ProbeCredentials(() -> null, () -> false),
             new RestoreDetector());
-    sender.setChannel(new SilentChannel());
+
     monitor.add(
-        new MonitoredConnection(
+        MonitoredConnection.of(
             connection,
-            new MemberProber(connection, sender, timers),
-            new EventLoopPulse(new NettyView()),
+            new ProbeSender(connection, sender, timers),
+            new NettyView(),
             () -> unresponsive.add(connection)));
     connection.becomeReady(1, Duration.ZERO);
     return connection;

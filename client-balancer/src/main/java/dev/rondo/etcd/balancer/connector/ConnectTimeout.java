@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.probe;
+package dev.rondo.etcd.balancer.connector;
 
 import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 
@@ -17,7 +17,7 @@ import java.time.Duration;
  *
  * <p>Runs in gRPC's synchronization context.
  */
-public final class ConnectTimeout {
+final class ConnectTimeout {
 
   private final TickClock clock;
   private final EventLoopPulse pulse;
@@ -28,7 +28,7 @@ public final class ConnectTimeout {
   private long stalled;
 
   /** Creates a timeout that has not started. */
-  public ConnectTimeout(
+  ConnectTimeout(
       ContextTimers timers, NettyView netty, Duration limit, Runnable onHang, Runnable onExpired) {
     this.onHang = onHang;
     this.clock = new TickClock(timers, this::tick);
@@ -37,16 +37,16 @@ public final class ConnectTimeout {
     this.onExpired = onExpired;
   }
 
-  public void start() {
+  void start() {
     clock.start();
   }
 
   /** Records a step of the attempt. The timeout goes on. */
-  public void serverResponded() {
+  void serverResponded() {
     quietFor = 0;
   }
 
-  public void cancel() {
+  void cancel() {
     clock.stop();
   }
 

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.probe;
+package dev.rondo.etcd.balancer.connector;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -20,7 +20,7 @@ import java.util.concurrent.Executor;
  *
  * <p>Runs in gRPC's synchronization context, except for the probe itself.
  */
-public final class SchemeProbe {
+final class SchemeProbe {
   private static final long INTERVAL = Duration.ofSeconds(5).toNanos();
   private static final int TIMEOUT_MILLIS = 3_000;
 
@@ -42,8 +42,7 @@ public final class SchemeProbe {
   private long nextProbe;
   private volatile boolean isSchemeWrong;
 
-  public SchemeProbe(
-      Endpoint endpoint, HostLookup hosts, Scheduler scheduler, Executor blockingExecutor) {
+  SchemeProbe(Endpoint endpoint, HostLookup hosts, Scheduler scheduler, Executor blockingExecutor) {
     this.endpoint = endpoint;
     this.hosts = hosts;
     this.scheduler = scheduler;
@@ -52,7 +51,7 @@ public final class SchemeProbe {
   }
 
   /** Returns whether the last probe has found the other scheme, and starts one if it is due. */
-  public boolean isSchemeWrong() {
+  boolean isSchemeWrong() {
     long now = scheduler.nanoTime();
     if (now - nextProbe >= 0) {
       nextProbe = now + INTERVAL;

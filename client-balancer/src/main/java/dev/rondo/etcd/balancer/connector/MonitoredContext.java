@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.health;
+package dev.rondo.etcd.balancer.connector;
 
 import io.grpc.SynchronizationContext;
 import java.util.concurrent.Executor;

@@ -1,0 +1,89 @@
+package dev.rondo.etcd.balancer.probe;
+
+import com.google.protobuf.Empty;
+import com.google.protobuf.Int32Value;
+import dev.rondo.etcd.balancer.internal.ReadableKey;
+import dev.rondo.etcd.balancer.internal.Rpcs;
+import dev.rondo.etcd.balancer.latency.ReadPath;
+import dev.rondo.etcd.wire.ClusterGrpc;
+import dev.rondo.etcd.wire.KVGrpc;
+import dev.rondo.etcd.wire.MaintenanceGrpc;
+import dev.rondo.etcd.wire.MemberListRequest;
+import dev.rondo.etcd.wire.MemberListResponse;
+import dev.rondo.etcd.wire.RangeRequest;
+import dev.rondo.etcd.wire.RangeResponse;
+import dev.rondo.etcd.wire.StatusRequest;
+import dev.rondo.etcd.wire.StatusResponse;
+import dev.rondo.etcd.wire.TxnRequest;
+import dev.rondo.etcd.wire.TxnResponse;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.protobuf.ProtoUtils;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The requests that probes consist of. */
+record ProbeRequest<Q, R>(MethodDescriptor<Q, R> method, Q message, Supplier<Metadata> headers) {
+  /** Every etcd responds, with or without a leader or a vote. Newer versions may want a token. */
+  static final ProbeRequest<?, StatusResponse> STATUS =
+      of(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+
+  /** Likewise. */
+  static final ProbeRequest<?, MemberListResponse> MEMBER_LIST =
+      of(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance());
+
+  /** A voter serves this alone and for anybody, because it names no key. */
+  static final ProbeRequest<?, TxnResponse> EMPTY_TXN =
+      of(KVGrpc.getTxnMethod(), TxnRequest.getDefaultInstance());
+
+  /** The same, which a member refuses if it sees no leader. */
+  static final ProbeRequest<?, TxnResponse> EMPTY_TXN_WITH_LEADER =
+      EMPTY_TXN.with(Rpcs.Kv.TXN::headers);
+
+  /** A linearizable read. */
+  static final ProbeRequest<?, RangeResponse> READ =
+      of(KVGrpc.getRangeMethod(), Rpcs.Kv.EMPTY_READ).with(Rpcs.Kv.GET::headers);
+
+  /**
+   * gRPC's standard health check, which etcd answers from memory and without a login. Two of
+   * protobuf's own types have the same encoding as its messages, which saves {@code grpc-services}.
+   */
+  static final ProbeRequest<?, Int32Value> HEALTH_CHECK =
+      of(
+          MethodDescriptor.newBuilder(
+                  ProtoUtils.marshaller(Empty.getDefaultInstance()),
+                  ProtoUtils.marshaller(Int32Value.getDefaultInstance()))
+              .setType(MethodDescriptor.MethodType.UNARY)
+              .setFullMethodName("grpc.health.v1.Health/Check")
+              .build(),
+          Empty.getDefaultInstance());
+
+  static final Int32Value SERVING = Int32Value.of(1);
+
+  /** Returns a read that interceptors, proxies and the companion server can tell from others. */
+  static ProbeRequest<?, RangeResponse> heartbeat(@Nullable ReadableKey readable) {
+    RangeRequest read =
+        readable == null
+            ? Rpcs.Kv.EMPTY_READ
+            : Rpcs.Kv.EMPTY_READ.toBuilder().setKey(readable.key()).build();
+    return of(KVGrpc.getRangeMethod(), read).with(ProbeRequest::heartbeatHeaders);
+  }
+
+  private static Metadata heartbeatHeaders() {
+    Metadata headers = Rpcs.Kv.GET.headers();
+    headers.put(Metadata.Key.of("rondo-heartbeat", Metadata.ASCII_STRING_MARSHALLER), "true");
+    return headers;
+  }
+
+  private static <Q, R> ProbeRequest<Q, R> of(MethodDescriptor<Q, R> method, Q message) {
+    return new ProbeRequest<>(method, message, Metadata::new);
+  }
+
+  private ProbeRequest<Q, R> with(Supplier<Metadata> given) {
+    return new ProbeRequest<>(method, message, given);
+  }
+
+  ReadPath path() {
+    return message instanceof RangeRequest ? ReadPath.QUORUM : ReadPath.LOCAL;
+  }
+}
