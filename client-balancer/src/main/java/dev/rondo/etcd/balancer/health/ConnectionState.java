@@ -38,12 +38,10 @@ public record ConnectionState(
     OTHER_CALL,
     /** A stream that needs a heartbeat, because it looks the same if its member applies nothing. */
     WATCHES,
-    RENEWALS,
-    /** The oldest request of a stream after which no message has arrived. */
-    ON_STREAM;
+    RENEWALS;
 
     boolean isCall() {
-      return this != WATCHES && this != RENEWALS && this != ON_STREAM;
+      return this != WATCHES && this != RENEWALS;
     }
   }
 

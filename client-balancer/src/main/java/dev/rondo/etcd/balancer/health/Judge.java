@@ -131,9 +131,7 @@ final class Judge {
     for (WaitingRequest request : member.connection.requests()) {
       if (request.purpose() == Purpose.LOGIN && request.age() > Limits.LATE) {
         pause = Math.min(pause, LoginPatience.untilProbe(member, request) - TICK);
-      } else if (request.purpose().isCall()
-          || (request.purpose() == Purpose.ON_STREAM
-              && !member.quorum.isCurrentAt(request.startedAt()))) {
+      } else if (request.purpose().isCall()) {
         return 0;
       }
     }

@@ -105,14 +105,11 @@ final class LagRules {
                 !member.quorum.isCurrentAt(request.startedAt()) && isWorthProbe(member, request));
   }
 
-  /** etcd never answers some requests of a stream, so each of those is worth only one probe. */
   private static boolean isWorthProbe(Assessment member, WaitingRequest request) {
     return switch (request.purpose()) {
       case LINEARIZABLE_READ -> request.age() >= member.limits.lateRead();
       case READ, REPEATABLE_WRITE -> request.age() >= member.limits.lateCall();
-      case ON_STREAM ->
-          request.age() >= member.limits.lateProbe()
-              && request.startedAt() - member.quorum.probe().startedAt() > 0;
+
       default -> false;
     };
   }

@@ -106,7 +106,7 @@ public record Limits(
     return max(probeTimeout(), LONE_TIMEOUT);
   }
 
-  /** A quorum probe, or a request on a stream, is late after this time: 100 ms, at most 2 s. */
+  /** A quorum probe is late after this time: 100 ms, at most 2 s. */
   public long lateProbe() {
     return atLeast(clamp(2 * quorumTime, settings.quietThreshold().toNanos(), LATE), 2);
   }
@@ -163,6 +163,14 @@ public record Limits(
    */
   public long repeatAtBalancer(boolean isWrite) {
     return lateAtBalancer() + wholeTicks(isWrite ? writeTime : readTime);
+  }
+
+  /**
+   * A call that has been repeated more often than bad luck explains may need that long at any
+   * member. Every second repetition then doubles its time, up to 64 times as much.
+   */
+  public static long backedOff(long time, int repetitions) {
+    return doubled(time, (repetitions - BalancerLimits.UNLUCKY_REQUESTS) / 2);
   }
 
   /** A message that has arrived for this time is stuck after a pause of 200 ms, at most 1 s. */

@@ -150,13 +150,14 @@ final class CallMover {
       // The uploads ahead of a read may be stuck at a faulty member, and a copy does no harm.
       long waited = Math.max(call.waited(), call.age() - Limits.MAX_ESTIMATE);
       long due = (call.copies() + 1) * pause;
-      if (hedge.isSmall() ? waited > due : waited > 2 * due && witness.isFaultShown()) {
+      if (hedge.isSmall()
+          ? waited > due
+          : waited > Limits.backedOff(2 * due, call.copies()) && witness.isFaultShown()) {
         copy(call, hedge, balancedCopies);
       }
     } else if (!attempt.isCopy()) {
-      // A call that keeps being late may need that long at any member.
-      int unexplained = attempt.request().previousAttempts() - BalancerLimits.UNLUCKY_REQUESTS;
-      if (call.waited() > Limits.doubled(2 * pause, unexplained / 2) && witness.isFaultShown()) {
+      long due = Limits.backedOff(2 * pause, attempt.request().previousAttempts());
+      if (call.waited() > due && witness.isFaultShown()) {
         witness.probes().skipTurns();
         call.evict(MISDIRECTED);
       }

@@ -16,7 +16,6 @@ import dev.rondo.etcd.balancer.login.Token;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,9 +45,6 @@ public final class AttemptStream extends ClientStreamTracer {
     REFUSED
   }
 
-  /** The oldest request of a long-lived stream after which no message has arrived. */
-  private record OpenRequest(int tick, long nanoTime) {}
-
   private final CallAttempt attempt;
   private final EndpointConnection connection;
   private final MemberHealth health;
@@ -65,7 +61,7 @@ public final class AttemptStream extends ClientStreamTracer {
   private volatile long allowance; // for its request and the uploads ahead of that
   private volatile int receivingSince = -1; // when the current message began to arrive; -1 for none
   private volatile int lastPartAt; // when the latest part of a message arrived
-  private volatile @Nullable OpenRequest openRequest; // of a long-lived stream
+  private volatile int openSince = -1; // the oldest request of a stream since its last message
   private boolean hasTrailers; // used on the event loop
   private int evictions; // used in the synchronization context
   private int copies; // likewise
@@ -116,16 +112,9 @@ public final class AttemptStream extends ClientStreamTracer {
         || (isLogin() && hasMetElection());
   }
 
-  /** Reports what waits here. */
-  void addTo(List<WaitingRequest> requests) {
-    requests.add(
-        new WaitingRequest(
-            purpose(), startNanos, age(), waited(), requestBytes, attempt.earlierEvictions()));
-    OpenRequest open = openRequest;
-    if (open != null) {
-      long age = clock.since(open.tick());
-      requests.add(new WaitingRequest(Purpose.ON_STREAM, open.nanoTime(), age, age, 0, 0));
-    }
+  WaitingRequest report() {
+    return new WaitingRequest(
+        purpose(), startNanos, age(), waited(), requestBytes, attempt.earlierEvictions());
   }
 
   private Purpose purpose() {
@@ -301,8 +290,8 @@ public final class AttemptStream extends ClientStreamTracer {
   public void outboundMessage(int sequence) {
     if (kind() == CallAttempt.Kind.STREAM) {
       health.signs().expectResponse();
-      if (openRequest == null) {
-        openRequest = new OpenRequest(clock.now(), clock.nanoTime());
+      if (openSince < 0) {
+        openSince = clock.now();
       }
     }
   }
@@ -335,8 +324,8 @@ public final class AttemptStream extends ClientStreamTracer {
     receivingSince = lastPartAt;
     hasResponse = true;
     endUpload(/* isAnswered= */ true);
-    if (openRequest != null) {
-      openRequest = null;
+    if (openSince >= 0) {
+      openSince = -1;
     }
   }
 
@@ -401,7 +390,7 @@ public final class AttemptStream extends ClientStreamTracer {
 
   /** Returns for how long a request of a long-lived stream has been open; -1 if none is. */
   public long openFor() {
-    OpenRequest open = openRequest;
-    return open == null ? -1 : clock.since(open.tick());
+    int since = openSince;
+    return since < 0 ? -1 : clock.since(since);
   }
 }

@@ -19,9 +19,7 @@ import io.grpc.LoadBalancer.Subchannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -241,8 +239,7 @@ public final class EndpointConnection {
 
   /** Reports what waits here. */
   public ConnectionState state(boolean isVoter, long stalledFor) {
-    List<ConnectionState.WaitingRequest> requests = new ArrayList<>();
-    attempts.forEach(attempt -> attempt.addTo(requests));
+
     return new ConnectionState(
         member,
         isReady,
@@ -252,7 +249,7 @@ public final class EndpointConnection {
         isReceiving(),
         isSaturated(),
         stalledFor,
-        List.copyOf(requests));
+        attempts.stream().map(AttemptStream::report).toList());
   }
 
   /** Returns whether attempts may have to be ended at the next tick, whatever the verdict. */

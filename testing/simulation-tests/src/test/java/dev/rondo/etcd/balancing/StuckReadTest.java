@@ -104,4 +104,24 @@ class StuckReadTest {
       assertThat(reads).allSatisfy(read -> assertThat(read).isCompleted());
     }
   }
+
+  /** It would otherwise wait there for etcd's timeout of 7 s. */
+  @Test
+  void leavesASecondFaultyMemberOnceItIsStuck() {
+    try (SimulatedCluster cluster = new SimulatedCluster(1)) {
+      var inTurn = Connection.builder().policy(PickPolicy.ROUND_ROBIN);
+      AsyncKvClient kv = KvClient.over(cluster.connect(cluster.newProcess(), inTurn)).async();
+      KvClient writer = KvClient.over(cluster.connect());
+      cluster.followers().get(0).lag(ofHours(1));
+      writer.put("key", "value");
+      var reads = Stream.generate(() -> kv.get("key")).limit(30).toList();
+
+      cluster.advance(ofMillis(210)); // until just before they move
+      cluster.followers().get(1).lag(ofHours(1));
+      writer.put("key", "value");
+
+      assertThat(cluster.time(() -> reads.forEach(cluster::await)))
+          .isBetween(ofSeconds(2), ofMillis(2_200));
+    }
+  }
 }

@@ -4,6 +4,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.api.Code;
@@ -13,6 +14,7 @@ import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.cache.CacheState;
 import dev.rondo.etcd.kv.cache.KeyCache;
@@ -186,6 +188,22 @@ class RequestBalancerTest {
     kv.get(KeyRange.prefix("large/"));
 
     assertThat(reads() - before).isOne();
+  }
+
+  /**
+   * With this policy it is cancelled and retried, so each attempt needs more time than the last.
+   */
+  @Test
+  void aLargeReadThatIsSlowEverywhereFinishesBesideAFrozenMember() {
+    SimulatedProcess other = cluster.newProcess(Addressing.REQUESTS);
+    other.front().goRound();
+    KvClient inTurn =
+        KvClient.over(cluster.connect(other, Connection.builder().policy(PickPolicy.ROUND_ROBIN)));
+    inTurn.get("key");
+    cluster.followers().get(0).freeze();
+    cluster.members().forEach(member -> member.load().setWork(key -> ofMillis(700)));
+
+    assertThatCode(() -> inTurn.get(KeyRange.prefix("large/"))).doesNotThrowAnyException();
   }
 
   @Test
