@@ -85,9 +85,7 @@ class ArchitectureTest {
     ROOT + ".balancer.connector",
     ROOT + ".balancer.routing",
     ROOT + ".balancer.probe",
-    ROOT + ".balancer.monitor",
     ROOT + ".balancer.transport",
-    ROOT + ".balancer.health",
     ROOT + ".balancer.credentials",
     ROOT + ".balancer.dns",
     ROOT + ".balancer.libraries",
@@ -227,6 +225,56 @@ class ArchitectureTest {
     String target = access.getTargetOwner().getSimpleName() + "." + access.getName();
     return MACHINE.matcher(target).matches()
         && !MAY_USE_THE_MACHINE.contains(access.getOriginOwner().getSimpleName() + " " + target);
+  }
+
+  @Test
+  void outsideOfHealthOnlyItsReportersTouchEvidence() {
+    String evidence = ".*\\.health\\.(MemberEvidence|SignsOfLife|Confirmations|BalancedRequests).*";
+
+    assertThat(
+            accessesTo(evidence)
+                .map(access -> access.getOriginOwner().getName().replaceAll(".*\\.|\\$.*", "")))
+        .containsOnly(
+            "AttemptStream",
+            "EndpointConnection",
+            "MemberProbe",
+            "ProbeSender",
+            "MemberProber",
+            "QuorumProber",
+            "RepeatedProbe",
+            "ConnectedMember");
+    assertThat(
+            accessesTo(evidence)
+                .map(JavaAccess::getTarget)
+                .filter(
+                    target ->
+                        !(target instanceof AccessTarget.MethodCallTarget method
+                            && method.getRawReturnType().isEquivalentTo(void.class)))
+                .map(AccessTarget::getName))
+        .as("what they get back: the time for an upload, and a budget")
+        .containsOnly("uploads", "repeats");
+  }
+
+  private static Stream<JavaAccess<?>> accessesTo(String names) {
+    return CLASSES.stream()
+        .filter(type -> type.getName().matches(names))
+        .flatMap(type -> type.getAccessesToSelf().stream())
+        .filter(access -> !access.getOriginOwner().getPackageName().endsWith(".health"));
+  }
+
+  @Test
+  void theJudgeKnowsOnlyValues() {
+    String judge = ".*\\.health\\.(Judge|\\w+Rules|LoginPatience|Assessment).*";
+    String values =
+        ".*\\.(MemberEvidence|ConnectionState|Ruling|Liveness|Lag|WantedAction|MemberVerdict|MemberKey|Limits).*";
+
+    classes()
+        .that()
+        .haveNameMatching(judge)
+        .should()
+        .onlyAccessClassesThat()
+        .haveNameMatching(String.join("|", judge, values, "java\\.(lang|util)\\..*"))
+        .check(CLASSES);
   }
 
   @Test

@@ -1,0 +1,170 @@
+package dev.rondo.etcd.balancer.health;
+
+import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+
+import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
+import dev.rondo.etcd.balancer.health.ConnectionState.Purpose;
+import dev.rondo.etcd.balancer.health.ConnectionState.WaitingRequest;
+import dev.rondo.etcd.balancer.health.MemberEvidence.HealthReply;
+import dev.rondo.etcd.balancer.health.MemberEvidence.LatestProbe;
+import dev.rondo.etcd.balancer.health.MemberEvidence.Life;
+import dev.rondo.etcd.balancer.health.MemberEvidence.Quorum;
+import dev.rondo.etcd.balancer.internal.MemberKey;
+import dev.rondo.etcd.balancer.limits.LivenessSettings;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the evidence about a member with some traits. What it answers, it answers within a tick.
+ */
+final class ImaginedMember {
+  /** How a member, or the way to it, differs from a healthy one. */
+  enum Trait {
+    HEALTHY,
+    FROZEN,
+    /** It is frozen for the first two seconds. */
+    PAUSED,
+    /** It answers only health checks. */
+    HUNG_DISK,
+    /** It answers those with "not serving". */
+    NOT_SERVING,
+    /** It answers all but quorum probes. */
+    LAGGING,
+    /** It refuses those. */
+    LEADERLESS,
+    LEARNER,
+    /** Its round trip is 300 ms. */
+    DISTANT,
+    /** Its latest probe took 300 ms. */
+    BUSY,
+    /** A large response is arriving. */
+    SENDING,
+    /** Uploads need a second. */
+    UPLOAD,
+    /** They begin after the first probe. */
+    LATER_UPLOAD,
+    /** Its event loop stalls for a second after the first probe. */
+    SLOW_LOOP,
+    BLOCKED_LOOP,
+    /** Its request leaves after the first probe. */
+    DESERTED,
+    /** Its request is an hour old, and only the clock has run since. */
+    STARVED_CLIENT
+  }
+
+  private static final long SECOND = 20 * TICK;
+  private static final long LONG_AGO = -3_600 * SECOND;
+
+  private final MemberKey key;
+  private final List<Trait> traits;
+  private final @Nullable Purpose waiting; // since the time 0
+
+  Ruling ruling = Ruling.first(LivenessSettings.DEFAULT);
+  private LatestProbe probe = new LatestProbe(2 * LONG_AGO, false, 2 * LONG_AGO, false);
+  private long currentAt = 2 * LONG_AGO;
+  private long awaitedAt = currentAt;
+  private long heardAt = LONG_AGO;
+
+  ImaginedMember(int id, String traits, @Nullable Purpose waiting) {
+    this.key = new MemberKey(Endpoint.parse("http://member:2379"), id);
+    this.traits = Stream.of(traits.split(" ", -1)).map(Trait::valueOf).toList();
+    this.waiting = waiting;
+  }
+
+  /** Sends the probes of the last ruling, and returns the evidence a tick later. */
+  MemberEvidence evidenceAt(long now) {
+    boolean responds =
+        !is(Trait.FROZEN)
+            && !is(Trait.HUNG_DISK)
+            && !is(Trait.NOT_SERVING)
+            && !(is(Trait.PAUSED) && now < 2 * SECOND);
+    if ((wants(WantedAction.PROBE_QUORUM) || wants(WantedAction.HEARTBEAT))
+        && !probe.isInFlight()) {
+      probe = new LatestProbe(now - TICK, true, probe.endedAt(), probe.wasRefused());
+      awaitedAt = currentAt < awaitedAt ? awaitedAt : probe.startedAt();
+    }
+    boolean endsProbe = probe.isInFlight() && responds && !is(Trait.LAGGING);
+    if (endsProbe) {
+      probe = new LatestProbe(probe.startedAt(), false, now - TICK, is(Trait.LEADERLESS));
+      currentAt = probe.wasRefused() ? currentAt : probe.startedAt();
+    }
+    heardAt = endsProbe || (responds && wants(WantedAction.PROBE_STATUS)) ? now : heardAt;
+    return new MemberEvidence(connection(now), life(now), quorum(now), ruling);
+  }
+
+  private ConnectionState connection(long now) {
+    List<WaitingRequest> requests =
+        waiting == null || (is(Trait.DESERTED) && now > 2 * TICK)
+            ? List.of()
+            : List.of(
+                new WaitingRequest(
+                    waiting, is(Trait.STARVED_CLIENT) ? LONG_AGO : 0, now, now, 0, 0));
+    long probed = Math.max(0, now - 2 * TICK);
+    long stalledFor =
+        is(Trait.BLOCKED_LOOP) || (is(Trait.SLOW_LOOP) && probed <= SECOND) ? probed : 0;
+    return new ConnectionState(
+        key,
+        true,
+        true,
+        !is(Trait.LEARNER),
+        false,
+        is(Trait.SENDING),
+        is(Trait.SENDING),
+        stalledFor,
+        requests);
+  }
+
+  private Life life(long now) {
+    HealthReply reply = HealthReply.NOT_ASKED;
+    if (wants(WantedAction.CHECK_HEALTH)) {
+      reply =
+          is(Trait.HUNG_DISK)
+              ? HealthReply.SERVING
+              : is(Trait.NOT_SERVING) ? HealthReply.NOT_SERVING : HealthReply.AWAITED;
+    }
+    long allowance = is(Trait.UPLOAD) || (is(Trait.LATER_UPLOAD) && now > 3 * TICK) ? SECOND : 0;
+    long roundTrip = is(Trait.DISTANT) ? 6 * TICK : 0;
+    return is(Trait.BUSY)
+        ? new Life(
+            heardAt == now, heardAt, false, reply, false, allowance, roundTrip, 6 * TICK, now, now)
+        : new Life(
+            heardAt == now,
+            heardAt,
+            false,
+            reply,
+            false,
+            allowance,
+            roundTrip,
+            0,
+            heardAt,
+            LONG_AGO);
+  }
+
+  private Quorum quorum(long now) {
+    long awaitedFor = currentAt < awaitedAt ? now - awaitedAt : -1;
+    return new Quorum(
+        currentAt,
+        awaitedAt,
+        awaitedFor,
+        probe.isInFlight() ? 0 : probe.endedAt() - probe.startedAt(),
+        now - currentAt,
+        now - probe.endedAt(),
+        probe.wasRefused(),
+        false,
+        probe);
+  }
+
+  MemberVerdict verdict() {
+    return ruling.verdict(probe.wasRefused());
+  }
+
+  boolean wants(WantedAction action) {
+    return ruling.actions().contains(action);
+  }
+
+  private boolean is(Trait trait) {
+    return traits.contains(trait);
+  }
+}
