@@ -49,6 +49,11 @@ final class Assessment {
     return false;
   }
 
+  /** As {@link #isAnyOther}, with this member. */
+  boolean isAny(Predicate<Assessment> condition) {
+    return condition.test(this) || isAnyOther(condition);
+  }
+
   void want(WantedAction action) {
     actions.add(action);
   }

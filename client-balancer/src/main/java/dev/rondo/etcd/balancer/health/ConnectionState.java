@@ -38,11 +38,7 @@ public record ConnectionState(
     OTHER_CALL,
     /** A stream that needs a heartbeat, because it looks the same if its member applies nothing. */
     WATCHES,
-    RENEWALS;
-
-    boolean isCall() {
-      return this != WATCHES && this != RENEWALS;
-    }
+    RENEWALS
   }
 
   /**

@@ -1,5 +1,8 @@
 package dev.rondo.etcd.balancer.health;
 
+import static dev.rondo.etcd.balancer.health.WantedAction.EVICT_STREAMS;
+import static dev.rondo.etcd.balancer.health.WantedAction.MOVE_LOGINS;
+import static dev.rondo.etcd.balancer.health.WantedAction.MOVE_STREAMS;
 import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
@@ -65,11 +68,8 @@ final class Judge {
     int compared = 0;
     for (MemberEvidence member : evidence.members()) {
       if (member.connection().isReady() && !member.connection().isBalancer()) {
-        long responseTime =
-            Math.max(
-                member.life().presentTime(evidence.now()),
-                member.former().liveness().waited() - TICK);
-        quickestResponse = Math.min(quickestResponse, responseTime);
+        quickestResponse =
+            Math.min(quickestResponse, member.life().presentTime(evidence.now(), member.former()));
         compared++;
       }
       if (member.connection().isVoter() && !(member.former().lag() instanceof Lag.Behind)) {
@@ -80,11 +80,12 @@ final class Judge {
     List<Assessment> members = new ArrayList<>();
     for (MemberEvidence member : evidence.members()) {
       long roundTrip = Math.max(member.life().roundTrip(), compared > 1 ? quickestResponse : 0);
+      long quorumTime = member.connection().isBalancer() ? member.quorum().took() : quickestQuorum;
       var limits =
           new Limits(
               evidence.settings(),
               roundTrip,
-              quickestQuorum,
+              quorumTime,
               evidence.readTime(),
               evidence.writeTime());
       var next = new Assessment(evidence.now(), member, limits);
@@ -104,12 +105,11 @@ final class Judge {
         member.liveness.isSuspect(member.limits)
             || (member.lag instanceof Lag.Behind && LagRules.isLate(member));
     if (isStillLate && member.connection.stalledFor() == 0) {
-      member.want(WantedAction.MOVE_STREAMS);
-      member.wantIf(
-          WantedAction.EVICT_STREAMS, member.quorum.awaitedFor() >= MoveLimits.HUNG_STREAM);
+      member.want(MOVE_STREAMS);
+      member.wantIf(EVICT_STREAMS, member.quorum.awaitedFor() >= MoveLimits.HUNG_STREAM);
     }
     member.wantIf(
-        WantedAction.MOVE_LOGINS,
+        MOVE_LOGINS,
         member.connection.has(Purpose.LOGIN, login -> LoginPatience.isOver(member, login)));
   }
 
@@ -118,9 +118,7 @@ final class Judge {
    * probe for a login.
    */
   private static long pause(Assessment member, long heartbeat) {
-    boolean isInUse =
-        !member.connection.requests().isEmpty()
-            || member.isAnyOther(other -> !other.connection.requests().isEmpty());
+    boolean isInUse = member.isAny(each -> !each.connection.requests().isEmpty());
     if (member.connection.isReady() && (isUndecided(member) || (isInUse && isUnsettled(member)))) {
       return 0;
     }
@@ -129,11 +127,8 @@ final class Judge {
             ? Math.min(Limits.STALE, QuorumRules.untilHeartbeat(member, heartbeat) - TICK)
             : TickClock.UNTIL_STARTED;
     for (WaitingRequest request : member.connection.requests()) {
-      if (request.purpose() == Purpose.LOGIN && request.age() > Limits.LATE) {
-        pause = Math.min(pause, LoginPatience.untilProbe(member, request) - TICK);
-      } else if (request.purpose().isCall()) {
-        return 0;
-      }
+      boolean isNewLogin = request.purpose() == Purpose.LOGIN && request.age() <= Limits.LATE;
+      pause = Math.min(pause, isNewLogin ? 0 : SilenceRules.untilDue(member, request) - TICK);
     }
     return pause;
   }

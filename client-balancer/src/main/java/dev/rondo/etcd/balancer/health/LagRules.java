@@ -1,5 +1,8 @@
 package dev.rondo.etcd.balancer.health;
 
+import static dev.rondo.etcd.balancer.health.WantedAction.PROBE_QUORUM;
+import static dev.rondo.etcd.balancer.health.WantedAction.PROBE_STATUS;
+
 import dev.rondo.etcd.balancer.health.ConnectionState.WaitingRequest;
 import dev.rondo.etcd.balancer.health.MemberEvidence.LatestProbe;
 import dev.rondo.etcd.balancer.limits.Limits;
@@ -38,10 +41,10 @@ final class LagRules {
       if (hasCaughtUp(member)) {
         member.lag = new Lag.Current();
       }
-      member.wantIf(WantedAction.PROBE_QUORUM, isRecheckDue(member));
+      member.wantIf(PROBE_QUORUM, isRecheckDue(member));
       if (voters.size() > 1) {
         boolean hasLateRequest = hasLateRequest(member);
-        member.wantIf(WantedAction.PROBE_QUORUM, hasLateRequest);
+        member.wantIf(PROBE_QUORUM, hasLateRequest);
         if (round instanceof Round.Closed closed && needsRound(member, hasLateRequest, closed)) {
           round = new Round.Open(now, 0, closed);
         }
@@ -49,7 +52,7 @@ final class LagRules {
     }
     if (round instanceof Round.Open open
         && open.ticks() % 2 == 0) { // again, for those that saw no leader
-      voters.forEach(member -> member.want(WantedAction.PROBE_QUORUM));
+      voters.forEach(member -> member.want(PROBE_QUORUM));
     }
     return round;
   }
@@ -148,7 +151,7 @@ final class LagRules {
     var once = new Lag.Overtaken(member.quorum.awaitedAt());
     if (member.lag.equals(once) && isLate(member)) {
       member.lag = new Lag.Behind(once.awaitedAt(), member.now);
-      voters.forEach(each -> each.want(WantedAction.PROBE_STATUS)); // there may be a new leader
+      voters.forEach(each -> each.want(PROBE_STATUS)); // there may be a new leader
     } else if (!(member.lag instanceof Lag.Behind)) {
       member.lag = once;
     }

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer.health;
 
+import static dev.rondo.etcd.balancer.health.WantedAction.GIVE_UP_CALLS;
+
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.health.ConnectionState.WaitingRequest;
 import dev.rondo.etcd.balancer.limits.Limits;
@@ -59,7 +61,7 @@ final class LoginPatience {
     long limit =
         Limits.doubled(isBusy ? LoginLimits.BUSY_SILENCE : LoginLimits.SILENCE, login.moves());
     return !elsewhere.isEmpty()
-        && member.ruling().actions().contains(WantedAction.GIVE_UP_CALLS)
+        && member.ruling().actions().contains(GIVE_UP_CALLS)
         && member.liveness.silentFor() >= limit;
   }
 

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer.health;
 
+import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+
 import dev.rondo.etcd.balancer.limits.Limits;
 
 /**
@@ -42,9 +44,10 @@ record MemberEvidence(ConnectionState connection, Life life, Quorum quorum, Ruli
       long probedAt,
       long busyAt) {
 
-    /** Returns the response time; 0 if it is too old. */
-    long presentTime(long now) {
-      return now - probedAt < Limits.MAX_EVIDENCE_AGE ? responseTime : 0;
+    /** Returns the response time, unless it is too old, or a probe has waited longer by now. */
+    long presentTime(long now, Ruling latest) {
+      long answeredIn = now - probedAt < Limits.MAX_EVIDENCE_AGE ? responseTime : 0;
+      return Math.max(answeredIn, latest.liveness().waited() - TICK);
     }
 
     /** Returns whether a probe was answered after this time, and the member has no queue. */

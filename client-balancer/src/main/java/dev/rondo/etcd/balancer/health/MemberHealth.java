@@ -1,6 +1,5 @@
 package dev.rondo.etcd.balancer.health;
 
-import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.latency.MemberLatency;
@@ -32,7 +31,8 @@ public final class MemberHealth {
   private final MemberLatency quorumLatency = new MemberLatency();
   private final AtomicInteger defragmentations = new AtomicInteger(); // in flight
   private volatile @Nullable ReadObserver readObserver; // null unless reads are measured
-  private volatile @Nullable BalancedRequests balanced;
+  private final BalancedRequests balanced;
+  private volatile boolean isBalancer;
   private volatile String version = "";
   private volatile MemberVerdict judged = MemberVerdict.HEALTHY; // by the ruling
   private volatile Ruling ruling;
@@ -43,6 +43,7 @@ public final class MemberHealth {
     this.cluster = cluster;
     this.signs = new SignsOfLife(cluster.clock);
     this.confirmations = new Confirmations(cluster.clock);
+    this.balanced = new BalancedRequests(cluster.clock);
     this.ruling = Ruling.first(cluster.settings);
   }
 
@@ -63,16 +64,14 @@ public final class MemberHealth {
     return areWrites ? cluster.writes : cluster.reads;
   }
 
-  /** Returns null unless the connection leads to a balancer of requests. */
-  public @Nullable BalancedRequests balanced() {
+  public BalancedRequests balanced() {
     return balanced;
   }
 
   /** Records that the connection leads to a balancer of requests. */
   public BalancedRequests becomeBalanced() {
-    BalancedRequests made = new BalancedRequests(clock());
-    balanced = made;
-    return made;
+    isBalancer = true;
+    return balanced;
   }
 
   public MemberLatency latency(ReadPath path) {
@@ -235,19 +234,17 @@ public final class MemberHealth {
 
   /** Returns whether the connection leads to a balancer of requests. */
   public boolean isBalancer() {
-    return balanced != null;
+    return isBalancer;
   }
 
   /** Returns whether it leads to one that may give a new stream to another member. */
   public boolean balancesStreams() {
-    BalancedRequests known = balanced;
-    return known != null && !known.isProxy();
+    return isBalancer && !balanced.isProxy();
   }
 
   /** Returns whether probes have just shown that some members behind it fail while others work. */
   public boolean hasFaultyMember() {
-    BalancedRequests known = balanced;
-    return known != null && known.hasFaultyMember();
+    return balanced.hasFaultyMember();
   }
 
   /** Returns whether the member is known to have all that was committed before this time. */
@@ -270,7 +267,6 @@ public final class MemberHealth {
 
   /** Returns how long the member takes for a probe at present; 0 if that is not known. */
   public long responseTime() {
-    return Math.max(
-        signs.peek().presentTime(clock().nanoTime()), ruling.liveness().waited() - TICK);
+    return signs.peek().presentTime(clock().nanoTime(), ruling);
   }
 }

@@ -1,5 +1,8 @@
 package dev.rondo.etcd.balancer.health;
 
+import static dev.rondo.etcd.balancer.health.WantedAction.HEARTBEAT;
+import static dev.rondo.etcd.balancer.health.WantedAction.MARK_STALE;
+import static dev.rondo.etcd.balancer.health.WantedAction.PROBE_QUORUM;
 import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 
 import dev.rondo.etcd.balancer.health.ConnectionState.Purpose;
@@ -31,7 +34,7 @@ final class QuorumRules {
     } else if (canAnswer && member.connection.has(request -> isOverdue(member, request))) {
       member.doubtedFor = 0;
     }
-    member.wantIf(WantedAction.PROBE_QUORUM, canAnswer && member.doubtedFor >= 0);
+    member.wantIf(PROBE_QUORUM, canAnswer && member.doubtedFor >= 0);
   }
 
   /** A leader that is only busy confirms its quorum with each write. */
@@ -54,16 +57,16 @@ final class QuorumRules {
         quorum.isAwaited()
             ? member.now - quorum.probe().startedAt() >= Math.min(heartbeat, Limits.REPEAT)
             : untilHeartbeat(member, heartbeat) <= 0;
-    member.wantIf(WantedAction.HEARTBEAT, isDue && !quorum.probe().isInFlight());
+    member.wantIf(HEARTBEAT, isDue && !quorum.probe().isInFlight());
 
     boolean isOverdue =
         quorum.awaitedFor() >= Limits.STALE
             && member.connection.has(
                 request -> needsHeartbeat(member, request) && request.age() >= Limits.STALE);
     boolean isStillSlow =
-        member.former.actions().contains(WantedAction.MARK_STALE)
+        member.former.actions().contains(MARK_STALE)
             && (quorum.isAwaited() || quorum.took() >= Limits.STALE);
-    member.wantIf(WantedAction.MARK_STALE, isOverdue || isStillSlow);
+    member.wantIf(MARK_STALE, isOverdue || isStillSlow);
   }
 
   /**

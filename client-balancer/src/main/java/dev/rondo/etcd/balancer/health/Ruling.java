@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer.health;
 
+import static dev.rondo.etcd.balancer.health.WantedAction.MARK_STALE;
+
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.LivenessSettings;
@@ -29,6 +31,6 @@ record Ruling(
     } else if (lacksQuorum) {
       return MemberVerdict.NO_QUORUM;
     }
-    return actions.contains(WantedAction.MARK_STALE) ? MemberVerdict.STALE : MemberVerdict.HEALTHY;
+    return actions.contains(MARK_STALE) ? MemberVerdict.STALE : MemberVerdict.HEALTHY;
   }
 }

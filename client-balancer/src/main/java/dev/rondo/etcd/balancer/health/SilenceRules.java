@@ -1,5 +1,11 @@
 package dev.rondo.etcd.balancer.health;
 
+import static dev.rondo.etcd.balancer.health.WantedAction.CHECK_HEALTH;
+import static dev.rondo.etcd.balancer.health.WantedAction.DISCONNECT;
+import static dev.rondo.etcd.balancer.health.WantedAction.GIVE_UP_CALLS;
+import static dev.rondo.etcd.balancer.health.WantedAction.GIVE_UP_WRITES;
+import static dev.rondo.etcd.balancer.health.WantedAction.PROBE_QUORUM;
+import static dev.rondo.etcd.balancer.health.WantedAction.PROBE_STATUS;
 import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 
 import dev.rondo.etcd.balancer.health.ConnectionState.Purpose;
@@ -39,19 +45,24 @@ final class SilenceRules {
       member.liveness = new Probed(/* isNeeded= */ false);
     }
     // At each tick, because probes time out, and one must be there when the member continues.
-    member.wantIf(WantedAction.PROBE_STATUS, member.liveness instanceof Probed);
+    member.wantIf(PROBE_STATUS, member.liveness instanceof Probed);
   }
 
   private static boolean isNeeded(Assessment member) {
     boolean isDue =
         member.life.isResponseDue()
             || LagRules.mayBeSilent(member)
-            || member.connection.has(
-                request ->
-                    request.purpose() == Purpose.LOGIN
-                        ? LoginPatience.untilProbe(member, request) <= 0
-                        : request.purpose().isCall());
+            || member.connection.has(request -> untilDue(member, request) <= 0);
     return isDue && !member.connection.has(Purpose.DEFRAGMENTATION);
+  }
+
+  /** Returns the time until the member owes a response to a request. */
+  static long untilDue(Assessment member, WaitingRequest request) {
+    return switch (request.purpose()) {
+      case WATCHES, RENEWALS -> Long.MAX_VALUE;
+      case LOGIN -> LoginPatience.untilProbe(member, request);
+      default -> 0;
+    };
   }
 
   /**
@@ -95,8 +106,7 @@ final class SilenceRules {
     boolean isComparable =
         isHeard
             && member.connection.isOpen()
-            && !member.connection.isSaturated()
-            && !member.isAnyOther(other -> other.connection.isSaturated());
+            && !member.isAny(each -> each.connection.isSaturated());
     boolean hasQuorum =
         probed.isOverdue(member.limits)
             && member.isAnyOther(
@@ -116,23 +126,20 @@ final class SilenceRules {
   private static void act(Assessment member, Probed probed) {
     Limits limits = member.limits;
     Elsewhere elsewhere = probed.elsewhere();
-    member.wantIf(WantedAction.CHECK_HEALTH, isHealthCheckDue(member, probed));
-    member.wantIf(WantedAction.DISCONNECT, isUnresponsive(member, probed));
+    member.wantIf(CHECK_HEALTH, isHealthCheckDue(member, probed));
+    member.wantIf(DISCONNECT, isUnresponsive(member, probed));
 
     // Another event loop is somewhere else to go too, if that of this connection no longer runs.
     boolean hasLoopStopped = member.connection.stalledFor() >= limits.loneDisconnect();
     if (hasLoopStopped || (elsewhere.isHeard() && probed.aloneFor() >= limits.probeTimeout())) {
-      member.want(WantedAction.GIVE_UP_CALLS);
-      member.wantIf(
-          WantedAction.GIVE_UP_WRITES,
-          hasLoopStopped || elsewhere.quorumFor() >= Limits.HEAD_START);
+      member.want(GIVE_UP_CALLS);
+      member.wantIf(GIVE_UP_WRITES, hasLoopStopped || elsewhere.quorumFor() >= Limits.HEAD_START);
     }
     if (probed.isOverdue(limits)
         && elsewhere.isHeard()
         && elsewhere.quorumFor() < 0
         && member.connection.has(Purpose.PLAIN_WRITE)) { // it may be a leader that only pauses
-      member.others.forEach(
-          other -> other.wantIf(WantedAction.PROBE_QUORUM, !other.quorum.isLeaderless()));
+      member.others.forEach(other -> other.wantIf(PROBE_QUORUM, !other.quorum.isLeaderless()));
     }
   }
 

@@ -3,7 +3,6 @@ package dev.rondo.etcd.balancer.health;
 import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 
 import dev.rondo.etcd.balancer.limits.Limits;
-import java.util.Objects;
 import java.util.OptionalLong;
 
 /**
@@ -52,7 +51,7 @@ public final class StreamProgress {
     behindFor += TICK;
     if (behindFor == 0) {
       target = latest;
-      targetTime = Objects.requireNonNull(balancer.balanced()).withRevision(balancer.currentAt());
+      targetTime = balancer.balanced().withRevision(balancer.currentAt());
     }
     stillFor = behindFor <= 0 || reached > revisionAtLastTick ? 0 : stillFor + TICK;
     revisionAtLastTick = reached;

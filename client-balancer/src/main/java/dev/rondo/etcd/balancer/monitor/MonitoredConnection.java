@@ -1,8 +1,12 @@
 package dev.rondo.etcd.balancer.monitor;
 
+import static dev.rondo.etcd.balancer.health.WantedAction.CHECK_HEALTH;
+import static dev.rondo.etcd.balancer.health.WantedAction.HEARTBEAT;
+import static dev.rondo.etcd.balancer.health.WantedAction.PROBE_QUORUM;
+import static dev.rondo.etcd.balancer.health.WantedAction.PROBE_STATUS;
+
 import dev.rondo.etcd.balancer.health.ConnectionState;
 import dev.rondo.etcd.balancer.health.MemberHealth;
-import dev.rondo.etcd.balancer.health.WantedAction;
 import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.probe.MemberProber;
@@ -56,15 +60,15 @@ public record MonitoredConnection(
   }
 
   void sendWantedProbes() {
-    if (health().wants(WantedAction.PROBE_STATUS)) {
+    if (health().wants(PROBE_STATUS)) {
       prober.status();
     }
-    if (health().wants(WantedAction.CHECK_HEALTH)) {
+    if (health().wants(CHECK_HEALTH)) {
       prober.healthCheck();
     }
-    if (health().wants(WantedAction.HEARTBEAT)) {
+    if (health().wants(HEARTBEAT)) {
       quorum.heartbeat();
-    } else if (health().wants(WantedAction.PROBE_QUORUM)) {
+    } else if (health().wants(PROBE_QUORUM)) {
       quorum.probe();
     }
     Token doubted = connection.takeDoubtedToken();

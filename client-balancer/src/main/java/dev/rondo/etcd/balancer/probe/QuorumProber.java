@@ -1,7 +1,6 @@
 package dev.rondo.etcd.balancer.probe;
 
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.balancer.health.BalancedRequests;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.internal.ReadableKey;
 import dev.rondo.etcd.balancer.latency.ReadPath;
@@ -110,11 +109,10 @@ public final class QuorumProber {
       listener.onRefusal(response.code());
       return;
     }
-    BalancedRequests balanced = health.balanced();
-    if (balanced == null) { // or else the RepeatedProbe knows which time counts
+    if (!health.isBalancer()) { // or else the RepeatedProbe knows which time counts
       health.confirmations().probeTook(health.clock().nanoTime() - start);
     } else if (response.isAuthRefusal()) {
-      balanced.probeWasBlind(start);
+      health.balanced().probeWasBlind(start);
     }
     listener.onQuorum(start, response.header().getRaftTerm());
   }

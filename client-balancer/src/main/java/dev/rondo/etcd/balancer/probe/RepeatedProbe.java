@@ -1,7 +1,6 @@
 package dev.rondo.etcd.balancer.probe;
 
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.balancer.health.BalancedRequests;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.latency.ReadPath;
@@ -64,25 +63,23 @@ final class RepeatedProbe<R> {
    * request of a probe is always allowed, or a probe at a frozen member could earn none.
    */
   private void sendAfter(int earlier) {
-    BalancedRequests balanced = health.balanced();
+    boolean isKnown = health.isBalancer(); // and not only suspected
     synchronized (this) {
       boolean isDue =
-          !isOver
-              && sent == earlier
-              && sent < (balanced == null ? 1 : 2) * BalancerLimits.UNLUCKY_REQUESTS;
-      if (!isDue || (sent > 1 && balanced != null && !balanced.repeats().trySpend())) {
+          !isOver && sent == earlier && sent < (isKnown ? 2 : 1) * BalancerLimits.UNLUCKY_REQUESTS;
+      if (!isDue || (sent > 1 && isKnown && !health.balanced().repeats().trySpend())) {
         return;
       }
       unanswered.set(sent++);
     }
-    long late = balanced == null ? (earlier + 1) * Limits.BUSY : health.limits().lateAtBalancer();
+    long late = isKnown ? health.limits().lateAtBalancer() : (earlier + 1) * Limits.BUSY;
     scheduler.after(Duration.ofNanos(late), () -> sendAfter(earlier + 1));
     request.accept(response -> ended(earlier, response));
   }
 
   private void ended(int earlier, ProbeResponse<R> response) {
     ProbeResult result = response.result();
-    BalancedRequests balanced = health.balanced();
+    boolean isKnown = health.isBalancer();
     boolean isLast;
     synchronized (this) {
       unanswered.set(earlier, response.code() == Code.NO_LEADER);
@@ -90,15 +87,15 @@ final class RepeatedProbe<R> {
         return;
       }
       boolean isRefused = result == ProbeResult.REFUSED && response.message() == null;
-      boolean isWorthAnother = balanced != null || FailureReason.isProxyError(response.status());
+      boolean isWorthAnother = isKnown || FailureReason.isProxyError(response.status());
       isLast = !isRefused || !isWorthAnother || ++refused == BalancerLimits.UNLUCKY_REQUESTS;
       isOver = isLast;
     }
-    if (result == ProbeResult.ANSWERED && balanced != null) {
-      balanced.repeats().earn(earlier > 0 ? 3 : 1); // a repetition that helps earns more
+    if (result == ProbeResult.ANSWERED && isKnown) {
+      health.balanced().repeats().earn(earlier > 0 ? 3 : 1); // a repetition that helps earns more
 
       long sinceFirst = scheduler.nanoTime() - start;
-      Runnable report = () -> report(balanced, earlier, response.took(), sinceFirst);
+      Runnable report = () -> report(earlier, response.took(), sinceFirst);
       if (earlier == 0) {
         report.run();
       } else {
@@ -125,11 +122,10 @@ final class RepeatedProbe<R> {
   }
 
   /** If no member is faulty, the time of the last request would understate a stall of all. */
-  private synchronized void report(
-      BalancedRequests balanced, int answered, long took, long sinceFirst) {
+  private synchronized void report(int answered, long took, long sinceFirst) {
     boolean isFaultShown = unanswered.previousSetBit(answered - 1) >= 0;
     if (isFaultShown) {
-      balanced.memberFailed();
+      health.balanced().memberFailed();
     }
     if (path == ReadPath.QUORUM) {
       health.confirmations().probeTook(isFaultShown ? took : sinceFirst);
