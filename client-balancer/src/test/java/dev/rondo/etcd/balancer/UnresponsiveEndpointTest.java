@@ -67,7 +67,8 @@ class UnresponsiveEndpointTest {
           PutResponse::getHeader,
           Rpc.Idempotency.BLOCKING,
           Rpcs.Maintenance.DEFRAGMENT.traits(),
-          request -> request);
+          request -> request,
+          Integer.MAX_VALUE);
 
   private final List<ScriptedServer> servers =
       List.of(ScriptedServer.start(), ScriptedServer.start());

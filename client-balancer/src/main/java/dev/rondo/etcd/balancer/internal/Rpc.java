@@ -3,6 +3,8 @@ package dev.rondo.etcd.balancer.internal;
 import dev.rondo.etcd.wire.ResponseHeader;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -81,15 +83,22 @@ public record Rpc<Q, R>(
     OVERLAPPING_ATTEMPTS
   }
 
-  /** Creates an RPC whose responses only the connection limits. */
-  public Rpc(
-      String operation,
-      MethodDescriptor<Q, R> method,
-      Function<R, ResponseHeader> header,
-      Idempotency kind,
-      Set<Trait> traits,
-      Function<Q, ?> inWireClass) {
-    this(operation, method, header, kind, traits, inWireClass, Integer.MAX_VALUE);
+  Rpc<Q, R> as(Idempotency other) {
+    return new Rpc<>(operation, method, header, other, traits, inWireClass, maxResponseBytes);
+  }
+
+  /** Returns this RPC with further traits. */
+  Rpc<Q, R> with(Trait first, Trait... rest) {
+    Set<Trait> all = EnumSet.of(first, rest);
+    all.addAll(traits);
+    return new Rpc<>(
+        operation,
+        method,
+        header,
+        kind,
+        Collections.unmodifiableSet(all),
+        inWireClass,
+        maxResponseBytes);
   }
 
   /** Returns this RPC for a caller that can ask for less if a response has more bytes than this. */

@@ -99,8 +99,6 @@ import dev.rondo.etcd.wire.WatchProgressRequest;
 import dev.rondo.etcd.wire.WatchRequest;
 import dev.rondo.etcd.wire.WatchResponse;
 import io.grpc.MethodDescriptor;
-import java.util.Collections;
-import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -114,13 +112,7 @@ public final class Rpcs {
   /** Keys. */
   public static final class Kv {
     public static final Rpc<RangeRequest, RangeResponse> GET =
-        rpc(
-            "get",
-            KVGrpc.getRangeMethod(),
-            RangeResponse::getHeader,
-            READ,
-            LEADER,
-            CONFIRMED_REVISION);
+        read("get", KVGrpc.getRangeMethod(), RangeResponse::getHeader).with(CONFIRMED_REVISION);
 
     /** A request for {@link #GET} that returns no keys, but needs a quorum like any other. */
     public static final RangeRequest EMPTY_READ =
@@ -131,98 +123,48 @@ public final class Rpcs {
 
     /** A serializable get. */
     public static final Rpc<RangeRequest, RangeResponse> LOCAL_GET =
-        rpc("get", KVGrpc.getRangeMethod(), RangeResponse::getHeader, READ, LEARNERS);
+        local("get", KVGrpc.getRangeMethod(), RangeResponse::getHeader).with(LEARNERS);
 
     public static final Rpc<PutRequest, PutResponse> PUT =
-        rpc(
-            "put",
-            KVGrpc.getPutMethod(),
-            PutResponse::getHeader,
-            WRITE,
-            LEADER,
-            CONFIRMED_REVISION,
-            WRITES_KEYS);
+        write("put", KVGrpc.getPutMethod(), PutResponse::getHeader)
+            .with(CONFIRMED_REVISION, WRITES_KEYS);
 
     /** A put of a key that only this client writes, one request at a time. */
-    public static final Rpc<PutRequest, PutResponse> REPEATABLE_PUT =
-        rpc(
-            "put",
-            KVGrpc.getPutMethod(),
-            PutResponse::getHeader,
-            REPEATABLE,
-            LEADER,
-            CONFIRMED_REVISION,
-            WRITES_KEYS);
+    public static final Rpc<PutRequest, PutResponse> REPEATABLE_PUT = PUT.as(REPEATABLE);
 
     public static final Rpc<DeleteRangeRequest, DeleteRangeResponse> DELETE =
-        rpc(
-            "delete",
-            KVGrpc.getDeleteRangeMethod(),
-            DeleteRangeResponse::getHeader,
-            WRITE,
-            LEADER,
-            CONFIRMED_REVISION,
-            WRITES_KEYS);
+        write("delete", KVGrpc.getDeleteRangeMethod(), DeleteRangeResponse::getHeader)
+            .with(CONFIRMED_REVISION, WRITES_KEYS);
 
     /** A delete of a key that nobody puts again. */
     public static final Rpc<DeleteRangeRequest, DeleteRangeResponse> REPEATABLE_DELETE =
-        rpc(
-            "delete",
-            KVGrpc.getDeleteRangeMethod(),
-            DeleteRangeResponse::getHeader,
-            REPEATABLE,
-            LEADER,
-            CONFIRMED_REVISION,
-            WRITES_KEYS);
+        DELETE.as(REPEATABLE);
 
     public static final Rpc<TxnRequest, TxnResponse> TXN =
-        rpc(
-            "txn",
-            KVGrpc.getTxnMethod(),
-            TxnResponse::getHeader,
-            WRITE,
-            LEADER,
-            CONFIRMED_REVISION,
-            WRITES_KEYS);
+        write("txn", KVGrpc.getTxnMethod(), TxnResponse::getHeader)
+            .with(CONFIRMED_REVISION, WRITES_KEYS);
 
     /** A transaction whose comparisons make a second attempt harmless. */
     public static final Rpc<TxnRequest, TxnResponse> REPEATABLE_TXN =
-        rpc(
-            "txn",
-            KVGrpc.getTxnMethod(),
-            TxnResponse::getHeader,
-            REPEATABLE,
-            LEADER,
-            CONFIRMED_REVISION,
-            WRITES_KEYS,
-            OVERLAPPING_ATTEMPTS);
+        TXN.as(REPEATABLE).with(OVERLAPPING_ATTEMPTS);
 
     /** A transaction that only reads. */
     public static final Rpc<TxnRequest, TxnResponse> READ_TXN =
-        rpc("txn", KVGrpc.getTxnMethod(), TxnResponse::getHeader, READ, LEADER, CONFIRMED_REVISION);
+        read("txn", KVGrpc.getTxnMethod(), TxnResponse::getHeader).with(CONFIRMED_REVISION);
 
     /** A transaction of comparisons and serializable gets. */
     public static final Rpc<TxnRequest, TxnResponse> LOCAL_TXN =
-        rpc("txn", KVGrpc.getTxnMethod(), TxnResponse::getHeader, READ);
+        local("txn", KVGrpc.getTxnMethod(), TxnResponse::getHeader);
 
     /** An empty transaction, which goes where writes go. Only a full store refuses it. */
     public static final Rpc<TxnRequest, TxnResponse> SPACE_CHECK =
-        rpc(
-            "delete",
-            KVGrpc.getTxnMethod(),
-            TxnResponse::getHeader,
-            REPEATABLE,
-            LEADER,
-            WITHOUT_QUORUM);
+        write("delete", KVGrpc.getTxnMethod(), TxnResponse::getHeader)
+            .as(REPEATABLE)
+            .with(WITHOUT_QUORUM);
 
     public static final Rpc<CompactionRequest, CompactionResponse> COMPACT =
-        rpc(
-            "compact",
-            KVGrpc.getCompactMethod(),
-            CompactionResponse::getHeader,
-            WRITE,
-            LEADER,
-            CONFIRMED_REVISION);
+        write("compact", KVGrpc.getCompactMethod(), CompactionResponse::getHeader)
+            .with(CONFIRMED_REVISION);
 
     private Kv() {}
   }
@@ -230,7 +172,7 @@ public final class Rpcs {
   /** Watches. */
   public static final class Watch {
     public static final Rpc<WatchRequest, WatchResponse> STREAM =
-        rpc("watch", WatchGrpc.getWatchMethod(), WatchResponse::getHeader, READ, LEADER);
+        read("watch", WatchGrpc.getWatchMethod(), WatchResponse::getHeader);
 
     /**
      * The first id to request for a watch. etcd uses the ids that are requested. Its gRPC proxy
@@ -254,44 +196,28 @@ public final class Rpcs {
   public static final class Lease {
     /** Safe to retry, because the client puts the id into the request. */
     public static final Rpc<LeaseGrantRequest, LeaseGrantResponse> GRANT =
-        rpc(
-            "lease grant",
-            LeaseGrpc.getLeaseGrantMethod(),
-            LeaseGrantResponse::getHeader,
-            REPEATABLE,
-            LEADER);
+        write("lease grant", LeaseGrpc.getLeaseGrantMethod(), LeaseGrantResponse::getHeader)
+            .as(REPEATABLE);
 
     public static final Rpc<LeaseRevokeRequest, LeaseRevokeResponse> REVOKE =
-        rpc(
-            "lease revoke",
-            LeaseGrpc.getLeaseRevokeMethod(),
-            LeaseRevokeResponse::getHeader,
-            REPEATABLE,
-            LEADER);
+        write("lease revoke", LeaseGrpc.getLeaseRevokeMethod(), LeaseRevokeResponse::getHeader)
+            .as(REPEATABLE);
 
     public static final Rpc<LeaseKeepAliveRequest, LeaseKeepAliveResponse> KEEP_ALIVE =
-        rpc(
-            "lease keep-alive",
-            LeaseGrpc.getLeaseKeepAliveMethod(),
-            LeaseKeepAliveResponse::getHeader,
-            REPEATABLE,
-            LEADER);
+        write(
+                "lease keep-alive",
+                LeaseGrpc.getLeaseKeepAliveMethod(),
+                LeaseKeepAliveResponse::getHeader)
+            .as(REPEATABLE);
 
     public static final Rpc<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse> TIME_TO_LIVE =
-        rpc(
+        read(
             "lease time to live",
             LeaseGrpc.getLeaseTimeToLiveMethod(),
-            LeaseTimeToLiveResponse::getHeader,
-            READ,
-            LEADER);
+            LeaseTimeToLiveResponse::getHeader);
 
     public static final Rpc<LeaseLeasesRequest, LeaseLeasesResponse> LIST =
-        rpc(
-            "lease list",
-            LeaseGrpc.getLeaseLeasesMethod(),
-            LeaseLeasesResponse::getHeader,
-            READ,
-            LEADER);
+        read("lease list", LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesResponse::getHeader);
 
     private Lease() {}
   }
@@ -303,48 +229,28 @@ public final class Rpcs {
         MemberListRequest.newBuilder().setLinearizable(true).build();
 
     public static final Rpc<MemberListRequest, MemberListResponse> LIST =
-        rpc(
-            "member list",
-            ClusterGrpc.getMemberListMethod(),
-            MemberListResponse::getHeader,
-            READ,
-            LEADER);
+        read("member list", ClusterGrpc.getMemberListMethod(), MemberListResponse::getHeader);
 
     /** The members as one of them knows them. */
     public static final Rpc<MemberListRequest, MemberListResponse> LOCAL_LIST =
-        rpc("member list", ClusterGrpc.getMemberListMethod(), MemberListResponse::getHeader, READ);
+        local("member list", ClusterGrpc.getMemberListMethod(), MemberListResponse::getHeader);
 
     public static final Rpc<MemberAddRequest, MemberAddResponse> ADD =
-        rpc(
-            "member add",
-            ClusterGrpc.getMemberAddMethod(),
-            MemberAddResponse::getHeader,
-            WRITE,
-            LEADER);
+        write("member add", ClusterGrpc.getMemberAddMethod(), MemberAddResponse::getHeader);
 
     public static final Rpc<MemberPromoteRequest, MemberPromoteResponse> PROMOTE =
-        rpc(
+        write(
             "member promote",
             ClusterGrpc.getMemberPromoteMethod(),
-            MemberPromoteResponse::getHeader,
-            WRITE,
-            LEADER);
+            MemberPromoteResponse::getHeader);
 
     public static final Rpc<MemberUpdateRequest, MemberUpdateResponse> UPDATE =
-        rpc(
-            "member update",
-            ClusterGrpc.getMemberUpdateMethod(),
-            MemberUpdateResponse::getHeader,
-            WRITE,
-            LEADER);
+        write(
+            "member update", ClusterGrpc.getMemberUpdateMethod(), MemberUpdateResponse::getHeader);
 
     public static final Rpc<MemberRemoveRequest, MemberRemoveResponse> REMOVE =
-        rpc(
-            "member remove",
-            ClusterGrpc.getMemberRemoveMethod(),
-            MemberRemoveResponse::getHeader,
-            WRITE,
-            LEADER);
+        write(
+            "member remove", ClusterGrpc.getMemberRemoveMethod(), MemberRemoveResponse::getHeader);
 
     private Cluster() {}
   }
@@ -352,50 +258,31 @@ public final class Rpcs {
   /** Alarms, and the state of single members. */
   public static final class Maintenance {
     public static final Rpc<StatusRequest, StatusResponse> STATUS =
-        rpc("status", MaintenanceGrpc.getStatusMethod(), StatusResponse::getHeader, READ, LEARNERS);
+        local("status", MaintenanceGrpc.getStatusMethod(), StatusResponse::getHeader)
+            .with(LEARNERS);
 
     public static final Rpc<AlarmRequest, AlarmResponse> ALARM_LIST =
-        rpc("alarm list", MaintenanceGrpc.getAlarmMethod(), AlarmResponse::getHeader, READ, LEADER);
+        read("alarm list", MaintenanceGrpc.getAlarmMethod(), AlarmResponse::getHeader);
 
     public static final Rpc<AlarmRequest, AlarmResponse> ALARM_DISARM =
-        rpc(
-            "alarm disarm",
-            MaintenanceGrpc.getAlarmMethod(),
-            AlarmResponse::getHeader,
-            REPEATABLE,
-            LEADER);
+        write("alarm disarm", MaintenanceGrpc.getAlarmMethod(), AlarmResponse::getHeader)
+            .as(REPEATABLE);
 
     public static final Rpc<DefragmentRequest, DefragmentResponse> DEFRAGMENT =
-        rpc(
-            "defragment",
-            MaintenanceGrpc.getDefragmentMethod(),
-            DefragmentResponse::getHeader,
-            BLOCKING,
-            LEARNERS);
+        local("defragment", MaintenanceGrpc.getDefragmentMethod(), DefragmentResponse::getHeader)
+            .as(BLOCKING)
+            .with(LEARNERS);
 
     public static final Rpc<HashKVRequest, HashKVResponse> HASH_KV =
-        rpc(
-            "hash kv",
-            MaintenanceGrpc.getHashKVMethod(),
-            HashKVResponse::getHeader,
-            READ,
-            LEARNERS);
+        local("hash kv", MaintenanceGrpc.getHashKVMethod(), HashKVResponse::getHeader)
+            .with(LEARNERS);
 
     public static final Rpc<MoveLeaderRequest, MoveLeaderResponse> MOVE_LEADER =
-        rpc(
-            "move leader",
-            MaintenanceGrpc.getMoveLeaderMethod(),
-            MoveLeaderResponse::getHeader,
-            WRITE,
-            LEADER);
+        write("move leader", MaintenanceGrpc.getMoveLeaderMethod(), MoveLeaderResponse::getHeader);
 
     public static final Rpc<SnapshotRequest, SnapshotResponse> SNAPSHOT =
-        rpc(
-            "snapshot",
-            MaintenanceGrpc.getSnapshotMethod(),
-            SnapshotResponse::getHeader,
-            READ,
-            LEARNERS);
+        local("snapshot", MaintenanceGrpc.getSnapshotMethod(), SnapshotResponse::getHeader)
+            .with(LEARNERS);
 
     private Maintenance() {}
   }
@@ -403,137 +290,95 @@ public final class Rpcs {
   /** Logins, users and roles. */
   public static final class Auth {
     public static final Rpc<AuthenticateRequest, AuthenticateResponse> LOGIN =
-        rpc(
-            "login",
-            AuthGrpc.getAuthenticateMethod(),
-            AuthenticateResponse::getHeader,
-            Rpc.Idempotency.LOGIN,
-            LEADER);
+        write("login", AuthGrpc.getAuthenticateMethod(), AuthenticateResponse::getHeader)
+            .as(Rpc.Idempotency.LOGIN);
 
     public static final Rpc<AuthEnableRequest, AuthEnableResponse> ENABLE =
-        rpc(
-            "auth enable",
-            AuthGrpc.getAuthEnableMethod(),
-            AuthEnableResponse::getHeader,
-            WRITE,
-            LEADER);
+        write("auth enable", AuthGrpc.getAuthEnableMethod(), AuthEnableResponse::getHeader);
 
     public static final Rpc<AuthDisableRequest, AuthDisableResponse> DISABLE =
-        rpc(
-            "auth disable",
-            AuthGrpc.getAuthDisableMethod(),
-            AuthDisableResponse::getHeader,
-            WRITE,
-            LEADER);
+        write("auth disable", AuthGrpc.getAuthDisableMethod(), AuthDisableResponse::getHeader);
 
     public static final Rpc<AuthStatusRequest, AuthStatusResponse> STATUS =
-        rpc(
-            "auth status",
-            AuthGrpc.getAuthStatusMethod(),
-            AuthStatusResponse::getHeader,
-            READ,
-            LEADER);
+        read("auth status", AuthGrpc.getAuthStatusMethod(), AuthStatusResponse::getHeader);
 
     public static final Rpc<AuthUserAddRequest, AuthUserAddResponse> USER_ADD =
-        rpc("user add", AuthGrpc.getUserAddMethod(), AuthUserAddResponse::getHeader, WRITE, LEADER);
+        write("user add", AuthGrpc.getUserAddMethod(), AuthUserAddResponse::getHeader);
 
     public static final Rpc<AuthUserDeleteRequest, AuthUserDeleteResponse> USER_DELETE =
-        rpc(
-            "user delete",
-            AuthGrpc.getUserDeleteMethod(),
-            AuthUserDeleteResponse::getHeader,
-            WRITE,
-            LEADER);
+        write("user delete", AuthGrpc.getUserDeleteMethod(), AuthUserDeleteResponse::getHeader);
 
     public static final Rpc<AuthUserChangePasswordRequest, AuthUserChangePasswordResponse>
         USER_CHANGE_PASSWORD =
-            rpc(
+            write(
                 "user change password",
                 AuthGrpc.getUserChangePasswordMethod(),
-                AuthUserChangePasswordResponse::getHeader,
-                WRITE,
-                LEADER);
+                AuthUserChangePasswordResponse::getHeader);
 
     public static final Rpc<AuthUserGetRequest, AuthUserGetResponse> USER_GET =
-        rpc("user get", AuthGrpc.getUserGetMethod(), AuthUserGetResponse::getHeader, READ, LEADER);
+        read("user get", AuthGrpc.getUserGetMethod(), AuthUserGetResponse::getHeader);
 
     public static final Rpc<AuthUserListRequest, AuthUserListResponse> USER_LIST =
-        rpc(
-            "user list",
-            AuthGrpc.getUserListMethod(),
-            AuthUserListResponse::getHeader,
-            READ,
-            LEADER);
+        read("user list", AuthGrpc.getUserListMethod(), AuthUserListResponse::getHeader);
 
     public static final Rpc<AuthUserGrantRoleRequest, AuthUserGrantRoleResponse> USER_GRANT_ROLE =
-        rpc(
+        write(
             "user grant role",
             AuthGrpc.getUserGrantRoleMethod(),
-            AuthUserGrantRoleResponse::getHeader,
-            WRITE,
-            LEADER);
+            AuthUserGrantRoleResponse::getHeader);
 
     public static final Rpc<AuthUserRevokeRoleRequest, AuthUserRevokeRoleResponse>
         USER_REVOKE_ROLE =
-            rpc(
+            write(
                 "user revoke role",
                 AuthGrpc.getUserRevokeRoleMethod(),
-                AuthUserRevokeRoleResponse::getHeader,
-                WRITE,
-                LEADER);
+                AuthUserRevokeRoleResponse::getHeader);
 
     public static final Rpc<AuthRoleAddRequest, AuthRoleAddResponse> ROLE_ADD =
-        rpc("role add", AuthGrpc.getRoleAddMethod(), AuthRoleAddResponse::getHeader, WRITE, LEADER);
+        write("role add", AuthGrpc.getRoleAddMethod(), AuthRoleAddResponse::getHeader);
 
     public static final Rpc<AuthRoleDeleteRequest, AuthRoleDeleteResponse> ROLE_DELETE =
-        rpc(
-            "role delete",
-            AuthGrpc.getRoleDeleteMethod(),
-            AuthRoleDeleteResponse::getHeader,
-            WRITE,
-            LEADER);
+        write("role delete", AuthGrpc.getRoleDeleteMethod(), AuthRoleDeleteResponse::getHeader);
 
     public static final Rpc<AuthRoleGetRequest, AuthRoleGetResponse> ROLE_GET =
-        rpc("role get", AuthGrpc.getRoleGetMethod(), AuthRoleGetResponse::getHeader, READ, LEADER);
+        read("role get", AuthGrpc.getRoleGetMethod(), AuthRoleGetResponse::getHeader);
 
     public static final Rpc<AuthRoleListRequest, AuthRoleListResponse> ROLE_LIST =
-        rpc(
-            "role list",
-            AuthGrpc.getRoleListMethod(),
-            AuthRoleListResponse::getHeader,
-            READ,
-            LEADER);
+        read("role list", AuthGrpc.getRoleListMethod(), AuthRoleListResponse::getHeader);
 
     public static final Rpc<AuthRoleGrantPermissionRequest, AuthRoleGrantPermissionResponse>
         ROLE_GRANT_PERMISSION =
-            rpc(
+            write(
                 "role grant permission",
                 AuthGrpc.getRoleGrantPermissionMethod(),
-                AuthRoleGrantPermissionResponse::getHeader,
-                WRITE,
-                LEADER);
+                AuthRoleGrantPermissionResponse::getHeader);
 
     public static final Rpc<AuthRoleRevokePermissionRequest, AuthRoleRevokePermissionResponse>
         ROLE_REVOKE_PERMISSION =
-            rpc(
+            write(
                 "role revoke permission",
                 AuthGrpc.getRoleRevokePermissionMethod(),
-                AuthRoleRevokePermissionResponse::getHeader,
-                WRITE,
-                LEADER);
+                AuthRoleRevokePermissionResponse::getHeader);
 
     private Auth() {}
   }
 
-  private static <Q, R> Rpc<Q, R> rpc(
-      String operation,
-      MethodDescriptor<Q, R> method,
-      Function<R, ResponseHeader> header,
-      Rpc.Idempotency kind,
-      Rpc.Trait... traits) {
-    Set<Rpc.Trait> all = EnumSet.noneOf(Rpc.Trait.class);
-    Collections.addAll(all, traits);
+  /** Returns an RPC that a member serves alone, by default a read. */
+  private static <Q, R> Rpc<Q, R> local(
+      String operation, MethodDescriptor<Q, R> method, Function<R, ResponseHeader> header) {
     return new Rpc<>(
-        operation, method, header, kind, Collections.unmodifiableSet(all), Function.identity());
+        operation, method, header, READ, Set.of(), Function.identity(), Integer.MAX_VALUE);
+  }
+
+  /** Returns a read that needs a leader. */
+  private static <Q, R> Rpc<Q, R> read(
+      String operation, MethodDescriptor<Q, R> method, Function<R, ResponseHeader> header) {
+    return local(operation, method, header).with(LEADER);
+  }
+
+  /** Returns a write that needs a leader. By default it must not be applied twice. */
+  private static <Q, R> Rpc<Q, R> write(
+      String operation, MethodDescriptor<Q, R> method, Function<R, ResponseHeader> header) {
+    return read(operation, method, header).as(WRITE);
   }
 }
