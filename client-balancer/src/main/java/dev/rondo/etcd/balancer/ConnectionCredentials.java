@@ -25,7 +25,6 @@ final class ConnectionCredentials {
   // written under the lock of this object
   private volatile @Nullable Tls tls;
   private volatile CredentialBundle bundle;
-  private @Nullable CredentialReloader reloader;
 
   /** Creates credentials from {@code tls}, which is null for the default of the scheme. */
   ConnectionCredentials(
@@ -57,21 +56,29 @@ final class ConnectionCredentials {
   synchronized void replace(Tls next) {
     bundle = next.bundle();
     tls = next;
-    if (reloader != null) {
-      reloader.stop();
-      reloader = null;
-    }
     startReloading();
   }
 
   /** Starts to check the files of the current settings, if they ask for that. */
   synchronized void startReloading() {
     if (tls != null && tls.reloadEvery().isPresent()) {
-      Duration interval = tls.reloadEvery().orElseThrow();
-      reloader =
-          new CredentialReloader(
-              tls.trusted(), tls.identity(), bundle, interval, scheduler, readExecutor, onReloaded);
-      reloader.start();
+      var reloader = new CredentialReloader(tls.trusted(), tls.identity(), bundle, onReloaded);
+      // at once, because the settings may be older than the connection
+      reload(reloader, bundle, tls.reloadEvery().orElseThrow());
     }
+  }
+
+  /** Repeats until {@code target} is replaced. The interval follows a check, so none overlap. */
+  private void reload(CredentialReloader reloader, CredentialBundle target, Duration interval) {
+    readExecutor.execute(
+        () -> {
+          if (bundle == target) {
+            try {
+              reloader.reloadIfChanged();
+            } finally {
+              scheduler.after(interval, () -> reload(reloader, target, interval));
+            }
+          }
+        });
   }
 }

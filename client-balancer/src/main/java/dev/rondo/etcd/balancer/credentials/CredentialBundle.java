@@ -48,25 +48,22 @@ public final class CredentialBundle {
 
   private static final Pattern ILLEGAL_NAME = Pattern.compile("Illegal given domain name");
 
-  private final boolean isIdentityKnown; // a context of the user does not show it
   private final @Nullable String authorityOverride;
   private volatile @Nullable SslContext context; // null for plaintext
   private volatile @Nullable Identity identity;
 
-  // guarded by this
-  private @Nullable TrustManager trust; // null for plaintext and for a context of the user
-  private boolean hasFallenBack;
+  // Null for plaintext, and for a context of the user, whose identity is not known either.
+  private volatile @Nullable TrustManager trust;
+  private boolean hasFallenBack; // guarded by this
 
-  private CredentialBundle(
-      @Nullable SslContext context, boolean isIdentityKnown, @Nullable String authorityOverride) {
+  private CredentialBundle(@Nullable SslContext context, @Nullable String authorityOverride) {
     this.context = context;
-    this.isIdentityKnown = isIdentityKnown;
     this.authorityOverride = authorityOverride;
   }
 
   /** Returns credentials for connections without TLS. */
   public static CredentialBundle plaintext() {
-    return new CredentialBundle(null, false, null);
+    return new CredentialBundle(null, null);
   }
 
   /**
@@ -81,7 +78,7 @@ public final class CredentialBundle {
    */
   public static CredentialBundle tls(
       List<X509Certificate> trusted, @Nullable Identity identity, @Nullable String fixedName) {
-    CredentialBundle bundle = new CredentialBundle(null, true, fixedName);
+    CredentialBundle bundle = new CredentialBundle(null, fixedName);
     bundle.reload(trusted, identity);
     return bundle;
   }
@@ -116,7 +113,7 @@ public final class CredentialBundle {
 
   /** Returns credentials with a context of Netty; see {@link #tls(SSLContext, String)}. */
   public static CredentialBundle tls(SslContext context, @Nullable String fixedName) {
-    return new CredentialBundle(context, false, fixedName);
+    return new CredentialBundle(context, fixedName);
   }
 
   /**
@@ -183,7 +180,7 @@ public final class CredentialBundle {
       return failure.withDescription(
           "No name matching this host is valid for the JDK, which refuses underscores, for example");
     }
-    if (!isIdentityKnown || !isAboutOurCertificate(failure.getCause())) {
+    if (trust == null || !isAboutOurCertificate(failure.getCause())) {
       return failure;
     }
     Identity ours = identity;
@@ -195,7 +192,7 @@ public final class CredentialBundle {
 
   /** Returns whether handshakes may include a client certificate. */
   public boolean mayShowCertificate() {
-    return context != null && (!isIdentityKnown || identity != null);
+    return context != null && (trust == null || identity != null);
   }
 
   /** Returns whether a server has refused the client certificate, or that there was none. */
