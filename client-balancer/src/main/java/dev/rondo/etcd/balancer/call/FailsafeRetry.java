@@ -13,6 +13,9 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Retries a failed operation with Failsafe. */
 public final class FailsafeRetry {
@@ -21,22 +24,6 @@ public final class FailsafeRetry {
 
   private static final AtomicBoolean wasWarmedUp = new AtomicBoolean();
 
-  /**
-   * An operation that can be retried.
-   *
-   * @param <R> the result
-   */
-  interface RetryableOperation<R> {
-    /** Whether to retry after this failure. */
-    boolean mayRetry(AttemptFailure failure);
-
-    /** Returns how long to wait after this failure. */
-    Duration backoff(AttemptFailure failure);
-
-    /** Starts the next attempt. */
-    CompletableFuture<R> nextAttempt();
-  }
-
   private FailsafeRetry() {}
 
   /**
@@ -44,17 +31,20 @@ public final class FailsafeRetry {
    * Failsafe's own limit reads the clock of this machine.
    *
    * @param first the failure of the first attempt
+   * @param backoff returns how long to wait after a failure
    */
   static <R> CompletableFuture<R> retryAfter(
-      AttemptFailure first, Scheduler scheduler, RetryableOperation<R> retryableOperation) {
+      AttemptFailure first,
+      Scheduler scheduler,
+      Predicate<AttemptFailure> mayRetry,
+      Function<AttemptFailure, Duration> backoff,
+      Supplier<CompletableFuture<R>> nextAttempt) {
     RetryPolicy<R> policy =
         RetryPolicy.<R>builder()
-            .handleIf(
-                failure ->
-                    failure instanceof AttemptFailure ended && retryableOperation.mayRetry(ended))
+            .handleIf(failure -> failure instanceof AttemptFailure ended && mayRetry.test(ended))
             .withMaxRetries(-1)
             .withDelayFnOn(
-                context -> retryableOperation.backoff((AttemptFailure) context.getLastException()),
+                context -> backoff.apply((AttemptFailure) context.getLastException()),
                 AttemptFailure.class)
             .build();
     return Failsafe.with(policy)
@@ -63,7 +53,7 @@ public final class FailsafeRetry {
             context ->
                 context.getAttemptCount() == 0
                     ? CompletableFuture.failedFuture(first)
-                    : retryableOperation.nextAttempt());
+                    : nextAttempt.get());
   }
 
   private static ScheduledFuture<?> schedule(Scheduler scheduler, long nanos, Callable<?> task) {
@@ -96,23 +86,7 @@ public final class FailsafeRetry {
 
   private static void runWarmUp(Scheduler scheduler) {
     AttemptFailure first = AttemptFailure.withoutToken(Code.UNAVAILABLE, "nothing was sent");
-    var unused = retryAfter(first, scheduler, new WarmUpOperation());
-  }
-
-  private static final class WarmUpOperation implements RetryableOperation<Boolean> {
-    @Override
-    public boolean mayRetry(AttemptFailure failure) {
-      return true;
-    }
-
-    @Override
-    public Duration backoff(AttemptFailure failure) {
-      return Duration.ZERO;
-    }
-
-    @Override
-    public CompletableFuture<Boolean> nextAttempt() {
-      return CompletableFuture.completedFuture(true);
-    }
+    var success = CompletableFuture.completedFuture(true);
+    var unused = retryAfter(first, scheduler, any -> true, any -> Duration.ZERO, () -> success);
   }
 }

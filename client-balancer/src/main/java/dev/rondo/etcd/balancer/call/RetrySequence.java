@@ -16,7 +16,7 @@ import java.util.function.BiConsumer;
  * The retries of one unary call. They are made in laps: each lap tries every endpoint at most once,
  * and there is a backoff before the next lap. Used by one attempt at a time.
  */
-final class RetrySequence<R> implements FailsafeRetry.RetryableOperation<R> {
+final class RetrySequence<R> {
   private final GrpcCalls calls;
   private final Rpc<?, R> rpc;
   private final AttemptSender<?, R> sender;
@@ -42,8 +42,7 @@ final class RetrySequence<R> implements FailsafeRetry.RetryableOperation<R> {
     this.backoff = RetryRules.newBackoff(calls.scheduler());
   }
 
-  @Override
-  public boolean mayRetry(AttemptFailure failure) {
+  boolean mayRetry(AttemptFailure failure) {
     sender.failed(failure); // before the check for a close: see UnaryCall.connectionClosed
     return sender.mayContinue()
         && (calls.pinned() == null || wasRefusedThere(failure))
@@ -56,8 +55,8 @@ final class RetrySequence<R> implements FailsafeRetry.RetryableOperation<R> {
     return failure.isUnprocessed() && failure.member() != null;
   }
 
-  @Override
-  public Duration backoff(AttemptFailure failure) {
+  /** Returns how long to wait after this failure. */
+  Duration backoff(AttemptFailure failure) {
     sender.update(failures -> failures.withRetryAfter(failure));
     CallContext context = calls.context();
     MemberKey member = failure.member();
@@ -79,8 +78,7 @@ final class RetrySequence<R> implements FailsafeRetry.RetryableOperation<R> {
   }
 
   /** The first lap is free; later attempts count against the connection's budget. */
-  @Override
-  public CompletableFuture<R> nextAttempt() {
+  CompletableFuture<R> nextAttempt() {
     return isFirstLap
         ? startAttempt()
         : calls.context().budget().acquire(sender.nanosLeft()).thenCompose(none -> startAttempt());

@@ -87,7 +87,9 @@ final class UnaryCall<Q, R, T> extends OperationFuture<T> implements AttemptCall
       lastAttemptEnded(null, first);
       return;
     }
-    CompletableFuture<R> rest = FailsafeRetry.retryAfter(first, calls.scheduler(), retries);
+    CompletableFuture<R> rest =
+        FailsafeRetry.retryAfter(
+            first, calls.scheduler(), retries::mayRetry, retries::backoff, retries::nextAttempt);
     var unused =
         step(rest)
             .whenComplete(
