@@ -97,8 +97,8 @@ final class AttemptSender<Q, R> {
             },
             pendingWrite(),
             patience());
-    attempt.setEarlierEvictions(evictions);
-    attempt.setEvidence(rpc);
+    HedgedRead<R> read = mayHedge() ? new HedgedRead<>(this, token, callback) : null;
+    attempt.setUnary(rpc, evictions, read, /* isCopy= */ false);
     attempts = earlier + 1;
     currentAttempt = attempt;
     if (isGivenUp()) { // the caller may have been told that nothing was sent
@@ -106,7 +106,7 @@ final class AttemptSender<Q, R> {
     }
     ClientCall<Q, R> call = newCall(attempt);
     current = call;
-    start(call, attempt, token, mayHedge() ? hedged(attempt, token, callback) : callback);
+    start(call, attempt, token, read == null ? callback : read);
     if (isGivenUp()) {
       // between two attempts, cancel() had nothing to cancel
       call.cancel("the caller gave up", null);
@@ -127,25 +127,12 @@ final class AttemptSender<Q, R> {
         && calls.context().channel().hasChoice();
   }
 
-  private HedgedRead<R> hedged(
-      CallAttempt attempt, @Nullable Token token, AttemptCallback<R> callback) {
-    HedgedRead<R> read = new HedgedRead<>(this, token, callback);
-    attempt.setHedge(read);
-    return read;
-  }
-
   /** Sends a copy of the read in flight to another member. It does not count as an attempt. */
   void sendCopy(Hedge read, MemberKey late, @Nullable Token token, AttemptCallback<R> callback) {
     var anywhereElse = new PickRequest(requiredMember(), attempts, Set.of(late), null, true);
     CallAttempt copy = new CallAttempt(anywhereElse, CallAttempt.Kind.READ);
-    copy.setEvidence(rpc);
-    copy.setOriginal(read);
-    start(newCall(copy), copy, token, callback);
-  }
-
-  /** Runs {@code task} in the context that observers have taken from the caller. */
-  void runInContext(Runnable task) {
-    calls.parent().runInContext(task);
+    copy.setUnary(rpc, /* earlierEvictions= */ 0, read, /* isCopy= */ true);
+    calls.parent().runInContext(() -> start(newCall(copy), copy, token, callback));
   }
 
   private ClientCall<Q, R> newCall(CallAttempt attempt) {
@@ -162,13 +149,10 @@ final class AttemptSender<Q, R> {
     // one that has ended.
     boolean isStream = !rpc.method().getType().clientSendsOneMessage();
     ObservedAttempt report = observed;
-    AttemptCallback<R> ended =
-        report == null
-            ? callback
-            : report.reporting(attempt, /* isCopy= */ attempt != currentAttempt, callback);
+    AttemptCallback<R> ended = report == null ? callback : report.reporting(attempt, callback);
     attempt.setToken(token);
     call.start(
-        new ResponseListener(attempt, token, ended, isStream ? call::halfClose : null),
+        new ResponseListener(attempt, ended, isStream ? call::halfClose : null),
         GrpcCalls.headers(rpc, token));
     call.request(2); // one response, and another one to detect a server that sends too many
     call.sendMessage(request);
@@ -221,8 +205,7 @@ final class AttemptSender<Q, R> {
   private AttemptFailure counted(AttemptFailure failure, CallAttempt attempt) {
     DropInSettings dropIn = calls.dropIn();
     boolean isUnsent = failure.isUnprocessed() && failure.member() != null;
-    boolean isCopy = attempt != currentAttempt;
-    if (dropIn != null && attempt.evictionReason() == null && !isUnsent && !isCopy) {
+    if (dropIn != null && attempt.evictionReason() == null && !isUnsent && !attempt.isCopy()) {
       Predicate<Code> limit =
           Objects.requireNonNullElseGet(
               retryLimit, () -> dropIn.retryLimit().apply(calls.scheduler()));
@@ -338,18 +321,13 @@ final class AttemptSender<Q, R> {
   /** Receives the single response of an attempt. */
   private final class ResponseListener extends ClientCall.Listener<R> {
     private final CallAttempt attempt;
-    private final @Nullable Token token;
     private final AttemptCallback<R> callback;
     private final @Nullable Runnable endOfStream; // null if the request was the only message
     private @Nullable R response;
 
     ResponseListener(
-        CallAttempt attempt,
-        @Nullable Token token,
-        AttemptCallback<R> callback,
-        @Nullable Runnable endOfStream) {
+        CallAttempt attempt, AttemptCallback<R> callback, @Nullable Runnable endOfStream) {
       this.attempt = attempt;
-      this.token = token;
       this.callback = callback;
       this.endOfStream = endOfStream;
     }
@@ -364,7 +342,7 @@ final class AttemptSender<Q, R> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      if (attempt == currentAttempt && attempt.evictionReason() != null) {
+      if (!attempt.isCopy() && attempt.evictionReason() != null) {
         evictions = Math.min(attempt.earlierEvictions() + 1, MoveLimits.MAX_DOUBLINGS);
       }
       if (attempt.isLost()) {
@@ -380,6 +358,7 @@ final class AttemptSender<Q, R> {
       } else {
         attempt.respondedBy(rpc.header().apply(response));
         MemberKey member = attempt.member();
+        Token token = attempt.token();
         if (token != null && member != null) {
           token.acceptedBy(member);
         }

@@ -36,7 +36,7 @@ final class HedgedRead<R> implements Hedge, AttemptCallback<R> {
   @Override
   public void send(MemberKey late) {
     if (!isOver()) {
-      sender.runInContext(() -> sender.sendCopy(this, late, token, this::copyEnded));
+      sender.sendCopy(this, late, token, this::copyEnded);
     }
   }
 
@@ -54,8 +54,8 @@ final class HedgedRead<R> implements Hedge, AttemptCallback<R> {
   }
 
   private void copyEnded(@Nullable R response, @Nullable AttemptFailure failure) {
-    if (failure == null && isOver.compareAndSet(false, true)) {
-      callback.ended(response, null);
+    if (failure == null) {
+      ended(response, null);
     }
   }
 }

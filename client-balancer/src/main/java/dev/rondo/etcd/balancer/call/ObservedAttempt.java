@@ -23,14 +23,12 @@ final class ObservedAttempt {
 
   /**
    * Starts the clock of a request, and returns a callback that reports before it calls {@code
-   * next}.
-   *
-   * @param isCopy whether the request is the copy of a {@link HedgedRead}, whose failure is ignored
+   * next}. The failure of a copy is ignored.
    */
-  <R> AttemptCallback<R> reporting(CallAttempt request, boolean isCopy, AttemptCallback<R> next) {
+  <R> AttemptCallback<R> reporting(CallAttempt request, AttemptCallback<R> next) {
     long start = scheduler.nanoTime();
     return (response, failure) -> {
-      if ((failure == null || !isCopy) && isReported.compareAndSet(false, true)) {
+      if ((failure == null || !request.isCopy()) && isReported.compareAndSet(false, true)) {
         call.attemptEnded(
             new AttemptEnd(
                 Optional.ofNullable(request.member()).map(MemberKey::endpoint),

@@ -6,7 +6,6 @@ import dev.rondo.etcd.balancer.health.ConnectionState.Purpose;
 import dev.rondo.etcd.balancer.health.ConnectionState.WaitingRequest;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.TickClock;
-import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.Limits.MoveLimits;
@@ -89,10 +88,6 @@ public final class AttemptStream extends ClientStreamTracer {
   /** Returns the place of this stream among those of its connection. */
   int number() {
     return number;
-  }
-
-  MemberKey member() {
-    return connection.member();
   }
 
   public EndpointConnection connection() {

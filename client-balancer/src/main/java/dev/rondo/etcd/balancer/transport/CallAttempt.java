@@ -9,6 +9,7 @@ import dev.rondo.etcd.wire.ResponseHeader;
 import io.grpc.CallOptions;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +56,7 @@ public final class CallAttempt {
   private @Nullable GuardedCall<?, ?> call; // set before the attempt starts
   private Runnable onEventLoopEnded = () -> {}; // set with the call
   private int earlierEvictions; // set before the attempt starts
-  private boolean needsQuorum = true; // set before the attempt starts
-  private boolean confirmsRevision; // set before the attempt starts
+  private Set<Rpc.Trait> traits = Set.of(); // set before the attempt starts
   private @Nullable MonitoredStream monitoredStream; // set before the attempt starts
   private @Nullable Hedge hedge; // set before the attempt starts
   private @Nullable Token token; // set before the attempt starts
@@ -92,14 +92,22 @@ public final class CallAttempt {
    *
    * @param onEventLoopEnded runs if gRPC does not end the cancelled call
    */
-  public void setCall(GuardedCall<?, ?> call, Runnable onEventLoopEnded) {
+  void setCall(GuardedCall<?, ?> call, Runnable onEventLoopEnded) {
     this.call = call;
     this.onEventLoopEnded = onEventLoopEnded;
   }
 
-  /** Sets how often the balancer has taken this call away from a member. */
-  public void setEarlierEvictions(int count) {
-    earlierEvictions = count;
+  /**
+   * Makes this an attempt at a unary call.
+   *
+   * @param earlierEvictions how often the balancer has taken the call away from a member
+   * @param hedge null unless this is a read that is timed and may be copied, or its copy
+   */
+  public void setUnary(Rpc<?, ?> rpc, int earlierEvictions, @Nullable Hedge hedge, boolean isCopy) {
+    this.traits = rpc.traits();
+    this.earlierEvictions = earlierEvictions;
+    this.hedge = hedge;
+    this.isCopy = isCopy;
   }
 
   /** Each eviction earns the next attempt more time, because all members may be slow. */
@@ -116,15 +124,9 @@ public final class CallAttempt {
     return token;
   }
 
-  /** Sets what a success of this attempt says about the member. */
-  public void setEvidence(Rpc<?, ?> rpc) {
-    needsQuorum = !rpc.has(Rpc.Trait.WITHOUT_QUORUM);
-    confirmsRevision = rpc.has(Rpc.Trait.CONFIRMED_REVISION);
-  }
-
   /** Returns whether a success shows that the member has applied all earlier changes. */
   boolean confirmsRevision() {
-    return confirmsRevision;
+    return traits.contains(Rpc.Trait.CONFIRMED_REVISION);
   }
 
   /** Sets the owner of an attempt of the kind {@link Kind#STREAM}. */
@@ -137,9 +139,13 @@ public final class CallAttempt {
     return monitoredStream;
   }
 
+  private boolean needsQuorum() {
+    return !traits.contains(Rpc.Trait.WITHOUT_QUORUM);
+  }
+
   /** Returns whether this is a call that the leader has to commit. */
   boolean isWrite() {
-    return needsQuorum
+    return needsQuorum()
         && request.requiredMember() == RequiredMember.LEADER
         && (kind == Kind.WRITE || kind == Kind.READ);
   }
@@ -147,23 +153,14 @@ public final class CallAttempt {
   /** Returns whether a success shows that the member has a quorum. */
   boolean confirmsQuorum() {
     return isWrite()
-        || (needsQuorum && kind == Kind.READ && request.requiredMember() == RequiredMember.QUORUM);
-  }
-
-  /** Makes this a read whose time is measured, and that may be copied. */
-  public void setHedge(Hedge given) {
-    hedge = given;
+        || (needsQuorum()
+            && kind == Kind.READ
+            && request.requiredMember() == RequiredMember.QUORUM);
   }
 
   /** Returns how to copy this attempt; null if that is not allowed, or if a copy has won. */
   public @Nullable Hedge hedge() {
     return isCopy || isSuperseded() ? null : hedge;
-  }
-
-  /** Makes this the copy of a read. */
-  public void setOriginal(Hedge read) {
-    hedge = read;
-    isCopy = true;
   }
 
   public boolean isCopy() {
@@ -215,7 +212,7 @@ public final class CallAttempt {
   /** Returns the member that was used last; null if there was none. */
   public @Nullable MemberKey member() {
     AttemptStream last = stream;
-    return last == null ? null : last.member();
+    return last == null ? null : last.connection().member();
   }
 
   /** Returns the health of that member; null if there was none. */

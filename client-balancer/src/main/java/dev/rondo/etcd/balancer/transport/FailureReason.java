@@ -75,7 +75,10 @@ public final class FailureReason {
   }
 
   private static @Nullable String cause(Status status) {
-    Throwable bottom = rootCause(status.getCause());
+    Throwable bottom =
+        Causes.ofType(Throwable.class, status.getCause())
+            .reduce((outer, inner) -> inner)
+            .orElse(null);
     if (bottom == null
         || (bottom instanceof ClosedChannelException && status.getDescription() != null)) {
       return null; // the description says that the channel is closed
@@ -196,14 +199,6 @@ public final class FailureReason {
         || Causes.ofType(Exception.class, status.getCause())
             .anyMatch(
                 cause -> cause instanceof Http2Exception || cause instanceof NotSslRecordException);
-  }
-
-  private static @Nullable Throwable rootCause(@Nullable Throwable failure) {
-    Throwable bottom = failure;
-    while (bottom != null && bottom.getCause() != null && bottom.getCause() != bottom) {
-      bottom = bottom.getCause();
-    }
-    return bottom;
   }
 
   private static String oneLine(String text) {

@@ -8,7 +8,6 @@ import io.grpc.Status;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,27 +28,23 @@ public final class GuardedCall<Q, R> extends ClientCall<Q, R> {
   private volatile boolean isOver;
 
   /**
-   * Creates a call that needs an underlying call from {@link #over}.
+   * Creates a call.
    *
    * @param explain returns the status for an exception
+   * @param make returns the underlying call. If it throws, this call fails when it starts
    */
-  public GuardedCall(CallOptions options, Function<Throwable, Status> explain) {
+  GuardedCall(
+      CallOptions options,
+      Function<Throwable, Status> explain,
+      Function<GuardedCall<Q, R>, ClientCall<Q, R>> make) {
     this.executor = options.getExecutor();
     this.attempt = CallAttempt.of(options);
     this.explain = explain;
-  }
-
-  /**
-   * Sets the underlying call to the one that {@code make} returns. If {@code make} throws, this
-   * call fails when it starts.
-   */
-  public GuardedCall<Q, R> over(Supplier<ClientCall<Q, R>> make) {
     try {
-      call = make.get();
+      call = make.apply(this);
     } catch (Throwable e) {
       creationFailure = e;
     }
-    return this;
   }
 
   @Override
@@ -112,7 +107,7 @@ public final class GuardedCall<Q, R> extends ClientCall<Q, R> {
   }
 
   /** Ends the call because of {@code thrown}. */
-  public void fail(Throwable thrown) {
+  void fail(Throwable thrown) {
     fail(explain.apply(thrown), thrown);
   }
 
@@ -122,7 +117,7 @@ public final class GuardedCall<Q, R> extends ClientCall<Q, R> {
   }
 
   /** Ends the call as gRPC does if the listener throws. */
-  public void listenerFailed(Throwable thrown) {
+  void listenerFailed(Throwable thrown) {
     fail(Status.CANCELLED.withDescription(UNREADABLE).withCause(thrown), thrown);
   }
 

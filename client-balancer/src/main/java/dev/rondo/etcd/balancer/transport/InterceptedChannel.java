@@ -44,31 +44,31 @@ public final class InterceptedChannel extends Channel {
   @Override
   public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
     CallAttempt attempt = CallAttempt.of(options);
-    GuardedCall<Q, R> call;
-    if (interceptors.isEmpty()) {
-      call = uninterceptedCall(method, options);
-    } else {
-      call = new GuardedCall<>(options, InterceptedChannel::interceptorFailed);
-      Channel intercepted =
-          ClientInterceptors.intercept(new Below(call, method, attempt), interceptors);
-      call.over(() -> confined(intercepted.newCall(method, options), options, call));
-    }
+    GuardedCall<Q, R> call =
+        interceptors.isEmpty()
+            ? uninterceptedCall(method, options)
+            : new GuardedCall<>(
+                options,
+                InterceptedChannel::interceptorFailed,
+                above -> interceptedCall(method, options, above));
     if (attempt != null) {
       attempt.setCall(call, onEventLoopEnded);
     }
     return call;
   }
 
-  private static <Q, R> ClientCall<Q, R> confined(
-      ClientCall<Q, R> call, CallOptions options, GuardedCall<Q, R> above) {
+  private <Q, R> ClientCall<Q, R> interceptedCall(
+      MethodDescriptor<Q, R> method, CallOptions options, GuardedCall<Q, R> above) {
+    Channel below = new Below(above, method, CallAttempt.of(options));
+    ClientCall<Q, R> call =
+        ClientInterceptors.intercept(below, interceptors).newCall(method, options);
     Executor executor = options.getExecutor();
     return executor == null ? call : new ConfinedCall<>(call, executor, above::listenerFailed);
   }
 
   private <Q, R> GuardedCall<Q, R> uninterceptedCall(
       MethodDescriptor<Q, R> method, CallOptions options) {
-    return new GuardedCall<Q, R>(options, this::grpcFailed)
-        .over(() -> channel.newCall(method, options));
+    return new GuardedCall<>(options, this::grpcFailed, above -> channel.newCall(method, options));
   }
 
   private static Status interceptorFailed(Throwable thrown) {
