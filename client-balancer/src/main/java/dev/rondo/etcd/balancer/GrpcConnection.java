@@ -7,11 +7,10 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.call.CallContext;
-import dev.rondo.etcd.balancer.call.CallbackExecutor;
+import dev.rondo.etcd.balancer.call.CallbackExecutors;
 import dev.rondo.etcd.balancer.call.FailsafeRetry;
 import dev.rondo.etcd.balancer.call.GrpcCalls;
 import dev.rondo.etcd.balancer.call.InFlightCalls;
-import dev.rondo.etcd.balancer.call.QueuedCallbacks;
 import dev.rondo.etcd.balancer.call.RetryBudget;
 import dev.rondo.etcd.balancer.channel.EndpointChannel;
 import dev.rondo.etcd.balancer.channel.Reachability;
@@ -99,12 +98,9 @@ final class GrpcConnection
       Scheduler scheduler) {
     this.settings = settings;
     this.scheduler = scheduler;
-    Executor threads = scheduler.callbacks();
-    QueuedCallbacks queued = new QueuedCallbacks(scheduler);
+    CallbackExecutors executors = new CallbackExecutors(scheduler);
     Executor callbacks =
-        settings.executor() == null
-            ? threads
-            : new CallbackExecutor(settings.executor(), threads, queued);
+        settings.executor() == null ? scheduler.callbacks() : executors.guard(settings.executor());
     this.events = new EventDispatcher(callbacks);
     events.add(listener);
     this.observers = new CallObservers(scheduler);
@@ -139,20 +135,16 @@ final class GrpcConnection
             reachability,
             inFlight,
             new RetryBudget(scheduler),
-            settings.writes(),
             store,
             shared,
             scheduler,
             callbacks,
-            queued,
+            executors,
             events::dispatch,
             observers);
     UserCredentials user = settings.user();
-    this.tokens =
-        user == null
-            ? null
-            : user.source()
-                .apply(GrpcCalls.forLogin(context, settings.calls()), channel::tokenChanged);
+    Calls forLogin = GrpcCalls.of(context, settings.calls(), /* tokens= */ null).followUp();
+    this.tokens = user == null ? null : user.source().apply(forLogin, channel::tokenChanged);
     this.calls = GrpcCalls.of(context, settings.calls(), tokens);
     this.discovery = new Discovery(source, dns, calls, this::block, channel, events::dispatch);
     channel.start();

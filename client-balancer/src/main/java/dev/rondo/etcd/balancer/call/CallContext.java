@@ -5,7 +5,6 @@ import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Rpc;
-import dev.rondo.etcd.balancer.internal.WriteSettings;
 import dev.rondo.etcd.balancer.internal.observed.CallObservers;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.wire.ResponseHeader;
@@ -20,12 +19,11 @@ import java.util.function.Consumer;
  * @param reachability tells which endpoints are connected, and why others are not
  * @param inFlight all calls and streams that have not ended
  * @param budget limits retries
- * @param writes the settings for writes
  * @param history detects restored clusters; belongs to the cluster of the channel
  * @param shared objects of which the connection has one each, by type
  * @param scheduler has the clock, the timers and the connection's own threads
  * @param callbacks runs the application's code
- * @param queuedCallbacks those that wait in an executor of the application
+ * @param executors guards the executors of the application
  * @param events is notified of what happens to calls
  * @param observers are notified of each call
  */
@@ -34,12 +32,11 @@ public record CallContext(
     Reachability reachability,
     InFlightCalls inFlight,
     RetryBudget budget,
-    WriteSettings writes,
     RestoreDetector history,
     Map<Class<?>, Object> shared,
     Scheduler scheduler,
     Executor callbacks,
-    QueuedCallbacks queuedCallbacks,
+    CallbackExecutors executors,
     Consumer<ConnectionEvent> events,
     CallObservers observers) {
   /**

@@ -82,11 +82,6 @@ public record GrpcCalls(
     return new GrpcCalls(context, settings, CompletionMode.BLOCKING, null, Set.of(), tokens, false);
   }
 
-  /** Returns calls for logging in, which carry no token. */
-  public static GrpcCalls forLogin(CallContext context, CallSettings settings) {
-    return new GrpcCalls(context, settings, CompletionMode.BLOCKING, null, Set.of(), null, true);
-  }
-
   @Override
   public GrpcCalls with(CallSettings changed) {
     return new GrpcCalls(context, changed, completionMode, pinned, avoided, tokens, isFollowUp);
@@ -117,7 +112,7 @@ public record GrpcCalls(
 
   @Override
   public WriteSettings writeSettings() {
-    return context.writes();
+    return context.channel().settings().writes();
   }
 
   @Override
@@ -284,11 +279,7 @@ public record GrpcCalls(
   public Executor executor() {
     return completionMode == CompletionMode.BACKGROUND
         ? scheduler().callbacks()
-        : settings.executor().map(this::guarded).orElse(context.callbacks());
-  }
-
-  private Executor guarded(Executor application) {
-    return new CallbackExecutor(application, scheduler().callbacks(), context.queuedCallbacks());
+        : settings.executor().map(context.executors()::guard).orElse(context.callbacks());
   }
 
   @Override
@@ -336,11 +327,6 @@ public record GrpcCalls(
     return Optional.ofNullable(tokens)
         .flatMap(TokenSource::refusal)
         .map(AttemptFailure::loginFailure);
-  }
-
-  @Override
-  public boolean mayHaveDiverged(Object request, EtcdException failure) {
-    return AmbiguousErrors.mayBeAboutGet(failure.code(), request);
   }
 
   /** Returns the connection's settings for calls that stand in for others; null if these do not. */

@@ -14,7 +14,7 @@
  *   <li>May a failed write have been applied? {@code Code.outcome}, {@code AmbiguousErrors}.
  *   <li>Which code has an error that no server sent? {@code AttemptFailure} classifies it, and
  *       {@code CallFailure} makes the message, with {@code PermissionAdvice}.
- *   <li>On which thread does the application's callback run? {@code CallbackExecutor}; see {@code
+ *   <li>On which thread does the application's callback run? {@code CallbackExecutors}; see {@code
  *       docs/decisions/threads.md}.
  * </ul>
  */

@@ -263,14 +263,6 @@ public interface Calls {
     return EtcdException.of(Code.DEADLINE_EXCEEDED, outcome, operation, detail, lastFailure);
   }
 
-  /**
-   * Returns whether {@code failure} may be the refusal of one member, while the others have applied
-   * {@code request}.
-   */
-  default boolean mayHaveDiverged(Object request, EtcdException failure) {
-    return false;
-  }
-
   /** Returns whether a caller that waits for a stream gains nothing by opening another one. */
   default boolean isFinal(EtcdException failure) {
     Code code = failure.code();

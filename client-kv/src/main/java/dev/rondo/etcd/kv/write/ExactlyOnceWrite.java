@@ -5,6 +5,7 @@ import static dev.rondo.etcd.balancer.internal.FailureCodes.hasCode;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
+import dev.rondo.etcd.balancer.internal.AmbiguousErrors;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.kv.write.WriteSlot.SlotReading;
 import dev.rondo.etcd.kv.write.WriteSlot.SlotState;
@@ -179,7 +180,7 @@ final class ExactlyOnceWrite {
       giveUp(slot, failure);
     } else if (last.code() == Code.SLOT_LOST) {
       slotLost(slot, last);
-    } else if (caller.calls().mayHaveDiverged(guarded.request(), last)) {
+    } else if (AmbiguousErrors.mayBeAboutGet(last.code(), guarded.request())) {
       pool.discard(slot); // the members may differ, in the slot as well
       failAsUnknown(last);
     } else if (caller.nanosLeft() <= 0) {

@@ -1,4 +1,4 @@
-package dev.rondo.etcd.balancer.call;
+package dev.rondo.etcd.balancer.internal;
 
 import com.google.protobuf.MessageLite;
 import dev.rondo.etcd.api.Code;
@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Interprets errors whose meaning depends on the request. */
-final class AmbiguousErrors {
+public final class AmbiguousErrors {
   private static final Pattern SIZE = Pattern.compile("larger than max \\((\\d{1,18}) vs");
 
   private AmbiguousErrors() {}
@@ -20,7 +20,7 @@ final class AmbiguousErrors {
    * Returns whether an error of Go's gRPC about the size of a message is not about the request. A
    * proxy sends the same text if the response of a member is too large for it.
    */
-  static boolean isAboutResponse(String error, Object request) {
+  public static boolean isAboutResponse(String error, Object request) {
     Matcher size = SIZE.matcher(error);
     return size.find()
         && request instanceof MessageLite sent
@@ -28,7 +28,7 @@ final class AmbiguousErrors {
   }
 
   /** Returns whether {@code request} may have been applied although a server sent {@code code}. */
-  static WriteOutcome outcome(Code code, Object request) {
+  public static WriteOutcome outcome(Code code, Object request) {
     return mayBeAboutGet(code, request) ? WriteOutcome.UNKNOWN : code.outcome();
   }
 
@@ -38,7 +38,7 @@ final class AmbiguousErrors {
    * <p>Before etcd 3.7, only the member that responds looks at the gets of a transaction, unless
    * they are nested. If it refuses one, all other members still apply the writes.
    */
-  static boolean mayBeAboutGet(Code code, Object request) {
+  public static boolean mayBeAboutGet(Code code, Object request) {
     return switch (code) {
       case COMPACTED, FUTURE_REVISION ->
           request instanceof TxnRequest txn && gets(txn).anyMatch(get -> get.getRevision() != 0);
