@@ -352,9 +352,7 @@ public final class ConnectionBuilder<T> {
    * @param limit at least 4; 128 by default, as in etcd
    */
   public ConnectionBuilder<T> maxTxnOps(int limit) {
-    if (limit < 4) {
-      throw new IllegalArgumentException("maxTxnOps must be at least 4, was " + limit);
-    }
+    requireAtLeast("maxTxnOps", 4, limit);
     writes = new WriteSettings(writes.slots(), limit);
     return this;
   }
@@ -398,9 +396,7 @@ public final class ConnectionBuilder<T> {
    *     heap's maximum, and less than 2 GiB
    */
   public ConnectionBuilder<T> maxResponseBytes(int bytes) {
-    if (bytes < 1) {
-      throw new IllegalArgumentException("maxResponseBytes must be at least 1, was " + bytes);
-    }
+    requireAtLeast("maxResponseBytes", 1, bytes);
     maxResponseBytes = bytes;
     return this;
   }
@@ -470,10 +466,7 @@ public final class ConnectionBuilder<T> {
    * @param count at least 1; 7 by default
    */
   public ConnectionBuilder<T> maxConnectionsPerEndpoint(int count) {
-    if (count < 1) {
-      throw new IllegalArgumentException(
-          "maxConnectionsPerEndpoint must be at least 1, was " + count);
-    }
+    requireAtLeast("maxConnectionsPerEndpoint", 1, count);
     maxConnectionsPerEndpoint = count;
     return this;
   }
@@ -488,6 +481,12 @@ public final class ConnectionBuilder<T> {
   @SuppressWarnings("InlineMeSuggester") // its annotation is no dependency of ours
   public ConnectionBuilder<T> keepAlive(Duration threshold, Duration probe) {
     return liveness(threshold, probe);
+  }
+
+  private static void requireAtLeast(String name, int least, int value) {
+    if (value < least) {
+      throw new IllegalArgumentException(name + " must be at least " + least + ", was " + value);
+    }
   }
 
   private static void requireTick(String name, Duration duration) {

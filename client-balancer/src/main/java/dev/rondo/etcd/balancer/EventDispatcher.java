@@ -30,14 +30,9 @@ final class EventDispatcher {
   }
 
   Subscription add(ConnectionListener listener) {
-    ListenerQueue queue = new ListenerQueue(listener, executor);
+    ListenerQueue queue = new ListenerQueue(listener);
     queues.add(queue);
-    return new NamedSubscription(
-        "connection events",
-        () -> {
-          queue.isRemoved = true;
-          queues.remove(queue);
-        });
+    return new NamedSubscription("connection events", () -> queues.remove(queue));
   }
 
   void dispatch(ConnectionEvent event) {
@@ -46,13 +41,12 @@ final class EventDispatcher {
   }
 
   /** The events that wait for one listener, so that it does not delay the others. */
-  private static final class ListenerQueue {
+  private final class ListenerQueue {
     private final ConnectionListener listener;
     private final SerialExecutor callbacks;
     private final AtomicInteger waiting = new AtomicInteger();
-    private volatile boolean isRemoved;
 
-    ListenerQueue(ConnectionListener listener, Executor executor) {
+    ListenerQueue(ConnectionListener listener) {
       this.listener = listener;
       this.callbacks = new SerialExecutor(executor, "the listener of a connection");
     }
@@ -63,7 +57,7 @@ final class EventDispatcher {
         callbacks.execute(
             () -> {
               waiting.decrementAndGet();
-              if (!isRemoved) {
+              if (queues.contains(this)) {
                 listener.onEvent(event);
               }
             });

@@ -35,7 +35,8 @@ final class PemKey {
    */
   static PemKey read(Path file, byte[] content, @Nullable FilePassword password) {
     for (PemBlock block : PemBlock.all(file, content)) {
-      if (block.label().endsWith("PRIVATE KEY")) {
+      boolean isKey = block.label().endsWith("PRIVATE KEY");
+      if (isKey) {
         block.requireRealLineEnds(file);
       }
       if (block.isOldEncryption()) {
@@ -45,20 +46,14 @@ final class PemKey {
                 + " KEY), but has it in OpenSSL's old form (Proc-Type: 4,ENCRYPTED; openssl pkcs8"
                 + " -topk8 -v2 aes-256-cbc converts it)");
       }
-      switch (block.label()) {
-        case "PRIVATE KEY" -> {
-          return new PemKey(block.content(), null);
-        }
-        case "RSA PRIVATE KEY" -> {
-          return new PemKey(block.content(), "RSA");
-        }
-        case "EC PRIVATE KEY" -> {
-          return new PemKey(block.content(), "EC");
-        }
-        case "ENCRYPTED PRIVATE KEY" -> {
-          return encrypted(file, block.content(), password);
-        }
-        default -> refuseOtherKey(file, block.label());
+      if (isKey) {
+        return switch (block.label()) {
+          case "PRIVATE KEY" -> new PemKey(block.content(), null);
+          case "RSA PRIVATE KEY" -> new PemKey(block.content(), "RSA");
+          case "EC PRIVATE KEY" -> new PemKey(block.content(), "EC");
+          case "ENCRYPTED PRIVATE KEY" -> encrypted(file, block.content(), password);
+          default -> throw otherKey(file, block.label());
+        };
       }
     }
     throw new IllegalArgumentException(
@@ -72,15 +67,13 @@ final class PemKey {
     return Base64File.matches(content) ? Base64File.REASON : "has none";
   }
 
-  private static void refuseOtherKey(Path file, String label) {
-    if (label.endsWith("PRIVATE KEY")) {
-      throw new IllegalArgumentException(
-          file
-              + " must hold a key as PRIVATE KEY, RSA PRIVATE KEY, EC PRIVATE KEY or ENCRYPTED"
-              + " PRIVATE KEY, but has BEGIN "
-              + label
-              + " (openssl pkcs8 -topk8 may convert it)");
-    }
+  private static IllegalArgumentException otherKey(Path file, String label) {
+    return new IllegalArgumentException(
+        file
+            + " must hold a key as PRIVATE KEY, RSA PRIVATE KEY, EC PRIVATE KEY or ENCRYPTED"
+            + " PRIVATE KEY, but has BEGIN "
+            + label
+            + " (openssl pkcs8 -topk8 may convert it)");
   }
 
   /** Returns the key; empty if it is damaged, or of another algorithm than {@code certified}. */

@@ -55,7 +55,7 @@ public final class Discovery {
   private List<Endpoint> installed;
 
   private volatile @Nullable Timer timer;
-  private volatile @Nullable Future<?> pendingMemberList;
+  private volatile Future<?> pendingMemberList = CompletableFuture.completedFuture(null);
   private volatile List<List<Endpoint>> seeds;
   private volatile String dnsFailure;
   private volatile boolean isStopped;
@@ -125,13 +125,7 @@ public final class Discovery {
     setMemberEndpoints(List.of());
     isStopped = true;
     Timer.stop(timer);
-    cancel(pendingMemberList);
-  }
-
-  private static void cancel(@Nullable Future<?> task) {
-    if (task != null) {
-      task.cancel(false);
-    }
+    pendingMemberList.cancel(false);
   }
 
   /** Returns why DNS has no endpoint, or cannot be queried; empty if the last lookup succeeded. */

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.discovery;
 
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -37,10 +38,8 @@ final class PeriodicRefresh {
     if (!last.isDone()) {
       return;
     }
-    Duration interval = last.join();
-    if (isDisconnected && disconnectedInterval.compareTo(interval) < 0) {
-      interval = disconnectedInterval;
-    }
+    Duration interval =
+        isDisconnected ? Durations.min(last.join(), disconnectedInterval) : last.join();
     if (now - requestedAt >= interval.toNanos()) {
       requestedAt = now;
       last = request.get();

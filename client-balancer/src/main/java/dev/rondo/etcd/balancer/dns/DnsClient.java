@@ -73,7 +73,7 @@ public final class DnsClient implements AutoCloseable {
    * @param nanoTime a monotonic clock
    */
   public DnsClient(List<InetSocketAddress> servers, LongSupplier nanoTime) {
-    this.servers = new DnsServers(servers);
+    this.servers = new DnsServers(List.copyOf(servers));
     this.nanoTime = nanoTime;
   }
 
@@ -100,14 +100,10 @@ public final class DnsClient implements AutoCloseable {
     try {
       return await(resolver -> resolver.resolveAll(host), MAX_DURATION.toNanos());
     } catch (DnsException e) {
-      throw unknown(host, e);
+      var unknown = new UnknownHostException(host + ": " + e.getMessage());
+      unknown.initCause(e);
+      throw unknown;
     }
-  }
-
-  private static UnknownHostException unknown(String host, Exception cause) {
-    UnknownHostException unknown = new UnknownHostException(host + ": " + cause.getMessage());
-    unknown.initCause(cause);
-    return unknown;
   }
 
   /**

@@ -49,10 +49,9 @@ public final class Login implements TokenSource {
   private final Scheduler scheduler;
   private final Runnable onToken;
 
-  private final Object lock = new Object();
   private volatile @Nullable Token current; // written under the lock
 
-  // All of this is guarded by the lock.
+  // All of this is guarded by the lock of this object.
   private final Set<CompletableFuture<Token>> waiting = new LinkedHashSet<>();
   private final Backoff backoff;
   private final GrowingTimeout timeout =
@@ -99,7 +98,7 @@ public final class Login implements TokenSource {
   @Override
   public CompletableFuture<Token> next() {
     CompletableFuture<Token> token = new CompletableFuture<>();
-    synchronized (lock) {
+    synchronized (this) {
       if (current != null) {
         return CompletableFuture.completedFuture(current);
       }
@@ -118,32 +117,26 @@ public final class Login implements TokenSource {
   }
 
   @SuppressWarnings("CollectionUndefinedEquality") // futures are equal by identity
-  private void forget(CompletableFuture<Token> token) {
-    synchronized (lock) {
-      waiting.remove(token);
-    }
+  private synchronized void forget(CompletableFuture<Token> token) {
+    waiting.remove(token);
   }
 
   @Override
-  public Optional<EtcdException> refusal() {
-    synchronized (lock) {
-      return Optional.ofNullable(refusal);
-    }
+  public synchronized Optional<EtcdException> refusal() {
+    return Optional.ofNullable(refusal);
   }
 
   @Override
-  public void refused(Token token) {
-    synchronized (lock) {
-      if (current == token) {
-        current = null;
-        log.debug("a server refused the token");
-      }
+  public synchronized void refused(Token token) {
+    if (current == token) {
+      current = null;
+      log.debug("a server refused the token");
     }
   }
 
   @Override
   public void replace(Token token) {
-    synchronized (lock) {
+    synchronized (this) {
       if (current != token || outdated == token) {
         return;
       }
@@ -160,12 +153,10 @@ public final class Login implements TokenSource {
   }
 
   @Override
-  public int maxRenewals() {
-    synchronized (lock) {
-      return current != null && current == outdated
-          ? TokenRefusal.UNLIMITED_RENEWALS
-          : rules.maxRenewals();
-    }
+  public synchronized int maxRenewals() {
+    return current != null && current == outdated
+        ? TokenRefusal.UNLIMITED_RENEWALS
+        : rules.maxRenewals();
   }
 
   private void beginIfAwaited() {
@@ -174,7 +165,7 @@ public final class Login implements TokenSource {
 
   /** Starts a login if one is needed, delayed if the last one was too recent. */
   private void begin(BooleanSupplier isNeeded) {
-    synchronized (lock) {
+    synchronized (this) {
       if (isInFlight || !isNeeded.getAsBoolean()) {
         return;
       }
@@ -187,7 +178,7 @@ public final class Login implements TokenSource {
   private void authenticateAfterPause() {
     long pause;
     boolean wasRefused;
-    synchronized (lock) {
+    synchronized (this) {
       pause = nanosUntilNextLogin();
       wasRefused = refusal != null;
     }
@@ -242,7 +233,7 @@ public final class Login implements TokenSource {
   }
 
   private void authenticate() {
-    synchronized (lock) {
+    synchronized (this) {
       nextLoginAt = scheduler.nanoTime() + rules.interval().toNanos();
     }
     var unused = authenticator.authenticate(timeout.current()).whenComplete(this::end);
@@ -267,7 +258,7 @@ public final class Login implements TokenSource {
 
   private void succeed(Token token) {
     List<CompletableFuture<Token>> served;
-    synchronized (lock) {
+    synchronized (this) {
       if (isClosed) {
         return; // close() has already failed the waiting calls
       }
@@ -283,7 +274,7 @@ public final class Login implements TokenSource {
 
   private void retry(EtcdException failure) {
     boolean isNews;
-    synchronized (lock) {
+    synchronized (this) {
       if (isClosed) {
         return;
       }
@@ -300,7 +291,7 @@ public final class Login implements TokenSource {
 
   private void fail(Throwable failure) {
     List<CompletableFuture<Token>> failed;
-    synchronized (lock) {
+    synchronized (this) {
       if (isClosed) {
         return;
       }
@@ -332,7 +323,7 @@ public final class Login implements TokenSource {
   @Override
   public void close() {
     List<CompletableFuture<Token>> failed;
-    synchronized (lock) {
+    synchronized (this) {
       isClosed = true;
       current = null;
       failed = finish();

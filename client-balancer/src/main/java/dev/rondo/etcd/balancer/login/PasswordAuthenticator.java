@@ -80,9 +80,7 @@ final class PasswordAuthenticator implements Login.Authenticator {
   }
 
   private CompletableFuture<Token> send(Account reading, Duration timeout) {
-    return calls
-        .with(calls.settings().with(call -> call.timeout(timeout)))
-        .call(Rpcs.Auth.LOGIN, reading.toRequest(), this::token);
+    return calls.within(timeout).call(Rpcs.Auth.LOGIN, reading.toRequest(), this::token);
   }
 
   private Token token(AuthenticateResponse response) {

@@ -5,21 +5,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Provides a fixed token that the user has supplied, and that cannot be renewed. */
-final class StaticTokenSource implements TokenSource {
-  private final Token token;
-
-  StaticTokenSource(Token token) {
-    this.token = token;
-  }
-
-  @Override
-  public Token current() {
-    return token;
-  }
+record StaticTokenSource(Token current) implements TokenSource {
 
   @Override
   public CompletableFuture<Token> next() {
-    return CompletableFuture.completedFuture(token);
+    return CompletableFuture.completedFuture(current);
   }
 
   @Override

@@ -11,7 +11,6 @@ import java.util.random.RandomGenerator;
 
 /** A scheduler for simulated time. It has no threads: one given executor runs everything. */
 public class ExecutorScheduler extends Scheduler {
-  private final Executor tasks;
   private final RandomGenerator random;
   private final long start;
 
@@ -31,7 +30,6 @@ public class ExecutorScheduler extends Scheduler {
           }
         },
         timers);
-    this.tasks = timers;
     this.random = random;
     this.start = clock.getAsLong();
   }
@@ -53,7 +51,7 @@ public class ExecutorScheduler extends Scheduler {
 
   @Override
   public Executor callbacks() {
-    return tasks;
+    return untilClosed();
   }
 
   @Override

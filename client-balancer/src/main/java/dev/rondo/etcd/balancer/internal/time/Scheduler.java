@@ -4,6 +4,7 @@ import io.grpc.Deadline;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -34,7 +35,7 @@ public abstract class Scheduler implements Executor {
 
   private final Deadline.Ticker clock;
   private final ScheduledExecutorService timers;
-  private final Set<Timer> dueAtClose = new LinkedHashSet<>(); // guarded by itself
+  private final Set<Timer> dueAtClose = Collections.synchronizedSet(new LinkedHashSet<>());
 
   Scheduler(Deadline.Ticker clock, ScheduledExecutorService timers) {
     this.clock = clock;
@@ -155,9 +156,7 @@ public abstract class Scheduler implements Executor {
   /** Runs {@code task} after this time or at the close, for a pause whose end a caller awaits. */
   public final void afterOrAtClose(Duration delay, Runnable task) {
     Timer atClose = new Timer(Runnable::run, task);
-    synchronized (dueAtClose) {
-      dueAtClose.add(atClose);
-    }
+    dueAtClose.add(atClose);
     if (isClosed()) {
       fireOnce(atClose);
     } else {
@@ -166,12 +165,9 @@ public abstract class Scheduler implements Executor {
   }
 
   private void fireOnce(Timer timer) {
-    synchronized (dueAtClose) {
-      if (!dueAtClose.remove(timer)) {
-        return;
-      }
+    if (dueAtClose.remove(timer)) {
+      timer.fire();
     }
-    timer.fire();
   }
 
   /** Hands {@code task} to {@code executor} after each interval, until the timer is cancelled. */
@@ -195,10 +191,6 @@ public abstract class Scheduler implements Executor {
   /** Drops all timers, and ends each thread as soon as it is idle. */
   public void close() {
     timers.shutdown();
-    List<Timer> due;
-    synchronized (dueAtClose) {
-      due = List.copyOf(dueAtClose);
-    }
-    due.forEach(this::fireOnce);
+    List.copyOf(dueAtClose).forEach(this::fireOnce);
   }
 }
