@@ -51,10 +51,10 @@ public final class GuardedCall<Q, R> extends ClientCall<Q, R> {
   public void start(Listener<R> listener, Metadata headers) {
     this.listener = listener;
     Throwable thrown = creationFailure;
-    if (thrown == null) {
-      run(below -> below.start(new Once(listener), headers));
-    } else {
+    if (thrown != null) {
       end(explain.apply(thrown));
+    } else if (!run(below -> below.start(new Once(listener), headers))) {
+      end(Status.CANCELLED); // by another thread, and gRPC does not know the listener
     }
   }
 
@@ -92,17 +92,20 @@ public final class GuardedCall<Q, R> extends ClientCall<Q, R> {
     }
   }
 
-  private void run(Consumer<ClientCall<Q, R>> action) {
+  /** Returns whether the action has run to its end. */
+  private boolean run(Consumer<ClientCall<Q, R>> action) {
     ClientCall<Q, R> below = call;
     if (below == null || isOver || isCancelled) { // gRPC throws if a call is used after its end
-      return;
+      return false;
     }
     try {
       action.accept(below);
+      return true;
     } catch (Throwable e) {
       if (!isCancelled) {
         fail(e);
       }
+      return false;
     }
   }
 
