@@ -1,9 +1,18 @@
 package dev.rondo.etcd.balancer.latency;
 
+import static dev.rondo.etcd.balancer.limits.SlowLimits.MAX_ROUNDS;
+import static dev.rondo.etcd.balancer.limits.SlowLimits.ROUNDS;
+import static dev.rondo.etcd.balancer.limits.SlowLimits.distantMargin;
+import static dev.rondo.etcd.balancer.limits.SlowLimits.nearMargin;
+import static dev.rondo.etcd.balancer.limits.SlowLimits.stallMargin;
+
+import dev.rondo.etcd.balancer.limits.SlowLimits;
 import java.time.Duration;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /**
@@ -16,184 +25,152 @@ import java.util.function.ToLongFunction;
  * context.
  */
 public final class LatencyComparison {
-  /** The number of rounds that it takes to change a verdict. */
-  private static final int ROUNDS = 8;
-
-  /** The number that it takes for a delay so small that a busy machine may cause it for a while. */
-  private static final int MAX_ROUNDS = 32;
-
-  /** Leaves room for the extra hop of a follower, and for noise. */
-  private static final Margin LATE = new Margin(1.5, Duration.ofMillis(1));
-
-  /** Narrower than {@link #LATE}, so that a member near the limit keeps its verdict. */
-  private static final Margin QUICK = new Margin(1.25, Duration.ofNanos(750_000));
-
-  /** Applies to the longest time of the steadiest member, which grows on a busy machine. */
-  private static final Margin STALLED = new Margin(2, Duration.ofMillis(10));
-
-  private record Margin(double factor, Duration extra) {
-    long above(long nanos) {
-      return (long) (factor * nanos + extra.toNanos());
-    }
-  }
-
   /**
-   * The best that a group of members has shown, in nanoseconds.
+   * What the probes of a member have taken so far.
    *
-   * @param typical the lowest typical time
-   * @param quickLimit a slow member that answers within this time is quick again
-   * @param lateLimit a member that never answers within this time is slow
-   * @param stallLimit a probe that takes longer has stalled
+   * @param shortest of those that were answered; {@link Long#MAX_VALUE} if none was
    */
-  private record Standard(long typical, long quickLimit, long lateLimit, long stallLimit) {
-    /** If no member has answered, all times are {@link Long#MAX_VALUE}. */
-    static Standard of(List<ProbeSeries> group, long now) {
-      List<ProbeSeries> answering = group.stream().filter(ProbeSeries::hasAnswer).toList();
-      long steadiest = Long.MAX_VALUE;
-      for (ProbeSeries series : answering) {
-        steadiest = Math.min(steadiest, series.longest(now));
-      }
-      long stallLimit = STALLED.above(steadiest);
-      long shortest = Long.MAX_VALUE; // of probes, which are all that a slow member gets
-      long shortestWithReads = Long.MAX_VALUE;
-      long typical = Long.MAX_VALUE;
-      for (ProbeSeries series : answering) {
-        if (!series.oftenExceeds(stallLimit, now)) {
-          shortest = Math.min(shortest, series.shortest(now));
-          shortestWithReads = Math.min(shortestWithReads, series.shortestWithReads(now));
-          typical = Math.min(typical, series.typical(now));
-        }
-      }
-      return new Standard(
-          typical, QUICK.above(shortest), LATE.above(shortestWithReads), stallLimit);
+  private record Times(MemberLatency member, long shortest, long median, long longest) {
+    static Times of(MemberLatency member, List<TimedProbe> probes, long now) {
+      List<TimedProbe> answered = probes.stream().filter(TimedProbe::isAnswered).toList();
+      long[] sorted = probes.stream().mapToLong(probe -> probe.nanos(now)).sorted().toArray();
+      long median = sorted[sorted.length / 2];
+      return new Times(
+          member,
+          least(answered, probe -> probe.nanos(now)),
+          answered.isEmpty() ? Math.max(median, member.earlierProbeNanos()) : median,
+          sorted[sorted.length - 1]);
+    }
+
+    boolean hasAnswer() {
+      return shortest != Long.MAX_VALUE;
+    }
+
+    /** On a busy machine, many reads show a distance better than a few probes. */
+    long shortestWithReads() {
+      return Math.min(shortest, member.latestReads(member.newReads()).getMin());
     }
   }
 
-  private final List<ProbeSeries> members;
+  private final Map<MemberLatency, List<TimedProbe>> probes = new LinkedHashMap<>();
   private int rounds;
 
   /** Creates a comparison without rounds. */
-  public LatencyComparison(Collection<MemberLatency> members) {
-    this.members = members.stream().map(ProbeSeries::new).toList();
-    members.forEach(MemberLatency::forgetReads);
-  }
-
-  /** Returns whether the recent reads of one member in turn were all late beside another's. */
-  public static boolean isSuggestedByReads(Collection<MemberLatency> members) {
-    return differ(members, MemberLatency::quickestOfFewReads, STALLED)
-        || differ(members, MemberLatency::quickestOfManyReads, LATE);
-  }
-
-  private static boolean differ(
-      Collection<MemberLatency> members, ToLongFunction<MemberLatency> time, Margin margin) {
-    LongSummaryStatistics times = new LongSummaryStatistics();
+  public LatencyComparison(List<MemberLatency> members) {
     for (MemberLatency member : members) {
-      long quickest = time.applyAsLong(member);
-      if (quickest != 0 && !member.isSlow()) {
-        times.accept(quickest);
-      }
+      probes.put(member, new ArrayList<>());
+      member.markReadsOld();
     }
-    return times.getCount() > 1 && times.getMax() > margin.above(times.getMin());
+  }
+
+  /** Returns whether a few reads in a row have stalled at a member, or many look distant. */
+  public static boolean isSuggestedByReads(List<MemberLatency> members) {
+    List<LongSummaryStatistics> few = newReads(members, SlowLimits.READS_IN_A_ROW);
+    List<LongSummaryStatistics> many = newReads(members, SlowLimits.KEPT_READS);
+    long steadiest = least(few, LongSummaryStatistics::getMax);
+    long shortest = least(many, LongSummaryStatistics::getMin);
+    return few.stream().anyMatch(own -> own.getMin() - steadiest > stallMargin(steadiest))
+        || many.stream().anyMatch(own -> own.getMin() - shortest > distantMargin(shortest));
+  }
+
+  private static List<LongSummaryStatistics> newReads(List<MemberLatency> members, int count) {
+    return members.stream()
+        .filter(member -> !member.isSlow() && member.newReads() >= count)
+        .map(member -> member.latestReads(count))
+        .toList();
   }
 
   /** Records that each member has a probe in flight, which may be that of the round before. */
   public void addRound() {
     rounds++;
-    members.forEach(ProbeSeries::addRound);
-  }
-
-  /** Returns whether a member has answered in this round. Until then, none is behind. */
-  public boolean isRoundAnswered() {
-    return members.stream()
-        .map(series -> series.member().latestProbe())
-        .anyMatch(probe -> probe != null && probe.isAnswered());
-  }
-
-  /** Returns whether further rounds may change a verdict. */
-  public boolean needsRound(long now) {
-    Standard inTurn = Standard.of(measured(false), now);
-    Standard all = Standard.of(measured(), now);
-    if (rounds >= ROUNDS) {
-      boolean isDecided =
-          measured(false).stream().anyMatch(series -> isSlow(series, inTurn, now))
-              || measured(true).stream().anyMatch(series -> isQuick(series, all, now));
-      return !isDecided
-          && rounds < MAX_ROUNDS
-          && measured(false).stream().anyMatch(series -> isLate(series, inTurn, now));
-    }
-    return measured(false).stream().anyMatch(series -> mayBeSlow(series, inTurn, now))
-        || measured(true).stream()
-            .anyMatch(series -> mayBeQuick(series, all, now) || hasImproved(series, all, now));
+    probes.forEach((member, series) -> member.latestProbe().ifPresent(series::add));
   }
 
   /** Returns whether the member has stalled in this comparison, while another one has answered. */
   public boolean hasStalled(MemberLatency member, long now) {
-    long limit = Standard.of(measured(), now).stallLimit();
-    return measured().stream()
-        .anyMatch(series -> series.member() == member && series.longest(now) > limit);
+    List<Times> all = times(now);
+    return all.stream().anyMatch(own -> own.member() == member && isStall(own.longest(), all));
   }
 
-  /** Gives each member its verdict. */
-  public void conclude(long now) {
-    List<ProbeSeries> wereInTurn = measured(false);
-    List<ProbeSeries> wereSlow = measured(true);
-    Standard inTurn = Standard.of(wereInTurn, now);
-    Standard all = Standard.of(measured(), now);
-    for (ProbeSeries series : wereInTurn) {
-      if (isSlow(series, inTurn, now)) {
-        markSlow(series, inTurn, now);
-      }
+  /** Updates the verdicts after a round, and returns whether further rounds may change one. */
+  public boolean judge(long now) {
+    List<Times> all = times(now);
+    List<Times> inTurn = all.stream().filter(times -> !times.member().isSlow()).toList();
+    boolean isOpen = false;
+    for (Times own : all) {
+      isOpen |= own.member().isSlow() ? judgeSlow(own, all) : judgeInTurn(own, inTurn);
     }
-    for (ProbeSeries series : wereSlow) {
-      if (isQuick(series, all, now)) {
-        series.member().markQuick();
-      } else if (series.typical(now) > all.typical()) {
-        markSlow(series, all, now);
-      }
+    if (!isOpen) {
+      probes.keySet().forEach(MemberLatency::markReadsOld);
     }
-    members.forEach(series -> series.member().forgetReads());
+    return isOpen;
   }
 
-  private static boolean mayBeSlow(ProbeSeries series, Standard standard, long now) {
-    return series.shortestWithReads(now) > standard.lateLimit()
-        || series.longest(now) > standard.stallLimit();
+  /** Marks the member as slow, or returns whether further rounds may do so. */
+  private boolean judgeInTurn(Times own, List<Times> group) {
+    long shortest = best(group, Times::shortestWithReads);
+    boolean isDistant = own.shortestWithReads() - shortest > distantMargin(shortest);
+    if (rounds < ROUNDS) {
+      return isDistant || isStall(own.longest(), group);
+    }
+    if (isStall(own.median(), group) || (isDistant && rounds >= MAX_ROUNDS)) {
+      markSlow(own, group);
+      return false;
+    }
+    return isDistant;
   }
 
-  private static boolean isLate(ProbeSeries series, Standard standard, long now) {
-    return !series.mayAnswerWithin(standard.lateLimit(), now);
+  /** Puts the member back in turn, or returns whether further rounds may do so. */
+  private boolean judgeSlow(Times own, List<Times> group) {
+    long shortest = best(group, Times::shortest);
+    boolean isSteady = !isStall(own.longest(), group);
+    boolean isNear = own.shortest() - shortest <= nearMargin(shortest);
+    boolean hasImproved = // one noisy probe must not hide a recovery
+        own.longest() - shortest < own.member().slowBy().orElseThrow().toNanos() / 2;
+    if (rounds < ROUNDS && isSteady && (isNear || hasImproved)) {
+      return true;
+    }
+    if (isSteady && isNear) {
+      own.member().markQuick();
+    } else {
+      markSlow(own, group); // updates its delay
+    }
+    return false;
   }
 
-  private boolean isSlow(ProbeSeries series, Standard standard, long now) {
-    boolean stalls = rounds >= ROUNDS && series.oftenExceeds(standard.stallLimit(), now);
-    boolean isDistant = rounds >= MAX_ROUNDS && isLate(series, standard, now);
-    return (stalls || isDistant) && series.typical(now) > standard.typical();
+  /** Spares the member with the best median, so that one always stays in turn. */
+  private static void markSlow(Times own, List<Times> group) {
+    long delay = own.median() - best(group, Times::median);
+    if (delay > 0) {
+      own.member().markSlow(Duration.ofNanos(delay));
+    }
   }
 
-  private boolean isQuick(ProbeSeries series, Standard standard, long now) {
-    return rounds >= ROUNDS && series.hasAnswer() && mayBeQuick(series, standard, now);
+  private static boolean isStall(long time, List<Times> group) {
+    long steadiest = least(group.stream().filter(Times::hasAnswer).toList(), Times::longest);
+    return time - steadiest > stallMargin(steadiest);
   }
 
-  private static boolean mayBeQuick(ProbeSeries series, Standard standard, long now) {
-    return series.mayAnswerWithin(standard.quickLimit(), now)
-        && series.longest(now) <= standard.stallLimit();
+  /** Returns the best time among the members that have answered, and seldom stall. */
+  private static long best(List<Times> group, ToLongFunction<Times> time) {
+    return least(
+        group.stream().filter(own -> own.hasAnswer() && !isStall(own.median(), group)).toList(),
+        time);
   }
 
-  /** Returns whether the member has lost most of its delay. One noisy probe must not hide that. */
-  private static boolean hasImproved(ProbeSeries series, Standard standard, long now) {
-    long delay = series.member().slowBy().orElseThrow().toNanos();
-    long longest = series.longest(now);
-    return longest - standard.typical() < delay / 2 && longest <= standard.stallLimit();
+  private static <T> long least(List<T> all, ToLongFunction<T> time) {
+    return all.stream().mapToLong(time).min().orElse(Long.MAX_VALUE);
   }
 
-  private static void markSlow(ProbeSeries series, Standard standard, long now) {
-    series.member().markSlow(Duration.ofNanos(series.typical(now) - standard.typical()));
-  }
-
-  private List<ProbeSeries> measured() {
-    return members.stream().filter(ProbeSeries::isMeasured).toList();
-  }
-
-  private List<ProbeSeries> measured(boolean isSlow) {
-    return measured().stream().filter(series -> series.member().isSlow() == isSlow).toList();
+  /** Leaves out members that have refused a probe, which says nothing about their speed. */
+  private List<Times> times(long now) {
+    List<Times> all = new ArrayList<>();
+    probes.forEach(
+        (member, series) -> {
+          if (!series.isEmpty() && series.stream().noneMatch(TimedProbe::isRefused)) {
+            all.add(Times.of(member, series, now));
+          }
+        });
+    return all;
   }
 }

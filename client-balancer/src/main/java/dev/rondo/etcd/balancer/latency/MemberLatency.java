@@ -1,6 +1,9 @@
 package dev.rondo.etcd.balancer.latency;
 
+import dev.rondo.etcd.balancer.limits.RecentCalls;
+import dev.rondo.etcd.balancer.limits.SlowLimits;
 import java.time.Duration;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -9,33 +12,34 @@ import org.jspecify.annotations.Nullable;
  * context, except for {@link #readCompleted}, {@link #isSlow} and {@link #slowBy}.
  */
 public final class MemberLatency {
-
-  private final QuickestRead ofFew = new QuickestRead(4);
-  private final QuickestRead ofMany = new QuickestRead(64);
+  private final RecentCalls reads = new RecentCalls(SlowLimits.KEPT_READS);
+  private long readsAtComparison;
   private volatile @Nullable Duration slowBy; // null while the member is in turn
   private @Nullable TimedProbe latestProbe;
   private long earlierProbeNanos; // of the probe before the latest; 0 if that was refused
 
   /** Records a successful read. */
   public void readCompleted(long nanos) {
-    ofFew.add(nanos);
-    ofMany.add(nanos);
+    reads.add(nanos);
   }
 
-  /** Returns the time of the quickest among a few recent reads; 0 if there were not enough. */
-  public long quickestOfFewReads() {
-    return ofFew.nanos();
+  /** Returns the time after which a read would be unusually late for this member. */
+  public long lateAfter() {
+    return SlowLimits.lateAfter(reads);
   }
 
-  /** As {@link #quickestOfFewReads}, but less noisy, and later. */
-  long quickestOfManyReads() {
-    return ofMany.nanos();
+  /** Marks the reads so far as old, because probes answer the question that they raised. */
+  void markReadsOld() {
+    readsAtComparison = reads.count();
   }
 
-  /** Forgets the reads so far, because probes answer the question that they raised. */
-  void forgetReads() {
-    ofFew.forget();
-    ofMany.forget();
+  /** Returns the number of reads since the latest comparison started or concluded. */
+  public long newReads() {
+    return reads.count() - readsAtComparison;
+  }
+
+  LongSummaryStatistics latestReads(long count) {
+    return reads.latest(count);
   }
 
   /** Records that a probe begins. */
@@ -49,10 +53,15 @@ public final class MemberLatency {
     return latestProbe != null && latestProbe.isInFlight();
   }
 
-  @Nullable TimedProbe latestProbe() {
-    return latestProbe;
+  public boolean isProbeAnswered() {
+    return latestProbe != null && latestProbe.isAnswered();
   }
 
+  Optional<TimedProbe> latestProbe() {
+    return Optional.ofNullable(latestProbe);
+  }
+
+  /** Returns the best guess for a probe that is still in flight. */
   long earlierProbeNanos() {
     return earlierProbeNanos;
   }

@@ -3,8 +3,8 @@
  * I/O. Not for users.
  *
  * <p>Each connection has a {@code MemberLatency} for each {@code ReadPath}. Reads only raise a
- * doubt, because their size is unknown. A {@code LatencyComparison} of equal probes decides. {@code
- * RecentReads} says when a read is late, and the {@code HedgeBudget} whether it may be sent twice.
+ * doubt, because their size is unknown. A {@code LatencyComparison} of equal probes decides. The
+ * numbers are in {@code SlowLimits}.
  *
  * <p>The reasons are in {@code docs/decisions/failover.md}.
  */

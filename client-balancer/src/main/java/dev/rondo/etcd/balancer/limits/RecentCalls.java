@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.limits;
 
+import java.util.LongSummaryStatistics;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -30,5 +31,29 @@ public final class RecentCalls {
       sum += time;
     }
     return sum / times.length;
+  }
+
+  /** Summarizes the times of so many latest calls, as far as they are kept. */
+  public LongSummaryStatistics latest(long calls) {
+    long end = count.get();
+    var latest = new LongSummaryStatistics();
+    for (long i = end - Math.min(calls, times.length); i < end; i++) {
+      long time = times[Math.floorMod(i, times.length)];
+      if (time > 0) { // or else it is not visible yet
+        latest.accept(time);
+      }
+    }
+    return latest;
+  }
+
+  /** Returns the longest time but one. The longest call may have loaded classes. */
+  public long secondLongest() {
+    long longest = 0;
+    long second = 0;
+    for (long time : times) {
+      second = Math.max(second, Math.min(longest, time));
+      longest = Math.max(longest, time);
+    }
+    return second;
   }
 }

@@ -26,10 +26,7 @@ import java.util.function.Consumer;
  * <p>Runs in gRPC's synchronization context, except for the methods of {@link ReadObserver}.
  */
 final class LatencyMonitor implements ReadObserver, TickClock.Listener {
-
-  private final ContextTimers timers;
   private final CallMover mover;
-  private final BiConsumer<EndpointConnection, ReadPath> probe;
   private final Consumer<ConnectionEvent> events;
   private final SlowMemberDetector local;
   private final SlowMemberDetector quorum;
@@ -42,18 +39,11 @@ final class LatencyMonitor implements ReadObserver, TickClock.Listener {
       CallMover mover,
       BiConsumer<EndpointConnection, ReadPath> probe,
       Consumer<ConnectionEvent> events) {
-    this.timers = timers;
     this.mover = mover;
-    this.probe = probe;
     this.events = events;
-    this.local = newDetector(ReadPath.LOCAL);
-    this.quorum = newDetector(ReadPath.QUORUM);
+    this.local = new SlowMemberDetector(ReadPath.LOCAL, timers, probe, this::announceChanges);
+    this.quorum = new SlowMemberDetector(ReadPath.QUORUM, timers, probe, this::announceChanges);
     this.clock = new TickClock(timers, this);
-  }
-
-  private SlowMemberDetector newDetector(ReadPath path) {
-    return new SlowMemberDetector(
-        path, timers, connection -> probe.accept(connection, path), this::announceChanges);
   }
 
   private SlowMemberDetector detector(ReadPath path) {
@@ -82,12 +72,12 @@ final class LatencyMonitor implements ReadObserver, TickClock.Listener {
 
   @Override
   public void readCompleted(ReadPath path, long nanos) {
-    detector(path).reads().add(nanos);
+    detector(path).readCompleted();
   }
 
   @Override
   public long tickLength() {
-    long lateAfter = Math.min(local.reads().lateAfter(), quorum.reads().lateAfter());
+    long lateAfter = Math.min(local.lateAfter(), quorum.lateAfter());
     return Math.min(lateAfter / 2, TICK);
   }
 
@@ -102,28 +92,26 @@ final class LatencyMonitor implements ReadObserver, TickClock.Listener {
   @Override
   public long onTick() {
     for (ReadPath path : ReadPath.values()) {
-      SlowMemberDetector detector = detector(path);
-      boolean isAnyLate = false;
-      for (EndpointConnection connection : detector.connections()) {
-        isAnyLate |= hedgeLateReads(connection, path);
-      }
-      detector.check(isAnyLate, local.hasSlowMember());
+      boolean isAnyLate = hedgeLateReads(path);
+      detector(path).check(isAnyLate);
     }
     return onLateTick();
   }
 
   /** Sends the copies that the budget allows, and returns whether a read is late. */
-  private boolean hedgeLateReads(EndpointConnection connection, ReadPath path) {
+  private boolean hedgeLateReads(ReadPath path) {
     SlowMemberDetector detector = detector(path);
-    long limit = timers.scheduler().nanoTime() - detector.reads().lateAfter();
+    long limit = clock.nanoTime() - detector.lateAfter();
     boolean isAnyLate = false;
-    for (AttemptStream stream : connection.attempts()) {
-      if (stream.isReadWaitingSince(path, limit)) {
-        isAnyLate = true;
-        if (detector.budget().tokens() <= 0 || !hasAlternative(connection, detector)) {
-          break;
+    for (EndpointConnection connection : detector.connections()) {
+      for (AttemptStream stream : connection.attempts()) {
+        if (stream.isReadWaitingSince(path, limit)) {
+          isAnyLate = true;
+          if (detector.budget().tokens() <= 0 || !hasAlternative(connection, detector)) {
+            break;
+          }
+          hedge(stream, connection, detector);
         }
-        hedge(stream, connection, detector);
       }
     }
     return isAnyLate;

@@ -6,43 +6,44 @@ import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.latency.LatencyComparison;
 import dev.rondo.etcd.balancer.latency.MemberLatency;
 import dev.rondo.etcd.balancer.latency.ReadPath;
-import dev.rondo.etcd.balancer.latency.RecentReads;
 import dev.rondo.etcd.balancer.limits.Budget;
+import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.Limits.MoveLimits;
+import dev.rondo.etcd.balancer.limits.SlowLimits;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the verdicts about the members up to date for one {@link ReadPath}. It runs a {@link
- * LatencyComparison} when reads raise a doubt, and again and again while a member is slow. Equal
- * members get no probes.
+ * LatencyComparison} when reads raise a doubt, and at doubling intervals while a member is slow.
+ * Equal members get no probes.
  *
- * <p>Runs in gRPC's synchronization context. The {@link ComparisonSchedule} says when to compare.
- * All pauses are random, so that clients do not act in step with each other, or with the period of
- * a throttled member.
+ * <p>Runs in gRPC's synchronization context, except for {@link #readCompleted}. Its timers are
+ * random, so that clients do not act in step with each other, or with the period of a throttled
+ * member.
  */
 final class SlowMemberDetector {
-  private static final Duration ROUND = Duration.ofMillis(25);
-
   private final ReadPath path;
   private final ContextTimers timers;
   private final Scheduler scheduler;
-  private final RecentReads reads = new RecentReads();
-  private final Budget budget = new Budget(MoveLimits.HEDGES, reads::count);
-  private final ComparisonSchedule schedule;
-  private final Consumer<EndpointConnection> probe;
+  private final AtomicLong reads = new AtomicLong();
+  private final Budget budget = new Budget(MoveLimits.HEDGES, reads::get);
+  private final BiConsumer<EndpointConnection, ReadPath> probe;
   private final Runnable onVerdicts;
   private List<EndpointConnection> connections = List.of();
   private List<MemberLatency> members = List.of(); // of the connections
   private @Nullable LatencyComparison comparison; // null between two
   private @Nullable Timer next; // round or recheck
   private boolean isCausedByReads; // the current comparison
-  private boolean hasNewMember;
-  private long roundStart;
+  private int probes; // since all members were in turn, or one has returned
+  private long pause = SlowLimits.ROUND; // before the next comparison that needs no reads
+  private long overdrawnRest; // after the latest false alarm
+  private long comparedAt;
+  private long changedAt; // the verdicts
 
   /**
    * Creates a detector without members.
@@ -53,19 +54,30 @@ final class SlowMemberDetector {
   SlowMemberDetector(
       ReadPath path,
       ContextTimers timers,
-      Consumer<EndpointConnection> probe,
+      BiConsumer<EndpointConnection, ReadPath> probe,
       Runnable onVerdicts) {
     this.path = path;
     this.timers = timers;
     this.scheduler = timers.scheduler();
     this.probe = probe;
     this.onVerdicts = onVerdicts;
-    this.schedule = new ComparisonSchedule(scheduler, reads, budget);
+    this.comparedAt = scheduler.nanoTime() - SlowLimits.REST;
     budget.spend(budget.tokens()); // reads have to earn it first
   }
 
-  RecentReads reads() {
-    return reads;
+  void readCompleted() {
+    reads.incrementAndGet();
+  }
+
+  /**
+   * Returns when a read is late. The best member decides, because stalls are usual for a slow one.
+   */
+  long lateAfter() {
+    return members.stream()
+        .filter(member -> !member.isSlow())
+        .mapToLong(MemberLatency::lateAfter)
+        .min()
+        .orElse(Limits.LATE);
   }
 
   Budget budget() {
@@ -81,7 +93,7 @@ final class SlowMemberDetector {
     if (serving.equals(connections)) {
       return;
     }
-    hasNewMember |= !connections.containsAll(serving);
+    boolean hasNewMember = !connections.containsAll(serving);
     connections.stream()
         .filter(connection -> !serving.contains(connection))
         .forEach(gone -> gone.health().latency(path).markQuick());
@@ -92,27 +104,29 @@ final class SlowMemberDetector {
           .min(Comparator.comparing(member -> member.slowBy().orElseThrow()))
           .ifPresent(MemberLatency::markQuick);
     }
-    boolean isDue =
-        comparison != null || hasSlowMember() || (hasNewMember && path == ReadPath.LOCAL);
-    stop();
-    if (isDue) { // for watches, the distance must be known without any read
-      next = timers.schedule(this::compare, about(ROUND));
+    Timer.stop(next);
+    // For watches, the distance must be known without any read.
+    if (comparison != null || hasSlowMember() || (hasNewMember && path == ReadPath.LOCAL)) {
+      comparison = null;
+      pause = SlowLimits.ROUND;
+      compareLater();
     }
   }
 
-  /**
-   * Starts a comparison if recent reads suggest it.
-   *
-   * @param isReadLate whether a read in flight is late
-   * @param isAnyDistant whether a member is slow on the local path
-   */
-  void check(boolean isReadLate, boolean isAnyDistant) {
-
+  /** Starts a comparison if reads raise a doubt, or if many have avoided a slow member. */
+  void check(boolean isReadLate) {
+    if (comparison != null) {
+      return;
+    }
+    long rested = scheduler.nanoTime() - comparedAt;
     boolean isInDoubt =
-        isReadLate
-            || (hasNewMember && isAnyDistant && schedule.readsSinceComparison() > 0)
-            || LatencyComparison.isSuggestedByReads(members);
-    if (isInDoubt && comparison == null && !schedule.isResting()) {
+        rested >= (budget.tokens() < 0 ? overdrawnRest : SlowLimits.REST)
+            && (isReadLate || LatencyComparison.isSuggestedByReads(members));
+    boolean isRecheckDue =
+        rested >= SlowLimits.RECHECK
+            && hasSlowMember()
+            && members.stream().mapToLong(MemberLatency::newReads).sum() >= SlowLimits.FEW_READS;
+    if (isInDoubt || isRecheckDue) {
       compare();
       isCausedByReads = true;
     }
@@ -128,113 +142,114 @@ final class SlowMemberDetector {
         && comparison.hasStalled(connection.health().latency(path), scheduler.nanoTime());
   }
 
-  /** Ends the comparison in progress, and schedules no other. */
-  void stop() {
-    Timer.stop(next);
-    comparison = null;
-  }
-
   private void compare() {
-    stop();
-    hasNewMember = false;
-    if (members.size() > 1
-        && schedule.canWait(
-            Duration.ofNanos(
-                connections.stream()
-                    .mapToLong(each -> each.health().responseTime())
-                    .min()
-                    .orElseThrow()))) {
+    if (members.size() < 2) {
+      return;
+    }
+    if (canWait()) {
       postpone();
-    } else if (members.size() > 1) {
+    } else {
       comparison = new LatencyComparison(members);
       isCausedByReads = false;
       startRound(comparison);
     }
   }
 
+  /** With few reads no verdict is urgent, and a fleet must not queue behind its probes. */
+  private boolean canWait() {
+    return reads.get() < SlowLimits.FEW_READS
+        && connections.stream().allMatch(each -> each.health().responseTime() > SlowLimits.QUEUED);
+  }
+
   private void startRound(LatencyComparison running) {
     for (EndpointConnection connection : connections) {
       if (!connection.health().latency(path).isProbeInFlight()) {
-        schedule.probeSent();
-
-        probe.accept(connection);
+        probes++;
+        probe.accept(connection, path);
       }
     }
-    roundStart = scheduler.nanoTime();
     running.addRound();
-    awaitRound(running);
-  }
-
-  private void awaitRound(LatencyComparison running) {
-    next = timers.schedule(() -> endRound(running), about(ROUND));
+    schedule(() -> endRound(running), SlowLimits.ROUND);
   }
 
   private void endRound(LatencyComparison running) {
-    boolean isAnswered = running.isRoundAnswered();
-    if (!isAnswered && schedule.canWait(scheduler.since(roundStart))) {
+    boolean isAnswered = members.stream().anyMatch(MemberLatency::isProbeAnswered);
+    if (canWait()) {
       postpone();
     } else if (!isAnswered && members.stream().anyMatch(MemberLatency::isProbeInFlight)) {
-      awaitRound(running);
-    } else if (!isAnswered || isDisturbed()) {
-      end();
-    } else if (running.needsRound(scheduler.nanoTime())) {
-      startRound(running);
+      schedule(() -> endRound(running), SlowLimits.ROUND); // no member is ahead yet
+    } else if (!isAnswered || connections.stream().anyMatch(EndpointConnection::isTransferring)) {
+      end(); // the probes have failed, or queued behind a large message of this client
     } else {
-      conclude(running);
+      judge(running);
     }
   }
 
-  private void conclude(LatencyComparison complete) {
+  private void judge(LatencyComparison running) {
     List<MemberLatency> wereSlow = slowMembers();
-    complete.conclude(scheduler.nanoTime());
+    boolean isOpen = running.judge(scheduler.nanoTime());
+    if (!slowMembers().equals(wereSlow)) {
+      verdictsChanged(/* hasReturn= */ !slowMembers().containsAll(wereSlow));
+    } else if (isOpen) {
+      startRound(running);
+    } else {
+      if (wereSlow.isEmpty()) {
+        settleProbes(/* isFalseAlarm= */ isCausedByReads);
+      }
+      end();
+    }
+  }
+
+  private void verdictsChanged(boolean hasReturn) {
     onVerdicts.run();
-    List<MemberLatency> areSlow = slowMembers();
-    schedule.concluded(wereSlow, areSlow, isCausedByReads);
+    if (hasReturn) {
+      settleProbes(/* isFalseAlarm= */ scheduler.nanoTime() - changedAt < SlowLimits.RECHECK);
+    }
+    changedAt = scheduler.nanoTime();
+    pause = Limits.PROMPT;
     end();
-    if (!areSlow.containsAll(wereSlow) && budget.tokens() >= 0) {
+    if (hasReturn && budget.tokens() >= 0) {
       compare(); // the others may be slow beside the member that has returned
     }
   }
 
-  /** Reads ask for another comparison by themselves, but watches do not. */
-  private void postpone() {
-    end();
-    if (path == ReadPath.LOCAL && !hasSlowMember()) {
-      next = timers.schedule(this::compare, about(schedule.idlePause()));
+  /** Probes that have found a slow member are free. The budget pays for the others. */
+  private void settleProbes(boolean isFalseAlarm) {
+    if (isFalseAlarm) {
+      budget.spend(probes);
+      overdrawnRest = SlowLimits.overdrawnRest(probes);
     }
-  }
-
-  /** Returns whether probes queue behind a large message of this client. */
-  private boolean isDisturbed() {
-    return connections.stream().anyMatch(EndpointConnection::isTransferring);
+    probes = 0;
   }
 
   private List<MemberLatency> slowMembers() {
     return members.stream().filter(MemberLatency::isSlow).toList();
   }
 
+  /** Reads ask for another comparison by themselves, but watches do not. */
+  private void postpone() {
+    end();
+    if (path == ReadPath.LOCAL && !hasSlowMember()) {
+      compareLater();
+    }
+  }
+
   private void end() {
     comparison = null;
-    schedule.comparisonEnded();
+    comparedAt = scheduler.nanoTime();
     if (hasSlowMember()) {
-      scheduleRecheck();
+      compareLater();
     }
   }
 
-  private void scheduleRecheck() {
-    next = timers.schedule(this::recheck, about(schedule.recheckPause()));
+  private void compareLater() {
+    schedule(this::compare, pause);
+    pause = Math.min(2 * pause, Limits.IDLE);
   }
 
-  private void recheck() {
-    if (schedule.isRecheckDue()) {
-      compare();
-    } else {
-      scheduleRecheck();
-    }
-  }
-
-  /** Returns a random time between a half and one and a half of {@code mean}. */
-  private Duration about(Duration mean) {
-    return Duration.ofNanos((long) (mean.toNanos() * (0.5 + scheduler.random().nextDouble())));
+  /** Sets the next step, after a random time between a half and one and a half of {@code mean}. */
+  private void schedule(Runnable step, long mean) {
+    Timer.stop(next);
+    next = timers.schedule(step, (long) (mean * (0.5 + scheduler.random().nextDouble())));
   }
 }

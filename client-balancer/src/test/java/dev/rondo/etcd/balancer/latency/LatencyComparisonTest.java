@@ -37,8 +37,7 @@ class LatencyComparisonTest {
       comparison.addRound();
       now += ROUND;
       round++;
-    } while (comparison.needsRound(now));
-    comparison.conclude(now);
+    } while (comparison.judge(now));
     return round;
   }
 
@@ -190,8 +189,8 @@ class LatencyComparisonTest {
 
   @Test
   void manySlightlyLateReadsRaiseADoubtUnlessTheMemberIsSlowAlready() {
-    read(b, 64, 1);
-    read(a, 64, 5);
+    read(b, 128, 1);
+    read(a, 128, 5);
     assertThat(LatencyComparison.isSuggestedByReads(members)).isTrue();
 
     a.markSlow(ofMillis(4));

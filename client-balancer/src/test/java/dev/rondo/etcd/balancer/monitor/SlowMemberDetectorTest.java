@@ -44,9 +44,9 @@ class SlowMemberDetectorTest {
     detector.update(List.of(a, b, c));
   }
 
-  private void probe(EndpointConnection connection) {
+  private void probe(EndpointConnection connection, ReadPath path) {
     probes++;
-    TimedProbe probe = latency(connection).newProbe(time.nanoTime());
+    TimedProbe probe = connection.health().latency(path).newProbe(time.nanoTime());
     fakes.timers.schedule(
         () -> probe.ended(time.nanoTime(), ProbeResult.ANSWERED),
         ofMillis(delays.getOrDefault(connection, 1)));
@@ -58,12 +58,14 @@ class SlowMemberDetectorTest {
 
   private void read(int count) {
     for (int i = 0; i < count; i++) {
-      detector.reads().add(1);
+      latency(c).readCompleted(ofMillis(1).toNanos());
+      detector.readCompleted();
     }
+    detector.check(/* isReadLate= */ false);
   }
 
   private void lateRead() {
-    detector.check(/* isReadLate= */ true, /* isAnyDistant= */ false);
+    detector.check(/* isReadLate= */ true);
   }
 
   private int probesDuring(Duration length, Runnable everyTenMillis) {
@@ -119,7 +121,7 @@ class SlowMemberDetectorTest {
     delays.clear();
     time.advance(ofSeconds(1));
 
-    assertThat(probesDuring(ofSeconds(8), this::lateRead)).isZero();
+    assertThat(probesDuring(ofSeconds(13), this::lateRead)).isZero();
     assertThat(probesDuring(ofSeconds(3), this::lateRead)).isPositive();
   }
 
@@ -131,7 +133,7 @@ class SlowMemberDetectorTest {
     time.advance(ofSeconds(5));
 
     assertThat(early).isEqualTo(3 * 3);
-    assertThat(probesDuring(ofMillis(7_750), () -> read(20))).isEqualTo(3 * 10);
+    assertThat(probesDuring(ofMillis(10_000), () -> read(20))).isEqualTo(3 * 10);
   }
 
   @Test
@@ -141,15 +143,6 @@ class SlowMemberDetectorTest {
 
     assertThat(probesDuring(ofSeconds(70), () -> {})).isEqualTo(3 * 6);
     assertThat(probesDuring(Duration.ofMinutes(3), () -> {})).isEqualTo(3 * 3);
-  }
-
-  @Test
-  void withAnOverdrawnBudgetANewVerdictIsCheckedLikeAnOldOne() {
-    detector.budget().spend(1);
-    time.advance(ofSeconds(3));
-    makeSlow(a);
-
-    assertThat(probesDuring(ofMillis(700), () -> {})).isZero();
   }
 
   @Test
@@ -180,18 +173,6 @@ class SlowMemberDetectorTest {
     detector.update(List.of(b, c));
 
     assertThat(latency(a).isSlow()).isFalse();
-  }
-
-  @Test
-  void theFirstReadComparesNewMembersIfOneIsDistant() {
-    detector.check(false, /* isAnyDistant= */ true);
-    read(1);
-    detector.check(false, /* isAnyDistant= */ false);
-    assertThat(probes).isZero();
-
-    detector.check(false, /* isAnyDistant= */ true);
-
-    assertThat(probes).isEqualTo(3);
   }
 
   @Test

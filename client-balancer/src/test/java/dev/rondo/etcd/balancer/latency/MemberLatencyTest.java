@@ -7,19 +7,19 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** Tests when a read counts as late. */
-class RecentReadsTest {
-  private final RecentReads reads = new RecentReads();
+class MemberLatencyTest {
+  private final MemberLatency member = new MemberLatency();
 
   private Duration lateAfter(int count, int millis) {
     for (int i = 0; i < count; i++) {
-      reads.add(ofMillis(millis).toNanos());
+      member.readCompleted(ofMillis(millis).toNanos());
     }
-    return Duration.ofNanos(reads.lateAfter());
+    return Duration.ofNanos(member.lateAfter());
   }
 
   @Test
   void afterHalfASecondWhileThereAreFewReads() {
-    assertThat(lateAfter(7, 1)).isEqualTo(ofMillis(500));
+    assertThat(lateAfter(3, 1)).isEqualTo(ofMillis(500));
   }
 
   @Test
@@ -35,10 +35,10 @@ class RecentReadsTest {
   }
 
   @Test
-  void readsThatWaitedForAnElectionCountOnlyIfMostHave() {
+  void neverAfterMoreThanHalfASecond() {
     lateAfter(100, 1);
 
     assertThat(lateAfter(20, 2_000)).isEqualTo(ofMillis(500));
-    assertThat(lateAfter(100, 2_000)).isEqualTo(Duration.ofSeconds(4));
+    assertThat(lateAfter(100, 2_000)).isEqualTo(ofMillis(500));
   }
 }
