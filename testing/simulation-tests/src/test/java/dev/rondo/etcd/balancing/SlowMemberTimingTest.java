@@ -81,18 +81,17 @@ class SlowMemberTimingTest {
     cluster.close();
   }
 
-  /** Such stalls are a part of the 99th percentile, so no read counts as late. */
+  /**
+   * Such stalls are a part of the 99th percentile, so only the other members show that they are
+   * late.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aThrottledMemberIsFoundEvenIfItsStallsAreUsualFromTheStart(boolean isPatient) {
     var patient = Connection.builder().listener(events::add).liveness(ofSeconds(30), ofSeconds(30));
     KvClient reader =
         KvClient.over(isPatient ? cluster.connect(cluster.newProcess(), patient) : connection);
-    cluster.members().forEach(member -> member.delayClients(ofMillis(300)));
-    for (int i = 0; i < 3; i++) {
-      reader.get("key"); // as slow as the first reads of a JVM on a busy machine
-    }
-    cluster.members().forEach(SimulatedMember::heal);
+    startSlowly(reader);
     follower.throttle(ofMillis(40), ofMillis(400));
 
     int stalled = 0; // few, because a member that is behind gets no reads either
@@ -106,7 +105,31 @@ class SlowMemberTimingTest {
     }
 
     assertThat(events).hasAtLeastOneElementOfType(ConnectionEvent.Slow.class);
-    assertThat(stalled).isLessThanOrEqualTo(4); // three begin the comparison, and one meets it
+    assertThat(stalled).isLessThanOrEqualTo(4);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {20, 50})
+  void shortStallsThatAreUsualFromTheStartDelayFewReads(int runsMillis) {
+    cluster.advance(ofSeconds(1));
+    startSlowly(KvClient.over(connection));
+    follower.throttle(ofMillis(runsMillis), ofMillis(100));
+
+    int stalled = 0;
+    for (int i = 0; i < 600; i++) {
+      stalled += cluster.time(() -> cluster.await(kv.get("key"))).toMillis() > 30 ? 1 : 0;
+      cluster.advance(ofMillis(2));
+    }
+
+    assertThat(stalled).isLessThan(10);
+  }
+
+  private void startSlowly(KvClient reader) {
+    cluster.members().forEach(member -> member.delayClients(ofMillis(300)));
+    for (int i = 0; i < 3; i++) {
+      reader.get("key"); // as slow as the first reads of a JVM on a busy machine
+    }
+    cluster.members().forEach(SimulatedMember::heal);
   }
 
   private Period readWhileHealthy() {
