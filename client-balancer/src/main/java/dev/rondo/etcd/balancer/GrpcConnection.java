@@ -319,12 +319,13 @@ final class GrpcConnection
     signal();
     discovery.stop();
     sharedObjects().forEach(GrpcConnection::close);
+    if (tokens != null) {
+      tokens.close(); // first, or a login in flight would be logged as failed
+    }
     channel.close();
     dns.close();
     inFlight.endRetries();
-    if (tokens != null) {
-      tokens.close();
-    }
+
     if (!inFlight.isIdle()) { // gRPC ends them, unless its event loops have ended
       scheduler.executeBlocking(channel::endLeftoverCalls);
     }
