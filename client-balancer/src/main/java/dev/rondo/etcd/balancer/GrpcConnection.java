@@ -26,7 +26,6 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.BeforeClose;
 import dev.rondo.etcd.balancer.internal.Calls;
-import dev.rondo.etcd.balancer.internal.CallsSource;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.balancer.internal.observed.CallObservers;
@@ -58,7 +57,7 @@ import org.slf4j.LoggerFactory;
  */
 final class GrpcConnection
     implements Connection,
-        CallsSource,
+        Calls.Source,
         Scheduler.Owner,
         CallObservers.ObservedConnection,
         ChannelListener {

@@ -20,6 +20,7 @@ import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.time.Durations;
+import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.monitor.HealthMonitor;
 import dev.rondo.etcd.balancer.monitor.MonitorListener;
 import dev.rondo.etcd.balancer.probe.ProbeChannel;
@@ -79,7 +80,7 @@ final class EndpointBalancer extends LoadBalancer {
     this.timers = new ContextTimers(synchronization, channel.scheduler());
     ConnectionSettings settings = channel.settings();
     DropInSettings dropIn = settings.dropIn();
-    Duration usual = HealthMonitor.KEEP_WARM_INTERVAL;
+    Duration usual = Duration.ofNanos(Limits.IDLE);
     Duration keepWarm = dropIn == null ? usual : Durations.min(usual, dropIn.keepWarm());
     monitor = new HealthMonitor(timers, settings.liveness(), keepWarm, new VerdictListener());
     publisher = new PickerPublisher(helper, timers, settings.policy(), () -> leaders().callHeld());

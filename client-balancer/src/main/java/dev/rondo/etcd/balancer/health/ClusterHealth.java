@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.health;
 import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import dev.rondo.etcd.balancer.latency.ReadObserver;
 import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import dev.rondo.etcd.balancer.limits.RecentCalls;
@@ -18,6 +19,7 @@ import java.util.Map;
 public final class ClusterHealth {
   final LivenessSettings settings;
   final TickClock clock;
+  final ReadObserver readObserver;
   final RecentCalls reads = new RecentCalls(Limits.AVERAGED_CALLS);
   final RecentCalls writes = new RecentCalls(Limits.AVERAGED_CALLS);
 
@@ -25,7 +27,9 @@ public final class ClusterHealth {
   private LagRules.Round round;
   private long heartbeat;
 
-  public ClusterHealth(LivenessSettings settings, TickClock clock, Scheduler scheduler) {
+  public ClusterHealth(
+      LivenessSettings settings, TickClock clock, Scheduler scheduler, ReadObserver reads) {
+    this.readObserver = reads;
     this.settings = settings;
     this.clock = clock;
     this.scheduler = scheduler;

@@ -1,9 +1,7 @@
 package dev.rondo.etcd.balancer.health;
 
-
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.latency.MemberLatency;
-import dev.rondo.etcd.balancer.latency.ReadObserver;
 import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.RecentCalls;
@@ -13,7 +11,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The member of one connection, as other packages see it. They report evidence, mostly to {@link
@@ -30,7 +27,6 @@ public final class MemberHealth {
   private final MemberLatency localLatency = new MemberLatency();
   private final MemberLatency quorumLatency = new MemberLatency();
   private final AtomicInteger defragmentations = new AtomicInteger(); // in flight
-  private volatile @Nullable ReadObserver readObserver; // null unless reads are measured
   private final BalancedRequests balanced;
   private volatile boolean isBalancer;
   private volatile String version = "";
@@ -171,25 +167,15 @@ public final class MemberHealth {
         .max(Comparator.naturalOrder());
   }
 
-  public void setReadObserver(ReadObserver observer) {
-    readObserver = observer;
-  }
-
   /** Records the start of a read that may be copied. */
   public void readStarted() {
-    ReadObserver observer = readObserver;
-    if (observer != null) {
-      observer.readStarted();
-    }
+    cluster.readObserver.readStarted();
   }
 
   /** Records the success of such a read. */
   public void readCompleted(ReadPath path, long nanos) {
-    ReadObserver observer = readObserver;
-    if (observer != null) {
-      latency(path).readCompleted(nanos);
-      observer.readCompleted(path, nanos);
-    }
+    latency(path).readCompleted(nanos);
+    cluster.readObserver.readCompleted(path);
   }
 
   public void defragmentationStarted() {

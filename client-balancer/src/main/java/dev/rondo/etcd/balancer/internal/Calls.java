@@ -28,6 +28,11 @@ import org.jspecify.annotations.Nullable;
  * EtcdException}. Cancelling its future cancels the attempt in flight.
  */
 public interface Calls {
+  /** A connection, which has calls with the default settings. */
+  interface Source {
+    Calls calls();
+  }
+
   /**
    * Returns blocking calls over {@code connection} with the default settings.
    *
@@ -35,7 +40,7 @@ public interface Calls {
    * @throws IllegalArgumentException if it does not come from Rondo's builder
    */
   static Calls over(Object connection) {
-    if (requireNonNull(connection, "connection") instanceof CallsSource source) {
+    if (requireNonNull(connection, "connection") instanceof Source source) {
       return source.calls();
     }
     throw new IllegalArgumentException(

@@ -1,12 +1,12 @@
 package dev.rondo.etcd.balancer.latency;
 
-import static dev.rondo.etcd.balancer.limits.SlowLimits.MAX_ROUNDS;
-import static dev.rondo.etcd.balancer.limits.SlowLimits.ROUNDS;
-import static dev.rondo.etcd.balancer.limits.SlowLimits.distantMargin;
-import static dev.rondo.etcd.balancer.limits.SlowLimits.nearMargin;
-import static dev.rondo.etcd.balancer.limits.SlowLimits.stallMargin;
+import static dev.rondo.etcd.balancer.limits.Limits.SlowLimits.MAX_ROUNDS;
+import static dev.rondo.etcd.balancer.limits.Limits.SlowLimits.ROUNDS;
+import static dev.rondo.etcd.balancer.limits.Limits.SlowLimits.distantMargin;
+import static dev.rondo.etcd.balancer.limits.Limits.SlowLimits.nearMargin;
+import static dev.rondo.etcd.balancer.limits.Limits.SlowLimits.stallMargin;
 
-import dev.rondo.etcd.balancer.limits.SlowLimits;
+import dev.rondo.etcd.balancer.limits.Limits.SlowLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package dev.rondo.etcd.balancer.latency;
 
+import dev.rondo.etcd.balancer.limits.Limits.SlowLimits;
 import dev.rondo.etcd.balancer.limits.RecentCalls;
-import dev.rondo.etcd.balancer.limits.SlowLimits;
 import java.time.Duration;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package dev.rondo.etcd.balancer.latency;
 
 /** Is notified of the reads that may be copied to a second member. Called on any thread. */
 public interface ReadObserver {
-  void readStarted();
+  default void readStarted() {}
 
   /** Called for reads that have succeeded. */
-  void readCompleted(ReadPath path, long nanos);
+  default void readCompleted(ReadPath path) {}
 }

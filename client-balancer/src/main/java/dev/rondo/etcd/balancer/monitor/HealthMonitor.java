@@ -8,7 +8,6 @@ import dev.rondo.etcd.balancer.health.TickClock;
 import dev.rondo.etcd.balancer.health.WantedAction;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.latency.ReadPath;
-import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import dev.rondo.etcd.balancer.transport.AttemptStream;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
@@ -27,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Runs in gRPC's synchronization context.
  */
 public final class HealthMonitor {
-  /** The usual time between two probes of an idle connection. */
-  public static final Duration KEEP_WARM_INTERVAL = Duration.ofNanos(Limits.IDLE);
 
   private final ContextTimers timers;
   private final Duration keepWarmInterval;
@@ -51,10 +48,11 @@ public final class HealthMonitor {
     this.keepWarmInterval = keepWarmInterval;
     this.listener = listener;
     this.clock = new TickClock(timers, this::tick);
-    this.cluster = new ClusterHealth(settings, clock, timers.scheduler());
+
     this.calls = new CallMover(timers.scheduler(), listener);
     this.streams = new StreamMover(timers.scheduler(), listener);
     this.latency = new LatencyMonitor(timers, calls, this::measure, listener::onEvent);
+    this.cluster = new ClusterHealth(settings, clock, timers.scheduler(), latency);
   }
 
   /** Returns the health for a new connection. */

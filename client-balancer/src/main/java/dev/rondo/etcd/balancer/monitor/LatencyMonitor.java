@@ -52,7 +52,7 @@ final class LatencyMonitor implements ReadObserver, TickClock.Listener {
 
   /** Sets the connections that are ready, and those of them that lead to voters. */
   void update(List<EndpointConnection> all, List<EndpointConnection> voters) {
-    all.forEach(connection -> connection.health().setReadObserver(this));
+
     local.update(all);
     quorum.update(voters);
     announced.retainAll(all);
@@ -71,7 +71,7 @@ final class LatencyMonitor implements ReadObserver, TickClock.Listener {
   }
 
   @Override
-  public void readCompleted(ReadPath path, long nanos) {
+  public void readCompleted(ReadPath path) {
     detector(path).readCompleted();
   }
 

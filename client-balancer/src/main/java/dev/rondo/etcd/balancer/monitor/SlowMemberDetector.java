@@ -9,7 +9,7 @@ import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.limits.Budget;
 import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.Limits.MoveLimits;
-import dev.rondo.etcd.balancer.limits.SlowLimits;
+import dev.rondo.etcd.balancer.limits.Limits.SlowLimits;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import java.util.Comparator;
 import java.util.List;
@@ -39,6 +39,7 @@ final class SlowMemberDetector {
   private @Nullable LatencyComparison comparison; // null between two
   private @Nullable Timer next; // round or recheck
   private boolean isCausedByReads; // the current comparison
+  private boolean hasNewMember; // since the last comparison
   private int probes; // since all members were in turn, or one has returned
   private long pause = SlowLimits.ROUND; // before the next comparison that needs no reads
   private long overdrawnRest; // after the latest false alarm
@@ -93,7 +94,7 @@ final class SlowMemberDetector {
     if (serving.equals(connections)) {
       return;
     }
-    boolean hasNewMember = !connections.containsAll(serving);
+    hasNewMember |= !connections.containsAll(serving);
     connections.stream()
         .filter(connection -> !serving.contains(connection))
         .forEach(gone -> gone.health().latency(path).markQuick());
@@ -121,7 +122,9 @@ final class SlowMemberDetector {
     long rested = scheduler.nanoTime() - comparedAt;
     boolean isInDoubt =
         rested >= (budget.tokens() < 0 ? overdrawnRest : SlowLimits.REST)
-            && (isReadLate || LatencyComparison.isSuggestedByReads(members));
+            && (isReadLate
+                || needsFirstComparison()
+                || LatencyComparison.isSuggestedByReads(members));
     boolean isRecheckDue =
         rested >= SlowLimits.RECHECK
             && hasSlowMember()
@@ -130,6 +133,13 @@ final class SlowMemberDetector {
       compare();
       isCausedByReads = true;
     }
+  }
+
+  /** A member that is far from this client is likely to be slow for linearizable reads too. */
+  private boolean needsFirstComparison() {
+    return hasNewMember
+        && reads.get() > 0
+        && connections.stream().anyMatch(each -> each.health().isSlow(ReadPath.LOCAL));
   }
 
   boolean hasSlowMember() {
@@ -143,6 +153,7 @@ final class SlowMemberDetector {
   }
 
   private void compare() {
+    hasNewMember = false;
     if (members.size() < 2) {
       return;
     }

@@ -35,10 +35,10 @@ class MemberLatencyTest {
   }
 
   @Test
-  void neverAfterMoreThanHalfASecond() {
+  void readsThatWaitedForAnElectionCountOnlyUntilAQuickOneFollows() {
     lateAfter(100, 1);
 
-    assertThat(lateAfter(20, 2_000)).isEqualTo(ofMillis(500));
-    assertThat(lateAfter(100, 2_000)).isEqualTo(ofMillis(500));
+    assertThat(lateAfter(20, 2_000)).isEqualTo(Duration.ofSeconds(4));
+    assertThat(lateAfter(1, 1)).isEqualTo(ofMillis(500));
   }
 }

@@ -6,6 +6,7 @@ import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.TickClock;
 import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
+import dev.rondo.etcd.balancer.latency.ReadObserver;
 import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.NettyView;
@@ -34,7 +35,8 @@ final class FakeConnections {
               onTick.run();
               return 0;
             }),
-        timers.scheduler());
+        timers.scheduler(),
+        new ReadObserver() {});
   }
 
   static EndpointConnection connecting(MemberHealth health) {

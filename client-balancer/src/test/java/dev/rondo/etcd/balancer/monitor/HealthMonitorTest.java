@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
+import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import dev.rondo.etcd.balancer.probe.ProbeChannel;
 import dev.rondo.etcd.balancer.probe.ProbeCredentials;
@@ -36,7 +37,7 @@ class HealthMonitorTest {
   private final ContextTimers timers = fakes.timers;
   private final HealthMonitor monitor =
       new HealthMonitor(
-          timers, LivenessSettings.DEFAULT, HealthMonitor.KEEP_WARM_INTERVAL, new NoTargets());
+          timers, LivenessSettings.DEFAULT, Duration.ofNanos(Limits.IDLE), new NoTargets());
 
   private static final class NoTargets implements MonitorListener {
     @Override

@@ -185,4 +185,18 @@ class SlowMemberDetectorTest {
 
     assertThat(detector.hasSlowMember()).isFalse();
   }
+
+  @Test
+  void theFirstReadComparesNewMembersIfOneIsDistant() {
+    delays.put(a, 20);
+    new SlowMemberDetector(ReadPath.LOCAL, fakes.timers, this::probe, () -> {})
+        .update(List.of(a, b, c));
+    time.advance(ofSeconds(1));
+    assertThat(latency(a).isSlow()).isFalse();
+
+    read(1);
+    time.advance(ofMillis(200));
+
+    assertThat(latency(a).isSlow()).isTrue();
+  }
 }
