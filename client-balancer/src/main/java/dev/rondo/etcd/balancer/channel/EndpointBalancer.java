@@ -13,7 +13,6 @@ import dev.rondo.etcd.balancer.connector.ConnectorStatus;
 import dev.rondo.etcd.balancer.connector.EndpointConnector;
 import dev.rondo.etcd.balancer.connector.MonitoredContext;
 import dev.rondo.etcd.balancer.connector.ReplacementQueue;
-import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.health.ContextTimers;
@@ -22,7 +21,7 @@ import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.monitor.HealthMonitor;
-import dev.rondo.etcd.balancer.monitor.MonitorListener;
+import dev.rondo.etcd.balancer.monitor.MonitoredBalancer;
 import dev.rondo.etcd.balancer.probe.ProbeChannel;
 import dev.rondo.etcd.balancer.routing.PickTargets;
 import dev.rondo.etcd.balancer.search.MemberSearch;
@@ -82,8 +81,15 @@ final class EndpointBalancer extends LoadBalancer {
     DropInSettings dropIn = settings.dropIn();
     Duration usual = Duration.ofNanos(Limits.IDLE);
     Duration keepWarm = dropIn == null ? usual : Durations.min(usual, dropIn.keepWarm());
-    monitor = new HealthMonitor(timers, settings.liveness(), keepWarm, new VerdictListener());
+
     publisher = new PickerPublisher(helper, timers, settings.policy(), () -> leaders().callHeld());
+    var monitored =
+        new MonitoredBalancer(
+            publisher::targets,
+            () -> leaders().leaderId(),
+            this::publish,
+            channel.listener()::onEvent);
+    monitor = new HealthMonitor(timers, settings.liveness(), keepWarm, monitored);
     leaders =
         new LeaderMonitor(
             timers,
@@ -347,27 +353,5 @@ final class EndpointBalancer extends LoadBalancer {
     gracePeriod.stop();
     context.admission().stop();
     onOver.run();
-  }
-
-  private final class VerdictListener implements MonitorListener {
-    @Override
-    public void onVerdictChanged() {
-      publish();
-    }
-
-    @Override
-    public void onEvent(ConnectionEvent event) {
-      channel.listener().onEvent(event);
-    }
-
-    @Override
-    public PickTargets targets() {
-      return publisher.targets();
-    }
-
-    @Override
-    public long leaderId() {
-      return leaders.leaderId();
-    }
   }
 }

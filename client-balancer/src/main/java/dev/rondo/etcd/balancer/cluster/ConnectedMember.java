@@ -4,7 +4,6 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.endpoint.ReachedMember;
-import dev.rondo.etcd.balancer.health.BalancedRequests;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.time.Timer;
@@ -122,14 +121,14 @@ public final class ConnectedMember
   /** Records that the connection leads to a balancer of requests, and so to no single member. */
   public void becomeBalancer() {
     long first = key().memberId();
-    BalancedRequests balanced = connection.becomeBalancer();
+    connection.becomeBalancer();
     MemberReport latest = report;
     if (latest != null) {
       accept(latest.ofAnyMember());
     }
     prober.roster(
         roster -> {
-          balanced.setProxy(roster.isOfProxy());
+          connection.health().becomeBalancer(roster.isOfProxy());
           if (roster.lacks(first)) { // no balancer, but a proxy that has kept the connection
             onGone.accept(connection, REPLACED);
           }

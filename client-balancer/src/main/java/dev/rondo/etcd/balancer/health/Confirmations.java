@@ -29,6 +29,8 @@ public final class Confirmations {
   private volatile LatestProbe probe;
   private volatile long awaitedAt;
   private int awaitedTick;
+  private long blindProbeAt; // the start of the latest probe that showed no revision
+  private volatile long faultUntil;
   private volatile int confirmedTick = -1;
   private int refusedTick = -1;
   private volatile @Nullable Long leaderlessAt; // when the member last said that it sees none
@@ -41,6 +43,8 @@ public final class Confirmations {
     this.settledAt = createdAt;
     this.currentAtLastTick = createdAt;
     this.awaitedAt = createdAt;
+    this.blindProbeAt = createdAt;
+    this.faultUntil = createdAt;
     this.probe = new LatestProbe(createdAt, false, createdAt, false);
   }
 
@@ -78,6 +82,16 @@ public final class Confirmations {
   /** Records how long a probe has taken that was answered. */
   public void probeTook(long took) {
     time.probeAnswered(took);
+  }
+
+  /** Records that one member behind a balancer has failed a probe which another has answered. */
+  public void memberFailed() {
+    faultUntil = clock.nanoTime() + Limits.MAX_EVIDENCE_AGE;
+  }
+
+  /** Records that the probe was refused for its user, which shows a quorum but no revision. */
+  public void probeWasBlind() {
+    blindProbeAt = probe.startedAt();
   }
 
   public void probeEnded(ProbeResult result) {
@@ -133,9 +147,15 @@ public final class Confirmations {
     return !isCurrentAt(awaitedAt);
   }
 
-  OptionalLong settledAt() {
+  boolean hasFaultyMember() {
+    return faultUntil - clock.nanoTime() > 0;
+  }
+
+  OptionalLong settledAt(boolean needsRevision) {
     long known = settledAt;
-    return known == createdAt ? OptionalLong.empty() : OptionalLong.of(known);
+    return known - (needsRevision ? blindProbeAt : createdAt) > 0
+        ? OptionalLong.of(known)
+        : OptionalLong.empty();
   }
 
   /**

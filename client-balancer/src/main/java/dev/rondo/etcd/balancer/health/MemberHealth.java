@@ -27,8 +27,8 @@ public final class MemberHealth {
   private final MemberLatency localLatency = new MemberLatency();
   private final MemberLatency quorumLatency = new MemberLatency();
   private final AtomicInteger defragmentations = new AtomicInteger(); // in flight
-  private final BalancedRequests balanced;
   private volatile boolean isBalancer;
+  private boolean isProxy;
   private volatile String version = "";
   private volatile MemberVerdict judged = MemberVerdict.HEALTHY; // by the ruling
   private volatile Ruling ruling;
@@ -39,7 +39,7 @@ public final class MemberHealth {
     this.cluster = cluster;
     this.signs = new SignsOfLife(cluster.clock);
     this.confirmations = new Confirmations(cluster.clock);
-    this.balanced = new BalancedRequests(cluster.clock);
+
     this.ruling = Ruling.first(cluster.settings);
   }
 
@@ -60,14 +60,15 @@ public final class MemberHealth {
     return areWrites ? cluster.writes : cluster.reads;
   }
 
-  public BalancedRequests balanced() {
-    return balanced;
-  }
-
-  /** Records that the connection leads to a balancer of requests. */
-  public BalancedRequests becomeBalanced() {
-    isBalancer = true;
-    return balanced;
+  /**
+   * Records that the connection leads to a balancer of requests, such as nginx. The verdict is then
+   * about the best of its members, because probes are repeated until one answers.
+   *
+   * @param isProxy whether it is etcd's gRPC proxy, which serves all streams from its own
+   */
+  public void becomeBalancer(boolean isProxy) {
+    this.isBalancer = true;
+    this.isProxy = isProxy;
   }
 
   public MemberLatency latency(ReadPath path) {
@@ -225,12 +226,12 @@ public final class MemberHealth {
 
   /** Returns whether it leads to one that may give a new stream to another member. */
   public boolean balancesStreams() {
-    return isBalancer && !balanced.isProxy();
+    return isBalancer && !isProxy;
   }
 
   /** Returns whether probes have just shown that some members behind it fail while others work. */
   public boolean hasFaultyMember() {
-    return balanced.hasFaultyMember();
+    return confirmations.hasFaultyMember();
   }
 
   /** Returns whether the member is known to have all that was committed before this time. */
@@ -243,7 +244,7 @@ public final class MemberHealth {
    * moment ago. A confirmation may overtake the events that it covers, and those may never arrive.
    */
   public OptionalLong currentAt() {
-    return confirmations.settledAt();
+    return confirmations.settledAt(/* needsRevision= */ false);
   }
 
   /** Returns from when a renewal counts that was sent at this time, and has just been answered. */

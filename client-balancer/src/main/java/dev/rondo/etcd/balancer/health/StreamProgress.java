@@ -51,7 +51,7 @@ public final class StreamProgress {
     behindFor += TICK;
     if (behindFor == 0) {
       target = latest;
-      targetTime = balancer.balanced().withRevision(balancer.currentAt());
+      targetTime = balancer.confirmations().settledAt(/* needsRevision= */ true);
     }
     stillFor = behindFor <= 0 || reached > revisionAtLastTick ? 0 : stillFor + TICK;
     revisionAtLastTick = reached;

@@ -4,7 +4,8 @@ import static java.lang.Math.max;
 import static java.lang.Math.min;
 
 /**
- * All limits of the failover. Every time is in nanoseconds.
+ * All limits by which members are probed and judged, and attempts are moved. Every time is in
+ * nanoseconds.
  *
  * <p>A constant is its own bound. A method grows with the estimates in this record, and names its
  * usual and its longest time, with the default {@link LivenessSettings}. No estimate counts for

@@ -49,10 +49,10 @@ final class CallMover {
           "etcd does not answer requests with this token, which seems to be from before a restore");
 
   private final Scheduler scheduler;
-  private final MonitorListener balancer;
+  private final MonitoredBalancer balancer;
   private final Budget balancedCopies;
 
-  CallMover(Scheduler scheduler, MonitorListener balancer) {
+  CallMover(Scheduler scheduler, MonitoredBalancer balancer) {
     this.scheduler = scheduler;
     this.balancer = balancer;
     this.balancedCopies = new Budget(BalancerLimits.COPIES, scheduler::nanoTime);
@@ -108,7 +108,7 @@ final class CallMover {
     Traffic traffic =
         isStuck ? Traffic.STUCK_CALL : isLinearizable ? Traffic.LINEARIZABLE_READ : Traffic.CALL;
     return (isStuck || (call.mayMove() && attempt.earlierEvictions() == 0))
-        && RoutingRules.mustLeave(traffic, verdict, balancer.targets().verdicts(required));
+        && RoutingRules.mustLeave(traffic, verdict, balancer.targets().get().verdicts(required));
   }
 
   /** A write that cannot be retried is stuck only once the other members have a new leader. */

@@ -29,7 +29,7 @@ public final class HealthMonitor {
 
   private final ContextTimers timers;
   private final Duration keepWarmInterval;
-  private final MonitorListener listener;
+  private final MonitoredBalancer balancer;
   private final List<MonitoredConnection> members = new ArrayList<>();
   private final TickClock clock;
   private final ClusterHealth cluster;
@@ -43,15 +43,15 @@ public final class HealthMonitor {
       ContextTimers timers,
       LivenessSettings settings,
       Duration keepWarmInterval,
-      MonitorListener listener) {
+      MonitoredBalancer balancer) {
     this.timers = timers;
     this.keepWarmInterval = keepWarmInterval;
-    this.listener = listener;
+    this.balancer = balancer;
     this.clock = new TickClock(timers, this::tick);
 
-    this.calls = new CallMover(timers.scheduler(), listener);
-    this.streams = new StreamMover(timers.scheduler(), listener);
-    this.latency = new LatencyMonitor(timers, calls, this::measure, listener::onEvent);
+    this.calls = new CallMover(timers.scheduler(), balancer);
+    this.streams = new StreamMover(timers.scheduler(), balancer);
+    this.latency = new LatencyMonitor(timers, calls, this::measure, balancer.events());
     this.cluster = new ClusterHealth(settings, clock, timers.scheduler(), latency);
   }
 
@@ -89,14 +89,14 @@ public final class HealthMonitor {
     members.forEach(member -> states.put(member.health(), member.poll()));
     long pause = cluster.judge(states);
 
-    List<MonitoredConnection> judged = List.copyOf(members); // the listener may add one
+    List<MonitoredConnection> judged = List.copyOf(members); // the balancer may add one
     boolean isChanged = false;
     for (MonitoredConnection member : judged) {
       member.sendWantedProbes();
       isChanged |= member.health().takeVerdictChange();
     }
     if (isChanged) {
-      listener.onVerdictChanged(); // before attempts leave, so that they find the other members
+      balancer.onVerdictChanged().run(); // before attempts leave, so that they find other members
     }
     judged.forEach(this::moveCalls);
     streams.check(judged);

@@ -59,6 +59,15 @@ final class StreamMover {
       return tokens > 0 ? 0 : (Limits.PROMPT << (1 - tokens)) - Limits.PROMPT;
     }
 
+    boolean tryAdvise() {
+      boolean isDue = length >= nextAdvice;
+      if (isDue) {
+        nextAdvice = length + Limits.REPEAT;
+        pay();
+      }
+      return isDue;
+    }
+
     /** Streams that are badly served at the same time pay only once. */
     void pay() {
       if (budget.tokens() >= tokens && 1 - budget.tokens() < MoveLimits.MAX_STREAM_DOUBLINGS) {
@@ -68,12 +77,12 @@ final class StreamMover {
   }
 
   private final Scheduler scheduler;
-  private final MonitorListener balancer;
+  private final MonitoredBalancer balancer;
   private final Budget moves;
   private final Budget balancedMoves;
   private Map<AttemptStream, Episode> episodes = new LinkedHashMap<>();
 
-  StreamMover(Scheduler scheduler, MonitorListener balancer) {
+  StreamMover(Scheduler scheduler, MonitoredBalancer balancer) {
     this.scheduler = scheduler;
 
     this.balancer = balancer;
@@ -119,53 +128,42 @@ final class StreamMover {
             : new Episode(isStuck ? balancedMoves : moves, scheduler.nanoTime());
     episodes.put(attempt, episode);
     episode.length += TICK;
-    if (episode.length >= episode.patience() && mustLeave(member, stream)) {
+    boolean mustLeave = episode.length >= episode.patience() && mustLeave(member, stream);
+    if (mustLeave || (isStuck && isMisdirected(member, episode))) {
       Status why =
-          Status.UNAVAILABLE.withDescription(
-              "moved away from the member: " + health.reason(health.verdict()));
-      advise(
-          episode,
-          stream,
-          () -> {
-            if (RoutingRules.isOvertaken(health.verdict())) { // the owner may have taken its time
-              attempt.attempt().evict(why);
-            }
-          });
-      if (health.wants(WantedAction.EVICT_STREAMS)) {
-        attempt.evict(why);
+          mustLeave
+              ? Status.UNAVAILABLE.withDescription(
+                  "moved away from the member: " + health.reason(health.verdict()))
+              : MISDIRECTED;
+      if (episode.tryAdvise()) {
+        stream.adviseMove(() -> moveIfStillNeeded(member, attempt, why));
       }
-    } else if (isStuck && isMisdirected(member, episode)) {
-      advise(
-          episode,
-          stream,
-          () -> {
-            member.probes().skipTurns();
-            attempt.attempt().evict(MISDIRECTED);
-          });
-      if (episode.length >= MoveLimits.HUNG_STREAM) {
-        attempt.evict(MISDIRECTED);
+      if (health.wants(WantedAction.EVICT_STREAMS)
+          || (isStuck && episode.length >= MoveLimits.HUNG_STREAM)) {
+        attempt.evict(why);
       }
     }
   }
 
-  private static void advise(Episode episode, MonitoredStream stream, Runnable move) {
-    if (episode.length >= episode.nextAdvice) {
-      episode.nextAdvice = episode.length + Limits.REPEAT;
-      episode.pay();
-      stream.adviseMove(move);
+  /** The owner may have taken its time. Called on any thread. */
+  private static void moveIfStillNeeded(
+      MonitoredConnection member, AttemptStream attempt, Status why) {
+    if (member.health().isBalancer() || RoutingRules.isOvertaken(member.health().verdict())) {
+      member.probes().skipTurns();
+      attempt.attempt().evict(why);
     }
   }
 
   /** Another member would only forward renewals to the leader, and one at a time. */
   private boolean mustLeave(MonitoredConnection member, MonitoredStream stream) {
-    long leader = balancer.leaderId();
+    long leader = balancer.leaderId().getAsLong();
     boolean isLeader = leader != 0 && leader == member.connection().member().memberId();
     return member.health().wants(WantedAction.MOVE_STREAMS)
         && !(stream.isRenewal() && isLeader)
         && RoutingRules.mustLeave(
             Traffic.STREAM,
             member.health().verdict(),
-            balancer.targets().verdicts(RequiredMember.VOTERS));
+            balancer.targets().get().verdicts(RequiredMember.VOTERS));
   }
 
   /**

@@ -7,6 +7,8 @@ import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.latency.TimedProbe;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
+import dev.rondo.etcd.balancer.limits.Budget;
+import dev.rondo.etcd.balancer.limits.Limits.BalancerLimits;
 import dev.rondo.etcd.balancer.limits.Limits.ProbeLimits;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
@@ -27,6 +29,7 @@ public final class ProbeSender {
   final EndpointConnection connection;
   final ProbeCredentials credentials;
   final ContextTimers timers;
+  final Budget repeats;
   private final ProbeChannel shared;
   private final Scheduler scheduler;
 
@@ -36,6 +39,7 @@ public final class ProbeSender {
     this.timers = timers;
     this.shared = shared;
     this.scheduler = timers.scheduler();
+    this.repeats = new Budget(BalancerLimits.PROBE_REPEATS, scheduler::nanoTime);
   }
 
   /** Returns the highest revision in any response of the cluster. */
@@ -49,12 +53,13 @@ public final class ProbeSender {
   }
 
   /**
-   * Sends up to two small requests, by chance. A balancer that goes round would otherwise give each
-   * retry of its only client to the same member of three, if two probes come in between. Called on
-   * any thread.
+   * Sends up to two small requests to a balancer, by chance. One that goes round would otherwise
+   * give each retry of its only client to the same member of three, if two probes come in between.
+   * Called on any thread.
    */
   public void skipTurns() {
-    for (int turns = scheduler.random().nextInt(3); turns > 0; turns--) {
+    int turns = connection.health().isBalancer() ? scheduler.random().nextInt(3) : 0;
+    for (int i = 0; i < turns; i++) {
       scheduler.execute(
           () -> sendOnce(ProbeRequest.EMPTY_TXN, null, ProbeLimits.MIN_TIMEOUT, response -> {}));
     }
@@ -104,7 +109,7 @@ public final class ProbeSender {
     Consumer<Consumer<ProbeResponse<R>>> once =
         callback -> sendOnce(request, token, timeout, callback);
     if (connection.health().isBalancer() || connection.mayBeBalancer()) {
-      new RepeatedProbe<>(scheduler, connection.health(), request.path(), once, then).start();
+      new RepeatedProbe<>(this, request.path(), once, then).start();
     } else {
       once.accept(then);
     }

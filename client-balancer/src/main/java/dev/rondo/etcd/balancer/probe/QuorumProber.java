@@ -112,7 +112,7 @@ public final class QuorumProber {
     if (!health.isBalancer()) { // or else the RepeatedProbe knows which time counts
       health.confirmations().probeTook(health.clock().nanoTime() - start);
     } else if (response.isAuthRefusal()) {
-      health.balanced().probeWasBlind(start);
+      health.confirmations().probeWasBlind();
     }
     listener.onQuorum(start, response.header().getRaftTerm());
   }

@@ -5,6 +5,7 @@ import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.latency.ReadPath;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
+import dev.rondo.etcd.balancer.limits.Budget;
 import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.Limits.BalancerLimits;
 import dev.rondo.etcd.balancer.transport.FailureReason;
@@ -24,6 +25,7 @@ final class RepeatedProbe<R> {
 
   private final Scheduler scheduler;
   private final MemberHealth health;
+  private final Budget repeats;
   private final Consumer<Consumer<ProbeResponse<R>>> request;
   private final Consumer<ProbeResponse<R>> then;
   private final ReadPath path;
@@ -41,13 +43,13 @@ final class RepeatedProbe<R> {
    * @param request sends one request, and passes on its response
    */
   RepeatedProbe(
-      Scheduler scheduler,
-      MemberHealth health,
+      ProbeSender sender,
       ReadPath path,
       Consumer<Consumer<ProbeResponse<R>>> request,
       Consumer<ProbeResponse<R>> then) {
-    this.scheduler = scheduler;
-    this.health = health;
+    this.scheduler = sender.timers.scheduler();
+    this.health = sender.connection.health();
+    this.repeats = sender.repeats;
     this.request = request;
     this.then = then;
     this.path = path;
@@ -67,7 +69,7 @@ final class RepeatedProbe<R> {
     synchronized (this) {
       boolean isDue =
           !isOver && sent == earlier && sent < (isKnown ? 2 : 1) * BalancerLimits.UNLUCKY_REQUESTS;
-      if (!isDue || (sent > 1 && isKnown && !health.balanced().repeats().trySpend())) {
+      if (!isDue || (sent > 1 && isKnown && !repeats.trySpend())) {
         return;
       }
       unanswered.set(sent++);
@@ -92,7 +94,7 @@ final class RepeatedProbe<R> {
       isOver = isLast;
     }
     if (result == ProbeResult.ANSWERED && isKnown) {
-      health.balanced().repeats().earn(earlier > 0 ? 3 : 1); // a repetition that helps earns more
+      repeats.earn(earlier > 0 ? 3 : 1); // a repetition that helps earns more
 
       long sinceFirst = scheduler.nanoTime() - start;
       Runnable report = () -> report(earlier, response.took(), sinceFirst);
@@ -125,7 +127,7 @@ final class RepeatedProbe<R> {
   private synchronized void report(int answered, long took, long sinceFirst) {
     boolean isFaultShown = unanswered.previousSetBit(answered - 1) >= 0;
     if (isFaultShown) {
-      health.balanced().memberFailed();
+      health.confirmations().memberFailed();
     }
     if (path == ReadPath.QUORUM) {
       health.confirmations().probeTook(isFaultShown ? took : sinceFirst);

@@ -132,51 +132,26 @@ public final class EndpointPicker extends SubchannelPicker {
   }
 
   private EndpointConnection choose(CallAttempt attempt, List<EndpointConnection> connections) {
-    PickRequest request = attempt.request();
-    EndpointConnection watched =
-        attempt.kind() == CallAttempt.Kind.STREAM ? withWatches(connections, attempt) : null;
-    if (watched != null) {
-      return watched;
+    if (connections.size() == 1) {
+      return connections.get(0); // as for most writes
     }
-    List<EndpointConnection> suitable = inTurn(withFreeStream(connections, attempt), request);
+    if (attempt.kind() == CallAttempt.Kind.STREAM) {
+      for (EndpointConnection connection : connections) {
+        if (connection.hasWatches() && !connection.isFullFor(attempt)) {
+          return connection; // streams stay together, so that one heartbeat serves them all
+        }
+      }
+    }
+    PickRequest request = attempt.request();
+    ReadPath path = request.requiredMember().path();
+    List<EndpointConnection> free = prefer(connections, each -> !each.isFullFor(attempt));
+    List<EndpointConnection> suitable = prefer(free, each -> !each.health().isSlow(path));
     if (request.previousAttempts() > 0 || !request.avoided().isEmpty()) {
       return suitable.get(scheduler.random().nextInt(suitable.size()));
     }
     return suitable.size() == 1
         ? suitable.get(0)
         : strategy(request.requiredMember()).choose(suitable);
-  }
-
-  /** Streams stay together, so that one heartbeat serves them all. */
-  private static @Nullable EndpointConnection withWatches(
-      List<EndpointConnection> connections, CallAttempt stream) {
-    for (EndpointConnection connection : connections) {
-      if (connection.hasWatches() && !connection.isFullFor(stream)) {
-        return connection;
-      }
-    }
-    return null;
-  }
-
-  /** Returns the connections without slow members, unless all are slow. */
-  private static List<EndpointConnection> inTurn(
-      List<EndpointConnection> connections, PickRequest request) {
-    if (connections.size() == 1) {
-      return connections; // as for most writes
-    }
-    ReadPath path = request.requiredMember().path();
-    return prefer(connections, connection -> !connection.health().isSlow(path));
-  }
-
-  /** Returns the connections where the attempt need not wait for a stream, or all if it has to. */
-  private static List<EndpointConnection> withFreeStream(
-      List<EndpointConnection> connections, CallAttempt attempt) {
-    for (EndpointConnection connection : connections) {
-      if (connection.isFullFor(attempt)) {
-        return prefer(connections, other -> !other.isFullFor(attempt));
-      }
-    }
-    return connections;
   }
 
   private PickStrategy strategy(RequiredMember requiredMember) {

@@ -3,7 +3,6 @@ package dev.rondo.etcd.balancer.transport;
 import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
-import dev.rondo.etcd.balancer.health.BalancedRequests;
 import dev.rondo.etcd.balancer.health.ConnectionState;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.PendingWrite;
@@ -142,9 +141,9 @@ public final class EndpointConnection {
   }
 
   /** Records that the requests of this connection go to several members. */
-  public BalancedRequests becomeBalancer() {
+  public void becomeBalancer() {
     member = MemberKey.unidentified(endpoint());
-    return health.becomeBalanced();
+    health.becomeBalancer(/* isProxy= */ false);
   }
 
   /**

@@ -3,7 +3,6 @@ package dev.rondo.etcd.balancer.monitor;
 import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.limits.Limits;
@@ -37,25 +36,10 @@ class HealthMonitorTest {
   private final ContextTimers timers = fakes.timers;
   private final HealthMonitor monitor =
       new HealthMonitor(
-          timers, LivenessSettings.DEFAULT, Duration.ofNanos(Limits.IDLE), new NoTargets());
-
-  private static final class NoTargets implements MonitorListener {
-    @Override
-    public void onVerdictChanged() {}
-
-    @Override
-    public void onEvent(ConnectionEvent event) {}
-
-    @Override
-    public PickTargets targets() {
-      return PickTargets.NONE;
-    }
-
-    @Override
-    public long leaderId() {
-      return 0;
-    }
-  }
+          timers,
+          LivenessSettings.DEFAULT,
+          Duration.ofNanos(Limits.IDLE),
+          new MonitoredBalancer(() -> PickTargets.NONE, () -> 0, () -> {}, event -> {}));
 
   /** Records whom the probes are for, and answers none. */
   private final class SilentChannel extends Channel {

@@ -229,7 +229,7 @@ class ArchitectureTest {
 
   @Test
   void outsideOfHealthOnlyItsReportersTouchEvidence() {
-    String evidence = ".*\\.health\\.(MemberEvidence|SignsOfLife|Confirmations|BalancedRequests).*";
+    String evidence = ".*\\.health\\.(MemberEvidence|SignsOfLife|Confirmations).*";
 
     assertThat(
             accessesTo(evidence)
@@ -241,8 +241,7 @@ class ArchitectureTest {
             "ProbeSender",
             "MemberProber",
             "QuorumProber",
-            "RepeatedProbe",
-            "ConnectedMember");
+            "RepeatedProbe");
     assertThat(
             accessesTo(evidence)
                 .map(JavaAccess::getTarget)
@@ -251,8 +250,8 @@ class ArchitectureTest {
                         !(target instanceof AccessTarget.MethodCallTarget method
                             && method.getRawReturnType().isEquivalentTo(void.class)))
                 .map(AccessTarget::getName))
-        .as("what they get back: the time for an upload, and a budget")
-        .containsOnly("uploads", "repeats");
+        .as("what they get back: the time for an upload")
+        .containsOnly("uploads");
   }
 
   private static Stream<JavaAccess<?>> accessesTo(String names) {
