@@ -157,20 +157,19 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
 
   @Override
   public void send(Q message) {
-    whenOpen(
-        open -> {
-          synchronized (sending) {
-            open.sendMessage(message);
-          }
-        });
+    write(open -> open.sendMessage(message));
   }
 
   @Override
   public void halfClose() {
+    write(ClientCall::halfClose);
+  }
+
+  private void write(Consumer<ClientCall<Q, R>> operation) {
     whenOpen(
         open -> {
           synchronized (sending) {
-            open.halfClose();
+            operation.accept(open);
           }
         });
   }

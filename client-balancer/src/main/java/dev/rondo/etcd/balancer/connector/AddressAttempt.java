@@ -74,10 +74,9 @@ final class AddressAttempt {
     this.connection =
         new EndpointConnection(
             endpoint, subchannel, netty, context.monitor().newHealth(), context.onStreamFreed());
-    connection.detectBalancer(
+    connection.watchSenders(
         context.search().mayHideMembers() && !pool.isConnected(),
-        () -> context.synchronization().execute(() -> pool.balancesRequests(connection)));
-    connection.detectOtherCluster(
+        () -> context.synchronization().execute(() -> pool.balancesRequests(connection)),
         () -> context.synchronization().execute(() -> pool.drop(connection, OTHER_CLUSTER)));
     this.monitored =
         MonitoredConnection.of(

@@ -41,11 +41,8 @@ public final class ClusterHealth {
   public long judge(Map<MemberHealth, ConnectionState> members) {
     List<MemberEvidence> each = new ArrayList<>();
     members.forEach((health, connection) -> each.add(health.takeEvidence(connection)));
-    Judge.Result result =
-        Judge.judge(
-            new Judge.Evidence(
-                clock.nanoTime(), settings, heartbeat, reads.average(), writes.average(), each),
-            round);
+    var shared = new Limits(settings, 0, 0, reads.average(), writes.average());
+    var result = Judge.judge(new Judge.Evidence(clock.nanoTime(), shared, heartbeat, each), round);
 
     round = result.round();
     Iterator<Ruling> rulings = result.rulings().iterator();

@@ -8,9 +8,9 @@ import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.balancer.health.ConnectionState.Purpose;
 import dev.rondo.etcd.balancer.health.ConnectionState.WaitingRequest;
+import dev.rondo.etcd.balancer.health.MemberEvidence.Owed;
 import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.Limits.MoveLimits;
-import dev.rondo.etcd.balancer.limits.LivenessSettings;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,15 +22,10 @@ final class Judge {
   /**
    * The evidence at one tick.
    *
+   * @param shared the limits without the estimates about any member
    * @param heartbeat the time between two heartbeats, with its jitter
    */
-  record Evidence(
-      long now,
-      LivenessSettings settings,
-      long heartbeat,
-      long readTime,
-      long writeTime,
-      List<MemberEvidence> members) {}
+  record Evidence(long now, Limits shared, long heartbeat, List<MemberEvidence> members) {}
 
   /**
    * The result.
@@ -81,13 +76,7 @@ final class Judge {
     for (MemberEvidence member : evidence.members()) {
       long roundTrip = Math.max(member.life().roundTrip(), compared > 1 ? quickestResponse : 0);
       long quorumTime = member.connection().isBalancer() ? member.quorum().took() : quickestQuorum;
-      var limits =
-          new Limits(
-              evidence.settings(),
-              roundTrip,
-              quorumTime,
-              evidence.readTime(),
-              evidence.writeTime());
+      Limits limits = evidence.shared().with(roundTrip, quorumTime);
       var next = new Assessment(evidence.now(), member, limits);
       next.others.addAll(members);
       members.forEach(other -> other.others.add(next));
@@ -124,7 +113,7 @@ final class Judge {
     }
     long pause =
         isInUse
-            ? Math.min(Limits.STALE, QuorumRules.untilHeartbeat(member, heartbeat) - TICK)
+            ? Math.min(Limits.STALE_AFTER, QuorumRules.untilHeartbeat(member, heartbeat) - TICK)
             : TickClock.UNTIL_STARTED;
     for (WaitingRequest request : member.connection.requests()) {
       boolean isNewLogin = request.purpose() == Purpose.LOGIN && request.age() <= Limits.LATE;
@@ -135,7 +124,7 @@ final class Judge {
 
   private static boolean isUndecided(Assessment member) {
     return member.liveness instanceof Liveness.Probed
-        || member.life.isResponseDue()
+        || member.life.owed() != Owed.NOTHING
         || member.doubtedFor >= 0
         || member.quorum.isLeaderless()
         || member.verdict() == MemberVerdict.STALE;

@@ -71,12 +71,14 @@ final class LagRules {
 
   /** Returns whether a quorum probe counts as a waiting call. Any data puts that off. */
   static boolean mayBeSilent(Assessment member) {
-    long awaitedFor = member.quorum.awaitedFor();
+
     long heardAfter = member.life.heardAt() - member.quorum.awaitedAt();
+    LatestProbe probe = member.quorum.probe();
     return member.connection.isVoter()
-        && awaitedFor > Limits.SILENT_QUORUM_PROBE
+        && (probe.isInFlight() || !probe.wasRefused())
+        && member.quorum.awaitedFor() > Limits.SILENT_QUORUM_PROBE
         && (heardAfter <= Limits.SILENT_QUORUM_PROBE
-            || member.now - member.life.heardAt() >= Limits.STALE);
+            || member.now - member.life.heardAt() >= Limits.STALE_AFTER);
   }
 
   private static boolean hasCaughtUp(Assessment member) {

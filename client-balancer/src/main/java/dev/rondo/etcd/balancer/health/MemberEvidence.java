@@ -20,11 +20,17 @@ record MemberEvidence(ConnectionState connection, Life life, Quorum quorum, Ruli
     NOT_SERVING
   }
 
+  /** What the member owes, although no call waits for it. */
+  enum Owed {
+    NOTHING,
+    RESPONSE,
+    PROBE_RESPONSE
+  }
+
   /**
    * Whether the member responds at all.
    *
    * @param isHeard whether data has arrived since the last tick
-   * @param isResponseDue although no call waits for it
    * @param hasNewLeader whether another term has got a leader since the last tick
    * @param allowance the time within which all uploads so far should arrive
    * @param roundTrip the shortest so far
@@ -35,7 +41,7 @@ record MemberEvidence(ConnectionState connection, Life life, Quorum quorum, Ruli
   record Life(
       boolean isHeard,
       long heardAt,
-      boolean isResponseDue,
+      Owed owed,
       HealthReply healthReply,
       boolean hasNewLeader,
       long allowance,

@@ -60,12 +60,12 @@ final class QuorumRules {
     member.wantIf(HEARTBEAT, isDue && !quorum.probe().isInFlight());
 
     boolean isOverdue =
-        quorum.awaitedFor() >= Limits.STALE
+        quorum.awaitedFor() >= Limits.STALE_AFTER
             && member.connection.has(
-                request -> needsHeartbeat(member, request) && request.age() >= Limits.STALE);
+                request -> needsHeartbeat(member, request) && request.age() >= Limits.STALE_AFTER);
     boolean isStillSlow =
         member.former.actions().contains(MARK_STALE)
-            && (quorum.isAwaited() || quorum.took() >= Limits.STALE);
+            && (quorum.isAwaited() || quorum.took() >= Limits.STALE_AFTER);
     member.wantIf(MARK_STALE, isOverdue || isStillSlow);
   }
 

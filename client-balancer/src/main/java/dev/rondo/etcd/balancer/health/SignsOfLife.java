@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.health;
 
 import dev.rondo.etcd.balancer.health.MemberEvidence.HealthReply;
 import dev.rondo.etcd.balancer.health.MemberEvidence.Life;
+import dev.rondo.etcd.balancer.health.MemberEvidence.Owed;
 import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.ResponseTime;
 import dev.rondo.etcd.balancer.limits.Uploads;
@@ -16,7 +17,7 @@ public final class SignsOfLife {
   private final ResponseTime time = new ResponseTime();
 
   private volatile boolean isHeard;
-  private volatile boolean isResponseDue;
+  private volatile Owed owed = Owed.NOTHING;
   private volatile long probedAt;
   private volatile long busyAt;
   private long heardAt;
@@ -40,14 +41,20 @@ public final class SignsOfLife {
     if (!isHeard) {
       isHeard = true;
     }
-    if (isResponseDue) {
-      isResponseDue = false;
+    if (owed != Owed.NOTHING) {
+      owed = Owed.NOTHING;
     }
   }
 
   /** Records a request that is no call in flight. A response is due until data arrives. */
   public void expectResponse() {
-    isResponseDue = true;
+    owed = Owed.RESPONSE;
+    clock.start();
+  }
+
+  /** The same for a probe that the judge has not asked for. */
+  public void expectProbeResponse() {
+    owed = Owed.PROBE_RESPONSE;
     clock.start();
   }
 
@@ -98,7 +105,7 @@ public final class SignsOfLife {
     return new Life(
         hasData,
         hasData ? now : heardAt,
-        isResponseDue,
+        owed,
         healthReply,
         hasNewLeader,
         uploads.allowance(),

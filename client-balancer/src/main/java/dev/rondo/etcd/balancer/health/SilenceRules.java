@@ -14,6 +14,7 @@ import dev.rondo.etcd.balancer.health.Liveness.Elsewhere;
 import dev.rondo.etcd.balancer.health.Liveness.Probed;
 import dev.rondo.etcd.balancer.health.Liveness.Quiet;
 import dev.rondo.etcd.balancer.health.MemberEvidence.HealthReply;
+import dev.rondo.etcd.balancer.health.MemberEvidence.Owed;
 import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.Limits.UploadLimits;
 
@@ -32,8 +33,8 @@ final class SilenceRules {
       member.liveness = new Quiet(0);
     } else if (member.liveness instanceof Quiet quiet) {
       long time = isNeeded(member) ? quiet.time() + TICK : 0;
-      member.liveness =
-          time < member.limits.quiet() ? new Quiet(time) : new Probed(/* isNeeded= */ true);
+      boolean isProbed = time >= member.limits.quiet() || member.life.owed() == Owed.PROBE_RESPONSE;
+      member.liveness = isProbed ? new Probed(/* isNeeded= */ true) : new Quiet(time);
     } else if (member.liveness instanceof Probed before) { // even if the calls have moved elsewhere
       Probed probed = tickLater(member, before);
       member.liveness = probed;
@@ -50,7 +51,7 @@ final class SilenceRules {
 
   private static boolean isNeeded(Assessment member) {
     boolean isDue =
-        member.life.isResponseDue()
+        member.life.owed() != Owed.NOTHING
             || LagRules.mayBeSilent(member)
             || member.connection.has(request -> untilDue(member, request) <= 0);
     return isDue && !member.connection.has(Purpose.DEFRAGMENTATION);

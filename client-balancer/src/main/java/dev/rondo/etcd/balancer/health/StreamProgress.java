@@ -77,11 +77,11 @@ public final class StreamProgress {
    * advances gets seconds, because this client may be what holds it up.
    */
   public long stuckFor() {
-    return behindFor < 0 ? -1 : Math.max(stillFor, behindFor - Limits.STALE);
+    return behindFor < 0 ? -1 : Math.max(stillFor, behindFor - Limits.STALE_AFTER);
   }
 
   /** Returns whether the stream has been behind for seconds. */
   public boolean isStale() {
-    return behindFor >= Limits.STALE;
+    return behindFor >= Limits.STALE_AFTER;
   }
 }

@@ -6,6 +6,7 @@ import static dev.rondo.etcd.balancer.limits.Limits.SlowLimits.distantMargin;
 import static dev.rondo.etcd.balancer.limits.Limits.SlowLimits.nearMargin;
 import static dev.rondo.etcd.balancer.limits.Limits.SlowLimits.stallMargin;
 
+import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.Limits.SlowLimits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,7 +67,7 @@ public final class LatencyComparison {
   /** Returns whether a few reads in a row have stalled at a member, or many look distant. */
   public static boolean isSuggestedByReads(List<MemberLatency> members) {
     List<LongSummaryStatistics> few = newReads(members, SlowLimits.READS_IN_A_ROW);
-    List<LongSummaryStatistics> many = newReads(members, SlowLimits.KEPT_READS);
+    List<LongSummaryStatistics> many = newReads(members, Limits.AVERAGED_CALLS);
     long steadiest = least(few, LongSummaryStatistics::getMax);
     long shortest = least(many, LongSummaryStatistics::getMin);
     return few.stream().anyMatch(own -> own.getMin() - steadiest > stallMargin(steadiest))

@@ -38,7 +38,7 @@ public record Limits(
   public static final long ELECTION_TIMEOUT = millis(1_000);
 
   /** A heartbeat that waits this long makes watches stale. An election is usually shorter. */
-  public static final long STALE = millis(2_000);
+  public static final long STALE_AFTER = millis(2_000);
 
   /** While no other member responds, it may be this machine that is cut off or overloaded. */
   public static final long LONE_TIMEOUT = millis(3_000);
@@ -78,6 +78,10 @@ public record Limits(
     writeTime = min(writeTime, MAX_ESTIMATE);
   }
 
+  public Limits with(long roundTrip, long quorumTime) {
+    return new Limits(settings, roundTrip, quorumTime, readTime, writeTime);
+  }
+
   /** A member that owes a response is probed after this time without data: 100 ms, at most 2 s. */
   public long quiet() {
     return atLeast(settings.quietThreshold().toNanos(), 2);
@@ -91,7 +95,8 @@ public record Limits(
   }
 
   /**
-   * A member may be the only silent one for this long, and each health check earns as much: 500 ms.
+   * A member may be the only silent one for this long. Each answered health check adds the same:
+   * 500 ms.
    */
   public long probeTimeout() {
     return wholeTicks(settings.probeTimeout().toNanos());

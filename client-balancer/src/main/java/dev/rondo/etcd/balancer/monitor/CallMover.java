@@ -98,6 +98,11 @@ final class CallMover {
     }
   }
 
+  /** Copies that were sent during an election could not help, and are needed just after it. */
+  void leaderChanged() {
+    balancedCopies.earn(BalancerLimits.COPIES.burst());
+  }
+
   private boolean mustLeave(AttemptStream call, boolean isStuck, MemberVerdict verdict) {
     CallAttempt attempt = call.attempt();
     // A write that is given up is not retried, so it needs no leader, only a member that answers.

@@ -77,6 +77,7 @@ public final class HealthMonitor {
   /** See {@link EndpointConnection#leaderChanged}. */
   public void leaderChanged(boolean hasLeader) {
     members.forEach(member -> member.connection().leaderChanged(hasLeader));
+    calls.leaderChanged();
   }
 
   /** Returns whether a write is in flight, also at a member that was disconnected. */
@@ -142,7 +143,7 @@ public final class HealthMonitor {
           connection.has(attempt -> attempt.kind() != CallAttempt.Kind.STREAM)
               || (connection.hasWatches() && heartbeat.compareTo(keepWarmInterval) < 0);
       if (connection.isReady() && !isUsed) {
-        member.probes().expectResponse();
+        member.health().signs().expectProbeResponse();
         member.prober().status();
       }
     }

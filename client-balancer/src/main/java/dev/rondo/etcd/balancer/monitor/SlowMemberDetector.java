@@ -157,7 +157,7 @@ final class SlowMemberDetector {
     if (members.size() < 2) {
       return;
     }
-    if (canWait()) {
+    if (connections.stream().allMatch(each -> canWait(each.health().responseTime()))) {
       postpone();
     } else {
       comparison = new LatencyComparison(members);
@@ -167,9 +167,8 @@ final class SlowMemberDetector {
   }
 
   /** With few reads no verdict is urgent, and a fleet must not queue behind its probes. */
-  private boolean canWait() {
-    return reads.get() < SlowLimits.FEW_READS
-        && connections.stream().allMatch(each -> each.health().responseTime() > SlowLimits.QUEUED);
+  private boolean canWait(long probeTime) {
+    return reads.get() < SlowLimits.FEW_READS && probeTime > SlowLimits.QUEUED;
   }
 
   private void startRound(LatencyComparison running) {
@@ -180,15 +179,16 @@ final class SlowMemberDetector {
       }
     }
     running.addRound();
-    schedule(() -> endRound(running), SlowLimits.ROUND);
+    long start = scheduler.nanoTime();
+    schedule(() -> endRound(running, start), SlowLimits.ROUND);
   }
 
-  private void endRound(LatencyComparison running) {
+  private void endRound(LatencyComparison running, long start) {
     boolean isAnswered = members.stream().anyMatch(MemberLatency::isProbeAnswered);
-    if (canWait()) {
+    if (!isAnswered && canWait(scheduler.nanoTime() - start)) {
       postpone();
     } else if (!isAnswered && members.stream().anyMatch(MemberLatency::isProbeInFlight)) {
-      schedule(() -> endRound(running), SlowLimits.ROUND); // no member is ahead yet
+      schedule(() -> endRound(running, start), SlowLimits.ROUND); // no member is ahead yet
     } else if (!isAnswered || connections.stream().anyMatch(EndpointConnection::isTransferring)) {
       end(); // the probes have failed, or queued behind a large message of this client
     } else {
@@ -217,7 +217,7 @@ final class SlowMemberDetector {
       settleProbes(/* isFalseAlarm= */ scheduler.nanoTime() - changedAt < SlowLimits.RECHECK);
     }
     changedAt = scheduler.nanoTime();
-    pause = Limits.PROMPT;
+    pause = budget.tokens() < 0 ? SlowLimits.RECHECK : Limits.PROMPT;
     end();
     if (hasReturn && budget.tokens() >= 0) {
       compare(); // the others may be slow beside the member that has returned

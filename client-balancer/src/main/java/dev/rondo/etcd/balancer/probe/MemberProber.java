@@ -190,7 +190,7 @@ public final class MemberProber {
     MemberListResponse list = response.message();
     Code code = response.code();
     if (list != null) {
-      then.accept(MemberRoster.of(list));
+      then.accept(new MemberRoster(list.getMembersList()));
     } else if (response.isAuthRefusal() && !hadToken && sender.credentials.hasUser()) {
       rosterNeedsToken = true;
       roster(then);

@@ -3,7 +3,6 @@ package dev.rondo.etcd.balancer.probe;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.limits.Limits.SearchLimits;
 import dev.rondo.etcd.wire.Member;
-import dev.rondo.etcd.wire.MemberListResponse;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -16,18 +15,13 @@ public final class MemberRoster {
   private final List<Member> members;
   private final Set<Long> voters;
 
-  private MemberRoster(List<Member> members) {
+  MemberRoster(List<Member> members) {
     this.members = members;
     this.voters =
         members.stream()
             .filter(member -> !member.getIsLearner())
             .map(Member::getID)
             .collect(Collectors.toUnmodifiableSet());
-  }
-
-  /** Returns the roster of a response. */
-  public static MemberRoster of(MemberListResponse response) {
-    return new MemberRoster(response.getMembersList());
   }
 
   /** Returns whether the list is that of etcd's gRPC proxy, which names itself, without an ID. */

@@ -3,60 +3,66 @@ package dev.rondo.etcd.balancer.probe;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Int32Value;
 import dev.rondo.etcd.balancer.internal.ReadableKey;
+import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.latency.ReadPath;
-import dev.rondo.etcd.wire.ClusterGrpc;
-import dev.rondo.etcd.wire.KVGrpc;
-import dev.rondo.etcd.wire.MaintenanceGrpc;
 import dev.rondo.etcd.wire.MemberListRequest;
 import dev.rondo.etcd.wire.MemberListResponse;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
+import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.StatusRequest;
 import dev.rondo.etcd.wire.StatusResponse;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The requests that probes consist of. */
-record ProbeRequest<Q, R>(MethodDescriptor<Q, R> method, Q message, Supplier<Metadata> headers) {
+record ProbeRequest<Q, R>(
+    MethodDescriptor<Q, R> method,
+    Q message,
+    Supplier<Metadata> headers,
+    Function<R, ResponseHeader> header) {
   /** Every etcd responds, with or without a leader or a vote. Newer versions may want a token. */
   static final ProbeRequest<?, StatusResponse> STATUS =
-      of(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+      of(Rpcs.Maintenance.STATUS, StatusRequest.getDefaultInstance());
 
   /** Likewise. */
   static final ProbeRequest<?, MemberListResponse> MEMBER_LIST =
-      of(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance());
+      of(Rpcs.Cluster.LOCAL_LIST, MemberListRequest.getDefaultInstance());
 
   /** A voter serves this alone and for anybody, because it names no key. */
   static final ProbeRequest<?, TxnResponse> EMPTY_TXN =
-      of(KVGrpc.getTxnMethod(), TxnRequest.getDefaultInstance());
+      of(Rpcs.Kv.LOCAL_TXN, TxnRequest.getDefaultInstance());
 
   /** The same, which a member refuses if it sees no leader. */
   static final ProbeRequest<?, TxnResponse> EMPTY_TXN_WITH_LEADER =
-      EMPTY_TXN.with(Rpcs.Kv.TXN::headers);
+      of(Rpcs.Kv.READ_TXN, TxnRequest.getDefaultInstance());
 
   /** A linearizable read. */
-  static final ProbeRequest<?, RangeResponse> READ =
-      of(KVGrpc.getRangeMethod(), Rpcs.Kv.EMPTY_READ).with(Rpcs.Kv.GET::headers);
+  static final ProbeRequest<?, RangeResponse> READ = of(Rpcs.Kv.GET, Rpcs.Kv.EMPTY_READ);
 
   /**
    * gRPC's standard health check, which etcd answers from memory and without a login. Two of
    * protobuf's own types have the same encoding as its messages, which saves {@code grpc-services}.
    */
   static final ProbeRequest<?, Int32Value> HEALTH_CHECK =
-      of(
+      new ProbeRequest<>(
           MethodDescriptor.newBuilder(
                   ProtoUtils.marshaller(Empty.getDefaultInstance()),
                   ProtoUtils.marshaller(Int32Value.getDefaultInstance()))
               .setType(MethodDescriptor.MethodType.UNARY)
               .setFullMethodName("grpc.health.v1.Health/Check")
               .build(),
-          Empty.getDefaultInstance());
+          Empty.getDefaultInstance(),
+          Metadata::new,
+          reply -> ResponseHeader.getDefaultInstance());
 
   static final Int32Value SERVING = Int32Value.of(1);
 
@@ -66,7 +72,8 @@ record ProbeRequest<Q, R>(MethodDescriptor<Q, R> method, Q message, Supplier<Met
         readable == null
             ? Rpcs.Kv.EMPTY_READ
             : Rpcs.Kv.EMPTY_READ.toBuilder().setKey(readable.key()).build();
-    return of(KVGrpc.getRangeMethod(), read).with(ProbeRequest::heartbeatHeaders);
+    return new ProbeRequest<>(
+        Rpcs.Kv.GET.method(), read, ProbeRequest::heartbeatHeaders, READ.header());
   }
 
   private static Metadata heartbeatHeaders() {
@@ -75,12 +82,13 @@ record ProbeRequest<Q, R>(MethodDescriptor<Q, R> method, Q message, Supplier<Met
     return headers;
   }
 
-  private static <Q, R> ProbeRequest<Q, R> of(MethodDescriptor<Q, R> method, Q message) {
-    return new ProbeRequest<>(method, message, Metadata::new);
+  private static <Q, R> ProbeRequest<Q, R> of(Rpc<Q, R> rpc, Q message) {
+    return new ProbeRequest<>(rpc.method(), message, rpc::headers, rpc.header());
   }
 
-  private ProbeRequest<Q, R> with(Supplier<Metadata> given) {
-    return new ProbeRequest<>(method, message, given);
+  ProbeResponse<R> ended(@Nullable R reply, Status status, long took) {
+    var known = reply == null ? ResponseHeader.getDefaultInstance() : header.apply(reply);
+    return new ProbeResponse<>(reply, known, status, took);
   }
 
   ReadPath path() {

@@ -4,11 +4,8 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.latency.TimedProbe.ProbeResult;
 import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.transport.FailureReason;
-import dev.rondo.etcd.wire.MemberListResponse;
-import dev.rondo.etcd.wire.RangeResponse;
 import dev.rondo.etcd.wire.ResponseHeader;
 import dev.rondo.etcd.wire.StatusResponse;
-import dev.rondo.etcd.wire.TxnResponse;
 import io.grpc.Status;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * How a probe has ended.
  *
  * @param message null if the probe has failed
+ * @param header empty if there is none
  */
-record ProbeResponse<R>(@Nullable R message, Status status, long took) {
+record ProbeResponse<R>(@Nullable R message, ResponseHeader header, Status status, long took) {
 
   /** The codes with which etcd refuses requests without a login. */
   private static final Set<Status.Code> AUTH_REFUSALS =
@@ -28,20 +26,6 @@ record ProbeResponse<R>(@Nullable R message, Status status, long took) {
   /** Returns the code of the failure. */
   Code code() {
     return status.isOk() ? Code.UNKNOWN : FailureReason.code(status);
-  }
-
-  /** Returns the header, which is empty if the response has none. */
-  ResponseHeader header() {
-    if (message instanceof StatusResponse reply) {
-      return reply.getHeader();
-    } else if (message instanceof RangeResponse range) {
-      return range.getHeader();
-    } else if (message instanceof TxnResponse txn) {
-      return txn.getHeader();
-    }
-    return message instanceof MemberListResponse list
-        ? list.getHeader()
-        : ResponseHeader.getDefaultInstance();
   }
 
   /** etcd checks permissions last, so that refusal has taken all the work of an answer. */

@@ -122,7 +122,7 @@ public final class ProbeSender {
       Consumer<ProbeResponse<R>> then) {
     if (scheduler.isClosed()) {
       then.accept(
-          new ProbeResponse<>(null, Status.CANCELLED.withDescription("the client was closed"), 0));
+          request.ended(null, Status.CANCELLED.withDescription("the client was closed"), 0));
       return;
     }
     Metadata headers = request.headers().get();
@@ -139,7 +139,7 @@ public final class ProbeSender {
         headers,
         scheduler.deadline(timeout),
         (message, status) -> {
-          var response = new ProbeResponse<R>(message, status, scheduler.nanoTime() - start);
+          var response = request.ended(message, status, scheduler.nanoTime() - start);
           reportLife(request, response);
           if (token != null) {
             reportToken(token, response);

@@ -191,12 +191,7 @@ public final class EndpointPicker extends SubchannelPicker {
 
   /** Returns the oldest connection that a pinned call may use, if there is one. */
   private List<EndpointConnection> only(Pin pinned) {
-    for (EndpointConnection connection : targets.all()) {
-      if (pinned.allows(connection.member())) {
-        return List.of(connection);
-      }
-    }
-    return List.of();
+    return targets.all().stream().filter(each -> pinned.allows(each.member())).limit(1).toList();
   }
 
   /**

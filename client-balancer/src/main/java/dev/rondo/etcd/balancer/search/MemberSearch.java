@@ -37,7 +37,6 @@ public final class MemberSearch {
   private final SearchPace pace;
   private @Nullable MemberRoster roster; // null until a member has answered or refused
   private Set<Long> reached = Set.of();
-  private long missingLeader; // 0 unless the leader works, and is not connected
   private int triesInFlight;
   private int turn; // of the endpoints
   private @Nullable Timer nextTry;
@@ -72,7 +71,8 @@ public final class MemberSearch {
       return;
     }
     noteGainsAndLosses();
-    noteLeader();
+    long leaderId = leader.getAsLong();
+    pace.setMissingLeader(isAnyBalanced() && !reached.contains(leaderId) ? leaderId : 0);
     List<SearchedEndpoint> candidates = candidates();
     if (isWorthATry(candidates)) {
       nextTry =
@@ -171,17 +171,6 @@ public final class MemberSearch {
     } else {
       pace.restart();
     }
-  }
-
-  /** Writes that go to a follower wait when that fails, so the leader is worth more tries. */
-  private void noteLeader() {
-    long id = leader.getAsLong();
-    long missing = isAnyBalanced() && !reached.contains(id) ? id : 0;
-    if (missing != 0 && missing != missingLeader) {
-      pace.restart();
-    }
-    missingLeader = missing;
-    pace.setEager(missing != 0);
   }
 
   /** Before the list has come, only a member that fails is a reason to look. */

@@ -16,6 +16,7 @@ final class SearchPace {
   private final Budget budget;
   private int tries; // since the last restart
   private int quickTries = SearchLimits.QUICK_TRIES;
+  private long missingLeader; // 0 unless the leader works, and is not connected
   private long lastAt; // the latest try or restart
   private double jitter = 1;
 
@@ -30,9 +31,13 @@ final class SearchPace {
     tries = 0;
   }
 
-  /** Sets whether more quick tries are allowed than usual. */
-  void setEager(boolean isEager) {
-    quickTries = isEager ? SearchLimits.EAGER_TRIES : SearchLimits.QUICK_TRIES;
+  /** Writes that go to a follower wait when that fails, so the leader is worth more tries. */
+  void setMissingLeader(long id) {
+    if (id != 0 && id != missingLeader) {
+      restart();
+    }
+    missingLeader = id;
+    quickTries = id != 0 ? SearchLimits.EAGER_TRIES : SearchLimits.QUICK_TRIES;
   }
 
   /** Begins again with the shortest pause after the quick tries. */

@@ -93,24 +93,19 @@ public final class EndpointConnection {
   }
 
   /**
-   * Looks out for a balancer of requests.
+   * Sets what runs, on any thread, when a response is from another sender than the first.
    *
-   * @param isLikely whether to {@linkplain #mayBeBalancer reckon with one} from the start
-   * @param action runs on any thread when a response is from another member than the first
+   * @param mayBeBalancer whether to {@linkplain #mayBeBalancer reckon with one} from the start
    */
-  public void detectBalancer(boolean isLikely, Runnable action) {
-    responsesToTell.set(isLikely ? RESPONSES_TO_TELL : 0);
-    onOtherMember = action;
+  public void watchSenders(boolean mayBeBalancer, Runnable onOtherMember, Runnable onOtherCluster) {
+    responsesToTell.set(mayBeBalancer ? RESPONSES_TO_TELL : 0);
+    this.onOtherMember = onOtherMember;
+    this.onOtherCluster = onOtherCluster;
   }
 
   /** Returns whether too few responses have come to tell that one member gets all requests. */
   public boolean mayBeBalancer() {
     return responsesToTell.get() > 0;
-  }
-
-  /** Sets what runs, on any thread, when a response is from another cluster than the first. */
-  public void detectOtherCluster(Runnable action) {
-    onOtherCluster = action;
   }
 
   /** Checks who has sent a response, because a proxy may lead the connection elsewhere. */

@@ -9,6 +9,7 @@ import dev.rondo.etcd.balancer.health.ConnectionState.WaitingRequest;
 import dev.rondo.etcd.balancer.health.MemberEvidence.HealthReply;
 import dev.rondo.etcd.balancer.health.MemberEvidence.LatestProbe;
 import dev.rondo.etcd.balancer.health.MemberEvidence.Life;
+import dev.rondo.etcd.balancer.health.MemberEvidence.Owed;
 import dev.rondo.etcd.balancer.health.MemberEvidence.Quorum;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.limits.LivenessSettings;
@@ -128,11 +129,20 @@ final class ImaginedMember {
     long roundTrip = is(Trait.DISTANT) ? 6 * TICK : 0;
     return is(Trait.BUSY)
         ? new Life(
-            heardAt == now, heardAt, false, reply, false, allowance, roundTrip, 6 * TICK, now, now)
+            heardAt == now,
+            heardAt,
+            Owed.NOTHING,
+            reply,
+            false,
+            allowance,
+            roundTrip,
+            6 * TICK,
+            now,
+            now)
         : new Life(
             heardAt == now,
             heardAt,
-            false,
+            Owed.NOTHING,
             reply,
             false,
             allowance,

@@ -172,10 +172,8 @@ class JudgeTest {
       var evidence =
           new Judge.Evidence(
               now,
-              LivenessSettings.DEFAULT,
+              Ruling.first(LivenessSettings.DEFAULT).limits(),
               20 * TICK,
-              0,
-              0,
               members.stream().map(member -> member.evidenceAt(now)).toList());
       Judge.Result result = Judge.judge(evidence, round);
       assertThat(Judge.judge(evidence, round)).as("the same evidence again").isEqualTo(result);

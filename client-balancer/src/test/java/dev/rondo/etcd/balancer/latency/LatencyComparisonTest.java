@@ -189,8 +189,8 @@ class LatencyComparisonTest {
 
   @Test
   void manySlightlyLateReadsRaiseADoubtUnlessTheMemberIsSlowAlready() {
-    read(b, 128, 1);
-    read(a, 128, 5);
+    read(b, 64, 1);
+    read(a, 64, 5);
     assertThat(LatencyComparison.isSuggestedByReads(members)).isTrue();
 
     a.markSlow(ofMillis(4));

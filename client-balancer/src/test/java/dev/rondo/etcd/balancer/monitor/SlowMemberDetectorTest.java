@@ -199,4 +199,13 @@ class SlowMemberDetectorTest {
 
     assertThat(latency(a).isSlow()).isTrue();
   }
+
+  @Test
+  void withAnOverdrawnBudgetANewVerdictIsCheckedLikeAnOldOne() {
+    detector.budget().spend(1);
+    time.advance(ofSeconds(3));
+    makeSlow(a);
+
+    assertThat(probesDuring(ofMillis(700), () -> {})).isZero();
+  }
 }

@@ -241,7 +241,8 @@ class ArchitectureTest {
             "ProbeSender",
             "MemberProber",
             "QuorumProber",
-            "RepeatedProbe");
+            "RepeatedProbe",
+            "HealthMonitor");
     assertThat(
             accessesTo(evidence)
                 .map(JavaAccess::getTarget)

@@ -65,7 +65,8 @@ class VerdictTimesTest {
     Duration served = cluster.runUntil("all are served", reads::isDone);
 
     assertAbout(served, usual("`SILENT`"));
-    assertAbout(served.plus(until(follower, MemberVerdict.NOT_CONNECTED)), usual("the same, if"));
+    assertAbout(
+        served.plus(until(follower, MemberVerdict.NOT_CONNECTED)), usual("`NOT_CONNECTED` if"));
   }
 
   @Test
@@ -95,7 +96,7 @@ class VerdictTimesTest {
     SimulatedMember watched = watch();
     watched.delayPeers(ofHours(1));
 
-    assertAbout(until(watched, MemberVerdict.BEHIND), usual("the same, with only"));
+    assertAbout(until(watched, MemberVerdict.BEHIND), usual("`BEHIND` in"));
   }
 
   @Test
