@@ -84,7 +84,7 @@ public final class LatencyComparison {
   /** Records that each member has a probe in flight, which may be that of the round before. */
   public void addRound() {
     rounds++;
-    probes.forEach((member, series) -> member.latestProbe().ifPresent(series::add));
+    probes.forEach((member, series) -> series.add(member.latestProbe()));
   }
 
   /** Returns whether the member has stalled in this comparison, while another one has answered. */

@@ -15,7 +15,7 @@ public final class MemberLatency {
   private final RecentCalls reads = new RecentCalls(SlowLimits.KEPT_READS);
   private long readsAtComparison;
   private volatile @Nullable Duration slowBy; // null while the member is in turn
-  private @Nullable TimedProbe latestProbe;
+  private TimedProbe latestProbe = TimedProbe.NOT_SENT;
   private long earlierProbeNanos; // of the probe before the latest; 0 if that was refused
 
   /** Records a successful read. */
@@ -44,21 +44,13 @@ public final class MemberLatency {
 
   /** Records that a probe begins. */
   public TimedProbe newProbe(long now) {
-    earlierProbeNanos = latestProbe == null || latestProbe.isRefused() ? 0 : latestProbe.nanos(now);
-    latestProbe = new TimedProbe(now);
+    earlierProbeNanos = latestProbe.isRefused() ? 0 : latestProbe.nanos(now);
+    latestProbe = new TimedProbe(now, null);
     return latestProbe;
   }
 
-  public boolean isProbeInFlight() {
-    return latestProbe != null && latestProbe.isInFlight();
-  }
-
-  public boolean isProbeAnswered() {
-    return latestProbe != null && latestProbe.isAnswered();
-  }
-
-  Optional<TimedProbe> latestProbe() {
-    return Optional.ofNullable(latestProbe);
+  public TimedProbe latestProbe() {
+    return latestProbe;
   }
 
   /** Returns the best guess for a probe that is still in flight. */

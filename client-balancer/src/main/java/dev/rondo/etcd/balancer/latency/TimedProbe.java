@@ -14,11 +14,14 @@ public final class TimedProbe {
     TIMED_OUT
   }
 
+  static final TimedProbe NOT_SENT = new TimedProbe(0, ProbeResult.REFUSED);
+
   private volatile long start;
   private volatile long end;
   private volatile @Nullable ProbeResult result; // null while in flight
 
-  TimedProbe(long now) {
+  TimedProbe(long now, @Nullable ProbeResult result) {
+    this.result = result;
     this.start = now;
   }
 
@@ -32,11 +35,11 @@ public final class TimedProbe {
     result = how;
   }
 
-  boolean isInFlight() {
+  public boolean isInFlight() {
     return result == null;
   }
 
-  boolean isAnswered() {
+  public boolean isAnswered() {
     return result == ProbeResult.ANSWERED;
   }
 

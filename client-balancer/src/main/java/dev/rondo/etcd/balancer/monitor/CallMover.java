@@ -68,6 +68,9 @@ final class CallMover {
    * @param witness the same connection, or another one if it takes no more probes
    */
   void check(EndpointConnection connection, MonitoredConnection witness) {
+    if (findLostWrites(connection, witness.connection())) {
+      witness.quorum().probe();
+    }
     MemberVerdict verdict = connection.health().verdict();
     boolean isOvertaken = RoutingRules.isOvertaken(verdict);
     boolean mayBeStuck = isOvertaken && !connection.isSaturated();
@@ -90,6 +93,31 @@ final class CallMover {
     }
   }
 
+  /**
+   * Counts a tick for the writes of a connection, and returns whether the witness should get a
+   * quorum probe. Raft does not tell a follower that a forwarded write was dropped, so etcd would
+   * respond only after its own timeout of seven seconds.
+   */
+  static boolean findLostWrites(EndpointConnection connection, EndpointConnection witness) {
+    if (!witness.isFree()
+        || connection.isUnresponsive()
+        || connection.health().isDefragmenting()
+        || connection.isSaturated()) {
+      return false;
+    }
+    boolean isProbeDue = false;
+    for (AttemptStream stream : connection.attempts()) {
+      PendingWrite write = stream.attempt().write();
+      if (write != null && stream.isUnanswered()) {
+        if (stream.isLogin() && !connection.isEnded()) { // without a token, no leader may be named
+          write.loginMetElection(stream.hasMetElection(), connection.health(), stream.startNanos());
+        }
+        isProbeDue |= write.tick(stream.waitedAfterAllUploads(), witness.health());
+      }
+    }
+    return isProbeDue;
+  }
+
   /** Sends a copy of a read, to another member if there is one, unless the budget is used up. */
   void copy(AttemptStream read, Hedge hedge, Budget budget) {
     if (budget.trySpend()) {
@@ -110,8 +138,7 @@ final class CallMover {
         call.mayMove() ? attempt.request().requiredMember() : RequiredMember.VOTERS;
     boolean isLinearizable =
         required == RequiredMember.QUORUM && !attempt.isSuperseded() && call.waited() >= 0;
-    Traffic traffic =
-        isStuck ? Traffic.STUCK_CALL : isLinearizable ? Traffic.LINEARIZABLE_READ : Traffic.CALL;
+    Traffic traffic = isStuck || isLinearizable ? Traffic.STUCK_CALL : Traffic.CALL;
     return (isStuck || (call.mayMove() && attempt.earlierEvictions() == 0))
         && RoutingRules.mustLeave(traffic, verdict, balancer.targets().get().verdicts(required));
   }

@@ -113,11 +113,7 @@ public final class HealthMonitor {
 
   private void moveCalls(MonitoredConnection member) {
     member.connection().evictAttempts();
-    MonitoredConnection witness = member.connection().isEnded() ? standIn(member) : member;
-    if (LostWriteDetector.check(member.connection(), witness.connection())) {
-      witness.quorum().probe();
-    }
-    calls.check(member.connection(), witness);
+    calls.check(member.connection(), member.connection().isEnded() ? standIn(member) : member);
   }
 
   /** A member that stops takes no probes, and nginx retires a connection after 1,000 requests. */

@@ -6,6 +6,7 @@ import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.latency.LatencyComparison;
 import dev.rondo.etcd.balancer.latency.MemberLatency;
 import dev.rondo.etcd.balancer.latency.ReadPath;
+import dev.rondo.etcd.balancer.latency.TimedProbe;
 import dev.rondo.etcd.balancer.limits.Budget;
 import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.Limits.MoveLimits;
@@ -173,7 +174,7 @@ final class SlowMemberDetector {
 
   private void startRound(LatencyComparison running) {
     for (EndpointConnection connection : connections) {
-      if (!connection.health().latency(path).isProbeInFlight()) {
+      if (!connection.health().latency(path).latestProbe().isInFlight()) {
         probes++;
         probe.accept(connection, path);
       }
@@ -184,10 +185,11 @@ final class SlowMemberDetector {
   }
 
   private void endRound(LatencyComparison running, long start) {
-    boolean isAnswered = members.stream().anyMatch(MemberLatency::isProbeAnswered);
+    List<TimedProbe> latest = members.stream().map(MemberLatency::latestProbe).toList();
+    boolean isAnswered = latest.stream().anyMatch(TimedProbe::isAnswered);
     if (!isAnswered && canWait(scheduler.nanoTime() - start)) {
       postpone();
-    } else if (!isAnswered && members.stream().anyMatch(MemberLatency::isProbeInFlight)) {
+    } else if (!isAnswered && latest.stream().anyMatch(TimedProbe::isInFlight)) {
       schedule(() -> endRound(running, start), SlowLimits.ROUND); // no member is ahead yet
     } else if (!isAnswered || connections.stream().anyMatch(EndpointConnection::isTransferring)) {
       end(); // the probes have failed, or queued behind a large message of this client

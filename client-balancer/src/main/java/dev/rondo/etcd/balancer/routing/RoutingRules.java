@@ -14,9 +14,7 @@ public final class RoutingRules {
   public enum Traffic {
     /** A call that may be retried, and that its member may answer although it is behind. */
     CALL,
-    /** A read that is not answered before its member has caught up. */
-    LINEARIZABLE_READ,
-    /** A call that has waited much longer than calls usually take. */
+    /** A linearizable read, which waits for its member to catch up, or any very late call. */
     STUCK_CALL,
     /** Watches, or renewals at a member that does not lead. */
     STREAM

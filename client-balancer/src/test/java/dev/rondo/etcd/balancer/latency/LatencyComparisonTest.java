@@ -42,7 +42,7 @@ class LatencyComparisonTest {
   }
 
   private void probe(MemberLatency member, int millis) {
-    if (member.isProbeInFlight()) {
+    if (member.latestProbe().isInFlight()) {
       return;
     }
     TimedProbe probe = member.newProbe(now);

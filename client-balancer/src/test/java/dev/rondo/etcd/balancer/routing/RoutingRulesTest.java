@@ -25,9 +25,9 @@ class RoutingRulesTest {
           DEFRAGMENTING | last resort | false       |
           STALE         | last resort | false       |
           NO_QUORUM     | last resort | true        |
-          BEHIND        | last resort | false       | LINEARIZABLE_READ STUCK_CALL STREAM
-          ISOLATED      | last resort | true        | LINEARIZABLE_READ STUCK_CALL STREAM
-          SILENT        | never       | false       | CALL LINEARIZABLE_READ STUCK_CALL STREAM
+          BEHIND        | last resort | false       | STUCK_CALL STREAM
+          ISOLATED      | last resort | true        | STUCK_CALL STREAM
+          SILENT        | never       | false       | CALL STUCK_CALL STREAM
           NOT_CONNECTED | never       | false       |
           """)
   void eachVerdictHasItsActions(
@@ -48,7 +48,7 @@ class RoutingRulesTest {
   @ParameterizedTest
   @EnumSource
   void onlyTheCallsOfASilentMemberLeaveForOneThatIsInTroubleToo(MemberVerdict verdict) {
-    String expected = verdict == MemberVerdict.SILENT ? "CALL LINEARIZABLE_READ STUCK_CALL" : "";
+    String expected = verdict == MemberVerdict.SILENT ? "CALL STUCK_CALL" : "";
 
     assertThat(leaving(verdict, List.of(MemberVerdict.NO_QUORUM, MemberVerdict.BEHIND)))
         .isEqualTo(expected);

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests when a write without a response counts as lost. Times are those of the tick clock. */
-class LostWriteDetectorTest {
+class LostWriteTimesTest {
   private static final long NEVER = 10_000;
 
   private final FakeConnections fakes = new FakeConnections();
@@ -44,7 +44,7 @@ class LostWriteDetectorTest {
           .probeEnded(hasQuorum ? ProbeResult.ANSWERED : ProbeResult.REFUSED);
     }
     context.judge(Map.of(witness.health(), witness.state(/* isVoter= */ true, 0)));
-    if (LostWriteDetector.check(connection, witness)) {
+    if (CallMover.findLostWrites(connection, witness)) {
       probe(witness);
     }
   }
