@@ -58,6 +58,10 @@ final class Assessment {
     actions.add(action);
   }
 
+  boolean wants(WantedAction action) {
+    return actions.contains(action);
+  }
+
   void wantIf(WantedAction action, boolean condition) {
     if (condition) {
       want(action);

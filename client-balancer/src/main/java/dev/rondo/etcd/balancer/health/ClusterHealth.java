@@ -33,7 +33,7 @@ public final class ClusterHealth {
     this.settings = settings;
     this.clock = clock;
     this.scheduler = scheduler;
-    this.round = new LagRules.Round.Closed(clock.nanoTime());
+    this.round = new LagRules.Round.Closed(clock.nanoTime(), clock.nanoTime());
     this.heartbeat = settings.heartbeat().toNanos();
   }
 

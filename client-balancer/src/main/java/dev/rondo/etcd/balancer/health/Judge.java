@@ -46,7 +46,7 @@ final class Judge {
     List<Ruling> rulings = new ArrayList<>();
     long pause = TickClock.UNTIL_STARTED;
     for (Assessment member : members) {
-      allowMoves(member);
+      allowMoves(member, next);
       rulings.add(member.ruling());
       pause = Math.min(pause, pause(member, evidence.heartbeat()));
     }
@@ -89,11 +89,11 @@ final class Judge {
    * A verdict outlasts the stall that has caused it, and this client may have caused the stall.
    * Calls move anyway.
    */
-  private static void allowMoves(Assessment member) {
+  private static void allowMoves(Assessment member, LagRules.Round round) {
     boolean isStillLate =
         member.liveness.isSuspect(member.limits)
             || (member.lag instanceof Lag.Behind && LagRules.isLate(member));
-    if (isStillLate && member.connection.stalledFor() == 0) {
+    if (isStillLate && member.connection.stalledFor() == 0 && member.now - round.settledAt() >= 0) {
       member.want(MOVE_STREAMS);
       member.wantIf(EVICT_STREAMS, member.quorum.awaitedFor() >= MoveLimits.HUNG_STREAM);
     }

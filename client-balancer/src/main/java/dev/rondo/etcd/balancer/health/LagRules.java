@@ -2,6 +2,7 @@ package dev.rondo.etcd.balancer.health;
 
 import static dev.rondo.etcd.balancer.health.WantedAction.PROBE_QUORUM;
 import static dev.rondo.etcd.balancer.health.WantedAction.PROBE_STATUS;
+import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 
 import dev.rondo.etcd.balancer.health.ConnectionState.WaitingRequest;
 import dev.rondo.etcd.balancer.health.MemberEvidence.LatestProbe;
@@ -21,14 +22,14 @@ import java.util.List;
 final class LagRules {
   /** The comparison of all voters. */
   sealed interface Round {
-    /**
-     * None is under way. One has ended without an answer at this time, so earlier probes start no
-     * other.
-     */
-    record Closed(long unansweredAt) implements Round {}
+    /** Returns when all members have had time to recover from a stall that they shared. */
+    long settledAt();
+
+    /** None is under way. Probes from before the last one without an answer start no other. */
+    record Closed(long unansweredAt, long settledAt) implements Round {}
 
     /** All were probed, and none has answered. */
-    record Open(long startedAt, int ticks, Closed before) implements Round {}
+    record Open(long startedAt, int ticks, long unansweredAt, long settledAt) implements Round {}
   }
 
   private LagRules() {}
@@ -46,7 +47,7 @@ final class LagRules {
         boolean hasLateRequest = hasLateRequest(member);
         member.wantIf(PROBE_QUORUM, hasLateRequest);
         if (round instanceof Round.Closed closed && needsRound(member, hasLateRequest, closed)) {
-          round = new Round.Open(now, 0, closed);
+          round = new Round.Open(now, 0, closed.unansweredAt(), closed.settledAt());
         }
       }
     }
@@ -60,13 +61,12 @@ final class LagRules {
   /** Returns whether a probe waits for too long, and not behind a large response. */
   static boolean isLate(Assessment member) {
     LatestProbe probe = member.quorum.probe();
-    // An election fails the probe of a sound member. The pause until the next is not its fault.
-    boolean isAskedAgain =
-        probe.wasRefused() && probe.isInFlight() && !member.quorum.isLeaderless();
     long late = member.limits.lateProbe();
-    return member.quorum.awaitedFor() >= late
-        && !(isAskedAgain && member.now - probe.startedAt() < late)
-        && !member.connection.isReceiving();
+    // An election fails the probe of a sound member, so the next one gets its own time.
+    boolean isJustAsked =
+        probe.isInFlight() ? member.now - probe.startedAt() < late : member.wants(PROBE_QUORUM);
+    boolean isExcused = isJustAsked && probe.wasRefused() && !member.quorum.isLeaderless();
+    return member.quorum.awaitedFor() >= late && !isExcused && !member.connection.isReceiving();
   }
 
   /** Returns whether a quorum probe counts as a waiting call. Any data puts that off. */
@@ -135,8 +135,9 @@ final class LagRules {
         voters.stream().filter(member -> member.quorum.isCurrentAt(open.startedAt())).toList();
     if (answered.isEmpty()) {
       return voters.stream().anyMatch(member -> member.quorum.probe().isInFlight())
-          ? new Round.Open(open.startedAt(), open.ticks() + 1, open.before())
-          : new Round.Closed(now);
+          ? new Round.Open(
+              open.startedAt(), open.ticks() + 1, open.unansweredAt(), open.settledAt())
+          : new Round.Closed(now, now);
     }
     for (Assessment member : voters) {
       if (member.quorum.isAwaited() && !answered.contains(member)) {
@@ -146,7 +147,8 @@ final class LagRules {
     if (voters.stream().allMatch(member -> member.lag instanceof Lag.Behind)) {
       answered.forEach(best -> best.lag = new Lag.Current());
     }
-    return open.before();
+    long grace = Math.max(Math.min(open.ticks() * TICK, Limits.BUSY), open.settledAt() - now);
+    return new Round.Closed(open.unansweredAt(), now + grace);
   }
 
   private static void overtake(Assessment member, List<Assessment> voters) {

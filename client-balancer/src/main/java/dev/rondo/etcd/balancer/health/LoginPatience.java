@@ -61,7 +61,7 @@ final class LoginPatience {
     long limit =
         Limits.doubled(isBusy ? LoginLimits.BUSY_SILENCE : LoginLimits.SILENCE, login.moves());
     return !elsewhere.isEmpty()
-        && member.ruling().actions().contains(GIVE_UP_CALLS)
+        && member.wants(GIVE_UP_CALLS)
         && member.liveness.silentFor() >= limit;
   }
 

@@ -49,7 +49,7 @@ public final class LatencyComparison {
 
     /** On a busy machine, many reads show a distance better than a few probes. */
     long shortestWithReads() {
-      return Math.min(shortest, member.latestReads(member.newReads()).getMin());
+      return Math.min(shortest, member.latestReads(member.newReads(), 0).getMin());
     }
   }
 
@@ -66,18 +66,21 @@ public final class LatencyComparison {
 
   /** Returns whether a few reads in a row have stalled at a member, or many look distant. */
   public static boolean isSuggestedByReads(List<MemberLatency> members) {
-    List<LongSummaryStatistics> few = newReads(members, SlowLimits.READS_IN_A_ROW);
-    List<LongSummaryStatistics> many = newReads(members, Limits.AVERAGED_CALLS);
+    List<LongSummaryStatistics> few = newReads(members, SlowLimits.READS_IN_A_ROW, 0);
+    List<LongSummaryStatistics> many = newReads(members, Limits.AVERAGED_CALLS, 0);
     long steadiest = least(few, LongSummaryStatistics::getMax);
-    long shortest = least(many, LongSummaryStatistics::getMin);
+    // When a delay of all members ends, one of them has the first quick reads.
+    var earlier = newReads(members, Limits.AVERAGED_CALLS, SlowLimits.READS_IN_A_ROW);
+    long shortest = least(earlier, LongSummaryStatistics::getMin);
     return few.stream().anyMatch(own -> own.getMin() - steadiest > stallMargin(steadiest))
         || many.stream().anyMatch(own -> own.getMin() - shortest > distantMargin(shortest));
   }
 
-  private static List<LongSummaryStatistics> newReads(List<MemberLatency> members, int count) {
+  private static List<LongSummaryStatistics> newReads(
+      List<MemberLatency> members, int count, int skipped) {
     return members.stream()
         .filter(member -> !member.isSlow() && member.newReads() >= count)
-        .map(member -> member.latestReads(count))
+        .map(member -> member.latestReads(count, skipped))
         .toList();
   }
 

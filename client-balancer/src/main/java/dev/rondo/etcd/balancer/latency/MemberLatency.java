@@ -38,8 +38,8 @@ public final class MemberLatency {
     return reads.count() - readsAtComparison;
   }
 
-  LongSummaryStatistics latestReads(long count) {
-    return reads.latest(count);
+  LongSummaryStatistics latestReads(long count, int skipped) {
+    return reads.latest(count, skipped);
   }
 
   /** Records that a probe begins. */

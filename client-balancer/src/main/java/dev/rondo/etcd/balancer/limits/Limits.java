@@ -435,7 +435,7 @@ public record Limits(
      */
     public static long lateAfter(RecentCalls reads) {
       long most =
-          max(LATE, 2 * min(reads.latest(READS_IN_A_ROW).getMin(), ProbeLimits.MAX_TIMEOUT));
+          max(LATE, 2 * min(reads.latest(READS_IN_A_ROW, 0).getMin(), ProbeLimits.MAX_TIMEOUT));
       return reads.count() < READS_IN_A_ROW ? LATE : clamp(2 * reads.secondLongest(), NOISE, most);
     }
 

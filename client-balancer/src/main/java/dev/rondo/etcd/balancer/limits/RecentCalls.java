@@ -33,11 +33,11 @@ public final class RecentCalls {
     return sum / times.length;
   }
 
-  /** Summarizes the times of so many latest calls, as far as they are kept. */
-  public LongSummaryStatistics latest(long calls) {
+  /** Summarizes the times of so many latest calls, as far as they are kept, but the last few. */
+  public LongSummaryStatistics latest(long calls, int skipped) {
     long end = count.get();
     var latest = new LongSummaryStatistics();
-    for (long i = end - Math.min(calls, times.length); i < end; i++) {
+    for (long i = end - Math.min(calls, times.length); i < end - skipped; i++) {
       long time = times[Math.floorMod(i, times.length)];
       if (time > 0) { // or else it is not visible yet
         latest.accept(time);

@@ -59,7 +59,7 @@ public final class Uploads {
             bytes,
             bytes > UploadLimits.SIMILAR_SIZE * largestAnswered
                 ? UploadLimits.SLOWEST_BYTE
-                : Math.min(measuredNanos / measuredBytes, UploadLimits.SLOWEST_BYTE));
+                : Math.min(measuredNanos / measuredBytes, (double) UploadLimits.SLOWEST_BYTE));
     pendingNanos += upload.expectedNanos;
     return upload;
   }

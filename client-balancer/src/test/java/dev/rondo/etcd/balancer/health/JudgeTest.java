@@ -166,7 +166,7 @@ class JudgeTest {
   private static <T> List<T> run(
       List<ImaginedMember> members, Function<ImaginedMember, T> finding) {
     List<T> findings = new ArrayList<>(List.of(finding.apply(members.get(0))));
-    LagRules.Round round = new LagRules.Round.Closed(0);
+    LagRules.Round round = new LagRules.Round.Closed(0, 0);
     for (int tick = 1; tick <= 300; tick++) {
       long now = tick * TICK;
       var evidence =

@@ -26,20 +26,8 @@ class DistantFollowerTest {
   @ValueSource(ints = {900, 1_000, 1_100, 1_200, 1_300, 1_400})
   void aWatchStaysAtItsFollower(int afterMillis) {
     try (SimulatedCluster cluster = new SimulatedCluster(1)) {
-      SimulatedProcess process = cluster.newProcess();
-      SimulatedMember distant = cluster.followers().get(0);
       SimulatedMember successor = cluster.followers().get(1);
-      process.link(distant).setLine(Duration.ofMillis(140), Integer.MAX_VALUE);
-      List<NetworkLink> near = List.of(process.link(cluster.leader()), process.link(successor));
-      List<ConnectionEvent> events = new ArrayList<>();
-      KvClient kv =
-          KvClient.over(cluster.connect(process, Connection.builder().listener(events::add)));
-      var unused = kv.watch(KeyRange.all(), batch -> {});
-      near.forEach(NetworkLink::block);
-      cluster.runUntil("the watch is there", () -> !distant.watchedKeys().isEmpty());
-      near.forEach(NetworkLink::heal);
-      cluster.advance(Duration.ofMinutes(3).plusMillis(afterMillis));
-      events.clear();
+      List<ConnectionEvent> events = watchAtFirstFollower(cluster, 140, afterMillis);
 
       cluster.leader().kill();
       cluster.advance(Duration.ofMillis(900));
@@ -48,6 +36,43 @@ class DistantFollowerTest {
 
       assertThat(events).noneMatch(ConnectionEvent.Rotated.class::isInstance);
     }
+  }
+
+  /** The near members are the first to answer then, so the others need a grace after that round. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 150, 300, 450, 600, 750, 900})
+  void aWatchStaysThereWhenTheLeaderHasPaused(int afterMillis) {
+    try (SimulatedCluster cluster = new SimulatedCluster(1)) {
+      SimulatedMember leader = cluster.leader();
+      List<ConnectionEvent> events = watchAtFirstFollower(cluster, 60, afterMillis);
+
+      leader.freeze();
+      cluster.advance(Duration.ofMillis(800));
+      leader.heal();
+      cluster.advance(Duration.ofSeconds(5));
+
+      assertThat(events).noneMatch(ConnectionEvent.Rotated.class::isInstance);
+    }
+  }
+
+  /** Returns the list that gets the later events of the client. */
+  private static List<ConnectionEvent> watchAtFirstFollower(
+      SimulatedCluster cluster, int roundTripMillis, int afterMillis) {
+    SimulatedProcess process = cluster.newProcess();
+    SimulatedMember distant = cluster.followers().get(0);
+    SimulatedMember other = cluster.followers().get(1);
+    process.link(distant).setLine(Duration.ofMillis(roundTripMillis), Integer.MAX_VALUE);
+    List<NetworkLink> near = List.of(process.link(cluster.leader()), process.link(other));
+    List<ConnectionEvent> events = new ArrayList<>();
+    KvClient kv =
+        KvClient.over(cluster.connect(process, Connection.builder().listener(events::add)));
+    var unused = kv.watch(KeyRange.all(), batch -> {});
+    near.forEach(NetworkLink::block);
+    cluster.runUntil("the watch is there", () -> !distant.watchedKeys().isEmpty());
+    near.forEach(NetworkLink::heal);
+    cluster.advance(Duration.ofMinutes(3).plusMillis(afterMillis));
+    events.clear();
+    return events;
   }
 
   @Test

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
+import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
@@ -122,7 +123,8 @@ class VerdictTimesTest {
   @Test
   void aFrozenFollowerTakesLongestIfAllAreFarAway() {
     cluster.members().forEach(member -> member.delayClients(ofMillis(1_200)));
-    Connection distant = cluster.connect();
+    var inTurn = Connection.builder().policy(PickPolicy.ROUND_ROBIN); // so no probe starts earlier
+    Connection distant = cluster.connect(cluster.newProcess(), inTurn);
     cluster.advance(ofSeconds(10));
     follower.freeze();
     var unused = Stream.generate(() -> KvClient.over(distant).async().get("key")).limit(3).toList();
