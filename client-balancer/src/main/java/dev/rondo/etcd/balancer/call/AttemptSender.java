@@ -130,7 +130,7 @@ final class AttemptSender<Q, R> {
   /** Sends a copy of the read in flight to another member. It does not count as an attempt. */
   void sendCopy(Hedge read, MemberKey late, @Nullable Token token, AttemptCallback<R> callback) {
     var anywhereElse = new PickRequest(requiredMember(), attempts, Set.of(late), null, true);
-    CallAttempt copy = new CallAttempt(anywhereElse, CallAttempt.Kind.READ);
+    CallAttempt copy = new CallAttempt(anywhereElse, CallAttempt.Kind.READ, null, null);
     copy.setUnary(rpc, /* earlierEvictions= */ 0, read, /* isCopy= */ true);
     calls.parent().runInContext(() -> start(newCall(copy), copy, token, callback));
   }

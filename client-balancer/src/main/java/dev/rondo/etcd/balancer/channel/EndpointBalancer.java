@@ -5,6 +5,7 @@ import dev.rondo.etcd.balancer.cluster.ClusterAdmission;
 import dev.rondo.etcd.balancer.cluster.ConnectedMember;
 import dev.rondo.etcd.balancer.cluster.KnownCluster;
 import dev.rondo.etcd.balancer.cluster.LeaderMonitor;
+import dev.rondo.etcd.balancer.cluster.LeaderTracker;
 import dev.rondo.etcd.balancer.connector.BalancerContext;
 import dev.rondo.etcd.balancer.connector.ChannelContext;
 import dev.rondo.etcd.balancer.connector.ConnectGracePeriod;
@@ -49,6 +50,7 @@ final class EndpointBalancer extends LoadBalancer {
   private final MonitoredContext synchronization;
   private final ContextTimers timers;
   private final HealthMonitor monitor;
+  private final LeaderTracker tracker;
   private final LeaderMonitor leaders;
   private final MemberSearch search;
   private final BalancerContext context;
@@ -83,17 +85,15 @@ final class EndpointBalancer extends LoadBalancer {
     Duration keepWarm = dropIn == null ? usual : Durations.min(usual, dropIn.keepWarm());
 
     publisher = new PickerPublisher(helper, timers, settings.policy(), () -> leaders().callHeld());
+    tracker = cluster.handOverLeader();
     var monitored =
         new MonitoredBalancer(
-            publisher::targets,
-            () -> leaders().leaderId(),
-            this::publish,
-            channel.listener()::onEvent);
+            publisher::targets, tracker::leaderId, this::publish, channel.listener()::onEvent);
     monitor = new HealthMonitor(timers, settings.liveness(), keepWarm, monitored);
     leaders =
         new LeaderMonitor(
             timers,
-            cluster.handOverLeader(),
+            tracker,
             this::members,
             publisher::hasHeldCall,
             monitor,
@@ -104,7 +104,7 @@ final class EndpointBalancer extends LoadBalancer {
             timers,
             settings.maxConnectionsPerEndpoint(),
             () -> connectors.values().stream().map(EndpointConnector::pool).toList(),
-            leaders::workingLeaderId,
+            () -> tracker.isMissing() ? 0 : tracker.leaderId(),
             this::updateSearch);
     gracePeriod = new ConnectGracePeriod(timers, this::publish);
     ClusterAdmission admission =
@@ -207,7 +207,7 @@ final class EndpointBalancer extends LoadBalancer {
                 policy,
                 connections(connected),
                 connections(voters),
-                connections(leaders.targets(voters)));
+                connections(tracker.leaderTargets(voters)));
     leaders.update(/* isUrgent= */ targets.leader().isEmpty() && !targets.voters().isEmpty());
     publisher.publish(
         targets,

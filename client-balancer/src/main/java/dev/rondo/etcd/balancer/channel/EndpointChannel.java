@@ -12,7 +12,6 @@ import dev.rondo.etcd.balancer.transport.ContextClassLoaderGuard;
 import dev.rondo.etcd.balancer.transport.FailureReason;
 import dev.rondo.etcd.balancer.transport.Pin;
 import io.grpc.CallOptions;
-import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
@@ -27,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>It outlives gRPC's channels, which a {@link ChannelKeeper} replaces.
  */
-public final class EndpointChannel extends Channel {
+public final class EndpointChannel {
   private final ConnectionSettings settings;
   private final KnownCluster cluster = new KnownCluster();
   private final ChannelKeeper keeper;
@@ -54,7 +53,6 @@ public final class EndpointChannel extends Channel {
    * Creates a call that ignores the cancellation and the deadline of the caller's {@link Context}:
    * a request that a gRPC service sends to etcd continues after the service has responded.
    */
-  @Override
   public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
     Context callers = Context.current();
     if (callers == Context.ROOT) {
@@ -67,11 +65,6 @@ public final class EndpointChannel extends Channel {
     } finally {
       lasting.detach(before);
     }
-  }
-
-  @Override
-  public String authority() {
-    return keeper.current().intercepted().authority();
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.balancer.cluster;
 
+import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.ClusterChanged;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
@@ -8,7 +10,6 @@ import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import io.grpc.Status;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,12 +30,7 @@ import org.slf4j.Logger;
 public final class ClusterAdmission {
   private static final Logger log = ConnectionLog.get();
 
-  /**
-   * The first member waits for the others for at most ten of these ticks. A pause of this process
-   * costs only one of them.
-   */
-  private static final Duration TICK = Duration.ofMillis(50);
-
+  /** How long the first member waits for the others. A pause of this process costs only one. */
   private static final int VOTE_TICKS = 10;
 
   /** What keeps one endpoint connected. */

@@ -8,7 +8,6 @@ import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.monitor.HealthMonitor;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -72,16 +71,6 @@ public final class LeaderMonitor {
   /** See {@link LeaderTracker#leaderId}. */
   public long leaderId() {
     return tracker.leaderId();
-  }
-
-  /** Returns the ID of the leader; 0 also if it was disconnected and may be down. */
-  public long workingLeaderId() {
-    return tracker.isMissing() ? 0 : tracker.leaderId();
-  }
-
-  /** See {@link LeaderTracker#leaderTargets}. */
-  public List<ConnectedMember> targets(List<ConnectedMember> connectedVoters) {
-    return tracker.leaderTargets(connectedVoters);
   }
 
   /** Handles a report of a member. */

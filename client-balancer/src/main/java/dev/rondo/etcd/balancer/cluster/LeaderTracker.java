@@ -130,7 +130,7 @@ public final class LeaderTracker {
   }
 
   /** Returns whether the leader was disconnected and may be down. */
-  boolean isMissing() {
+  public boolean isMissing() {
     return isLost && !isQuorumConfirmed;
   }
 
@@ -139,7 +139,7 @@ public final class LeaderTracker {
    * leader is unknown; or all, if the leader is alive but not connected, or if no member reports a
    * leader.
    */
-  List<ConnectedMember> leaderTargets(List<ConnectedMember> connectedVoters) {
+  public List<ConnectedMember> leaderTargets(List<ConnectedMember> connectedVoters) {
     for (ConnectedMember voter : connectedVoters) {
       MemberReport report = voter.report();
       if (report != null && isLeader(report)) {

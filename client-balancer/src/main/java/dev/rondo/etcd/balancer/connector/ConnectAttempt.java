@@ -210,8 +210,7 @@ final class ConnectAttempt {
 
   private void fail(ConnectFailure why) {
     if (!isOver) {
-      isOver = true;
-      Timer.stop(next);
+      cancel(why.status());
       owner.failed(proxy == null ? why : why.through(proxy));
     }
   }

@@ -65,11 +65,6 @@ public final class CallAttempt {
   private volatile @Nullable AttemptStream stream; // the last one; null until a transport has it
   private volatile @Nullable Status evictionReason;
 
-  /** Creates an attempt that is never taken for a lost write. */
-  public CallAttempt(PickRequest request, Kind kind) {
-    this(request, kind, null, null);
-  }
-
   /**
    * Creates an attempt.
    *

@@ -20,7 +20,10 @@ class AttemptFailureTest {
     return AttemptFailure.of(
         status,
         new CallAttempt(
-            new PickRequest(RequiredMember.ANY, 0, Set.of(), null, true), CallAttempt.Kind.READ));
+            new PickRequest(RequiredMember.ANY, 0, Set.of(), null, true),
+            CallAttempt.Kind.READ,
+            null,
+            null));
   }
 
   @ParameterizedTest

@@ -110,11 +110,11 @@ class EndpointChannelTest {
 
   private RangeResponse get() {
     return ClientCalls.blockingUnaryCall(
-        channel,
-        KVGrpc.getRangeMethod(),
-        CallOptions.DEFAULT
-            .withWaitForReady()
-            .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS),
+        channel.newCall(
+            KVGrpc.getRangeMethod(),
+            CallOptions.DEFAULT
+                .withWaitForReady()
+                .withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS)),
         RangeRequest.getDefaultInstance());
   }
 

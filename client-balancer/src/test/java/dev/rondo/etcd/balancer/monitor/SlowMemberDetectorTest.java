@@ -133,7 +133,7 @@ class SlowMemberDetectorTest {
     time.advance(ofSeconds(5));
 
     assertThat(early).isEqualTo(3 * 3);
-    assertThat(probesDuring(ofMillis(10_000), () -> read(20))).isEqualTo(3 * 10);
+    assertThat(probesDuring(ofSeconds(10), () -> read(20))).isEqualTo(3 * 10);
   }
 
   @Test
@@ -178,7 +178,7 @@ class SlowMemberDetectorTest {
   @Test
   void probesThatQueueBehindALargeRequestChangeNoVerdict() {
     var request = new PickRequest(RequiredMember.LEADER, 0, Set.of(), null, true);
-    a.start(new CallAttempt(request, CallAttempt.Kind.WRITE)).outboundWireSize(1 << 20);
+    a.start(new CallAttempt(request, CallAttempt.Kind.WRITE, null, null)).outboundWireSize(1 << 20);
     delays.put(a, 20);
 
     probesDuring(ofSeconds(2), this::lateRead);

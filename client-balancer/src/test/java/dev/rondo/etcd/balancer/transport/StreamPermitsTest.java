@@ -13,7 +13,8 @@ class StreamPermitsTest {
   private final StreamPermits permits = new StreamPermits(5); // of which calls may use two
 
   static CallAttempt attempt(Kind kind) {
-    return new CallAttempt(new PickRequest(RequiredMember.ANY, 0, Set.of(), null, true), kind);
+    return new CallAttempt(
+        new PickRequest(RequiredMember.ANY, 0, Set.of(), null, true), kind, null, null);
   }
 
   @Test
