@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.health;
 import static dev.rondo.etcd.balancer.health.WantedAction.GIVE_UP_CALLS;
 
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
+import dev.rondo.etcd.balancer.health.ConnectionState.Purpose;
 import dev.rondo.etcd.balancer.health.ConnectionState.WaitingRequest;
 import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.Limits.LoginLimits;
@@ -39,6 +40,16 @@ final class LoginPatience {
     return member.connection.isVoter()
         && member.life.isPromptSince(login.startedAt() + LoginLimits.FIRST_PROBE)
         && member.quorum.sinceSettled() >= login.age();
+  }
+
+  /**
+   * A balancer of requests is never quiet while a login is late, because it gets quorum probes. But
+   * their refusals have no term, and so hide an election.
+   */
+  static boolean needsTerm(Assessment member) {
+    return member.connection.isBalancer()
+        && member.now - member.life.probedAt() >= Limits.REPEAT
+        && member.connection.has(Purpose.LOGIN, login -> login.age() >= Limits.LATE);
   }
 
   /** Returns whether a login should leave its member. */

@@ -47,6 +47,7 @@ final class SilenceRules {
     }
     // At each tick, because probes time out, and one must be there when the member continues.
     member.wantIf(PROBE_STATUS, member.liveness instanceof Probed);
+    member.wantIf(PROBE_STATUS, LoginPatience.needsTerm(member));
   }
 
   private static boolean isNeeded(Assessment member) {

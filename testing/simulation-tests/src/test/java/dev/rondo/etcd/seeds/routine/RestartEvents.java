@@ -15,6 +15,7 @@ import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.simulation.network.Addressing;
 import dev.rondo.etcd.simulation.network.NetworkLink;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 /** Events in which members are away, and cost few logins and connects. */
 final class RestartEvents {
   private static final int CLIENTS = 6;
+  private static final Duration LOGIN_WORK = ofMillis(3_100);
 
   private RestartEvents() {}
 
@@ -32,20 +34,29 @@ final class RestartEvents {
     cluster.advance(run.loop.millis(3_000, 5_000));
     List<SimulatedMember> logins = cluster.recordLogins();
     // as in the queue behind a fleet, so that a call that waits for a login is too late
-    cluster.members().forEach(member -> member.load().setLoginWork(ofMillis(3_100)));
+    cluster.members().forEach(member -> member.load().setLoginWork(LOGIN_WORK));
 
+    int interrupted = 0;
+    int inFlight = 0;
     for (SimulatedMember member : cluster.members()) {
+      interrupted += inFlight;
       if (member.equals(cluster.leader())) {
         cluster.consensus().elect(run.loop.oneOf(cluster.followers()));
       }
       member.kill();
       cluster.advance(run.loop.millis(500, 4_000));
       member.heal();
-      cluster.advance(run.loop.millis(8_000, 12_000));
+      cluster.advance(run.loop.millis(8_000, 12_000).minus(LOGIN_WORK));
+      int finishing = logins.size();
+      cluster.advance(LOGIN_WORK);
+      inFlight = logins.size() - finishing;
     }
 
     checks.forEach(Runnable::run);
-    assertThat(logins).as("logins").hasSizeLessThanOrEqualTo(CLIENTS * cluster.members().size());
+    // a login that meets the next restart is sent again
+    assertThat(logins)
+        .as("logins")
+        .hasSizeLessThanOrEqualTo(CLIENTS * cluster.members().size() + interrupted);
   }
 
   /** Starts a client with a lock and a watch, and returns the check that it has kept both. */
