@@ -191,7 +191,7 @@ final class FakeLeaseServer extends FakeCalls {
     }
 
     @Override
-    public int maxParallel() {
+    public int maxParallel(boolean isSlow) {
       return maxParallel;
     }
 

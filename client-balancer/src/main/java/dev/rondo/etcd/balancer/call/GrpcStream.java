@@ -267,9 +267,10 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   }
 
   @Override
-  public int maxParallel() {
+  public int maxParallel(boolean isSlow) {
     AttemptStream stream = attempt.stream();
-    if (stream == null || !calls.context().channel().mayBeFollower(stream.connection().member())) {
+    if (stream == null
+        || !(isSlow || calls.context().channel().mayBeFollower(stream.connection().member()))) {
       return 1;
     }
     return Math.max(1, stream.connection().maxStreams() / 8); // the rest is for calls and watches

@@ -69,9 +69,9 @@ public interface RpcStream<Q> {
 
   /**
    * Returns over how many streams renewals may be spread at this member. That is one at the leader,
-   * which forwards nothing.
+   * which forwards nothing, unless it is slow for each renewal.
    */
-  default int maxParallel() {
+  default int maxParallel(boolean isSlow) {
     return 1;
   }
 

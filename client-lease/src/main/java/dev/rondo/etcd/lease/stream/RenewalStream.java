@@ -10,6 +10,7 @@ import dev.rondo.etcd.balancer.internal.StreamListener;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
 import dev.rondo.etcd.wire.LeaseKeepAliveResponse;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -34,6 +35,13 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
    */
   private static final int MAX_PENDING_RESPONSES = 64;
 
+  /**
+   * A leader whose disk lags makes each renewal wait. A stall delays only the first in the queue.
+   */
+  private static final Duration SLOW_RENEWAL = Duration.ofMillis(10);
+
+  private static final int SLOW_IN_A_ROW = 4;
+
   private final RenewalListener owner;
   private final Calls calls;
   private final RpcStream<LeaseKeepAliveRequest> rpc;
@@ -41,6 +49,7 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
   /** When the renewals without a response were sent, by lease, those that wait longest first. */
   private final Map<LeaseId, Deque<Long>> unanswered = new LinkedHashMap<>();
 
+  private int slowRenewals; // in a row, each queued behind the one before
   private long lastResponse; // when it came
   private long lastAnswered; // when the latest renewal with a response was sent
 
@@ -63,7 +72,7 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
 
   /** See {@link RpcStream#maxParallel}. */
   int maxParallel() {
-    return rpc.maxParallel();
+    return rpc.maxParallel(/* isSlow= */ slowRenewals >= SLOW_IN_A_ROW);
   }
 
   public boolean isReady() {
@@ -107,6 +116,10 @@ public final class RenewalStream implements StreamListener<LeaseKeepAliveRespons
     if (sent.isEmpty()) {
       unanswered.remove(id);
     }
+    boolean isSlow =
+        lastResponse - sentAt >= 0
+            && calls.scheduler().since(lastResponse).compareTo(SLOW_RENEWAL) > 0;
+    slowRenewals = isSlow ? slowRenewals + 1 : 0;
     lastResponse = calls.scheduler().nanoTime();
     if (sentAt - lastAnswered > 0) {
       lastAnswered = sentAt;

@@ -2,14 +2,19 @@ package dev.rondo.etcd.balancing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.lease.KeptLease;
+import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.wire.StatusRequest;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -60,6 +65,25 @@ class SlowLeaderDiskTest {
       leader.heal();
 
       assertThat(cluster.time(() -> cluster.await(status))).isLessThan(Duration.ofMillis(20));
+    }
+  }
+
+  /** One stream would carry 20 renewals a second, and these leases need 60. */
+  @Test
+  void leasesOutlastALeaderThatAppliesLate() {
+    try (SimulatedCluster lagging = new SimulatedCluster(1)) {
+      Connection connection = lagging.connect();
+      LeaseClient leases = LeaseClient.over(connection);
+      List<KeptLease> kept =
+          Stream.generate(() -> leases.keep(Duration.ofSeconds(5))).limit(100).toList();
+
+      lagging.leader().lag(Duration.ofMillis(50));
+      for (int i = 0; i < 1_000; i++) {
+        var unused = KvClient.over(connection).async().put("key", "value");
+        lagging.advance(Duration.ofMillis(10));
+      }
+
+      assertThat(kept).allMatch(KeptLease::isAlive);
     }
   }
 }
