@@ -324,7 +324,6 @@ final class GrpcConnection
     channel.close();
     dns.close();
     inFlight.endRetries();
-
     if (!inFlight.isIdle()) { // gRPC ends them, unless its event loops have ended
       scheduler.executeBlocking(channel::endLeftoverCalls);
     }

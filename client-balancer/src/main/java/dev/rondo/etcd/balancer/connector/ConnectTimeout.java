@@ -18,7 +18,6 @@ import java.time.Duration;
  * <p>Runs in gRPC's synchronization context.
  */
 final class ConnectTimeout {
-
   private final TickClock clock;
   private final EventLoopPulse pulse;
   private final long limit;

@@ -71,7 +71,6 @@ final class LagRules {
 
   /** Returns whether a quorum probe counts as a waiting call. Any data puts that off. */
   static boolean mayBeSilent(Assessment member) {
-
     long heardAfter = member.life.heardAt() - member.quorum.awaitedAt();
     LatestProbe probe = member.quorum.probe();
     return member.connection.isVoter()
@@ -114,7 +113,6 @@ final class LagRules {
     return switch (request.purpose()) {
       case LINEARIZABLE_READ -> request.age() >= member.limits.lateRead();
       case READ, REPEATABLE_WRITE -> request.age() >= member.limits.lateCall();
-
       default -> false;
     };
   }

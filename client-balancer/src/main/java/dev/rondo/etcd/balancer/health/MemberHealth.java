@@ -20,7 +20,6 @@ import java.util.stream.Stream;
  * gRPC's synchronization context.
  */
 public final class MemberHealth {
-
   private final ClusterHealth cluster;
   private final SignsOfLife signs;
   private final Confirmations confirmations;
@@ -39,7 +38,6 @@ public final class MemberHealth {
     this.cluster = cluster;
     this.signs = new SignsOfLife(cluster.clock);
     this.confirmations = new Confirmations(cluster.clock);
-
     this.ruling = Ruling.first(cluster.settings);
   }
 

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Used in gRPC's synchronization context, except for {@link #isLost}.
  */
 public final class PendingWrite {
-
   private final int level;
   private boolean mayBeLost;
   private long untilProbe;

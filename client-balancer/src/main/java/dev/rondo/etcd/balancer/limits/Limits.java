@@ -288,7 +288,7 @@ public record Limits(
     /** One move of streams in a minute is at once. Each further one doubles their wait. */
     public static final Budget.Terms STREAM_MOVES = new Budget.Terms(1, millis(60_000));
 
-    /** After so many, streams wait for 51 s. A disconnect moves them anyway. */
+    /** Their wait stays below the time in which a move is earned. A disconnect ends it. */
     public static final int MAX_STREAM_DOUBLINGS = 9;
 
     /**
@@ -300,6 +300,11 @@ public record Limits(
     public static final Budget.Terms RETRIES = new Budget.Terms(1_000, millis(5));
 
     private MoveLimits() {}
+
+    /** Streams wait this long after so many moves beyond their budget: 0 ms, at most 51.1 s. */
+    public static long streamPatience(int moves) {
+      return (PROMPT << clamp(moves, 0, MAX_STREAM_DOUBLINGS)) - PROMPT;
+    }
   }
 
   /** Balancers of requests, which may give a repeated request to the faulty member again. */

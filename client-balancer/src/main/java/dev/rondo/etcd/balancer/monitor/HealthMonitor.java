@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Runs in gRPC's synchronization context.
  */
 public final class HealthMonitor {
-
   private final ContextTimers timers;
   private final Duration keepWarmInterval;
   private final MonitoredBalancer balancer;
@@ -48,7 +47,6 @@ public final class HealthMonitor {
     this.keepWarmInterval = keepWarmInterval;
     this.balancer = balancer;
     this.clock = new TickClock(timers, this::tick);
-
     this.calls = new CallMover(timers.scheduler(), balancer);
     this.streams = new StreamMover(timers.scheduler(), balancer);
     this.latency = new LatencyMonitor(timers, calls, this::measure, balancer.events());

@@ -52,7 +52,6 @@ final class LatencyMonitor implements ReadObserver, TickClock.Listener {
 
   /** Sets the connections that are ready, and those of them that lead to voters. */
   void update(List<EndpointConnection> all, List<EndpointConnection> voters) {
-
     local.update(all);
     quorum.update(voters);
     announced.retainAll(all);

@@ -56,7 +56,7 @@ final class StreamMover {
     }
 
     long patience() {
-      return tokens > 0 ? 0 : (Limits.PROMPT << (1 - tokens)) - Limits.PROMPT;
+      return MoveLimits.streamPatience(1 - tokens);
     }
 
     boolean tryAdvise() {
@@ -84,7 +84,6 @@ final class StreamMover {
 
   StreamMover(Scheduler scheduler, MonitoredBalancer balancer) {
     this.scheduler = scheduler;
-
     this.balancer = balancer;
     this.moves = new Budget(MoveLimits.STREAM_MOVES, scheduler::nanoTime);
     this.balancedMoves = new Budget(BalancerLimits.STREAM_MOVES, scheduler::nanoTime);

@@ -22,7 +22,6 @@ import java.util.function.Consumer;
  * overtaken proves less, because members answer in any order after a stall. Thread-safe.
  */
 final class RepeatedProbe<R> {
-
   private final Scheduler scheduler;
   private final MemberHealth health;
   private final Budget repeats;

@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Runs in gRPC's synchronization context.
  */
 public final class TokenCheck {
-
   private final ProbeSender sender;
   private final ContextTimers timers;
   private @Nullable Run running;

@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Runs in gRPC's synchronization context.
  */
 public final class MemberSearch {
-
   private final ContextTimers timers;
   private final int maxConnections;
   private final Supplier<List<? extends SearchedEndpoint>> endpoints;

@@ -11,7 +11,6 @@ import dev.rondo.etcd.balancer.limits.Limits.SearchLimits;
  * then the pauses double. Confined to one thread.
  */
 final class SearchPace {
-
   private final Scheduler scheduler;
   private final Budget budget;
   private int tries; // since the last restart

@@ -233,7 +233,6 @@ public final class EndpointConnection {
 
   /** Reports what waits here. */
   public ConnectionState state(boolean isVoter, long stalledFor) {
-
     return new ConnectionState(
         member,
         isReady,

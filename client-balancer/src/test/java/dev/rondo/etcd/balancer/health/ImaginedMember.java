@@ -127,29 +127,18 @@ final class ImaginedMember {
     }
     long allowance = is(Trait.UPLOAD) || (is(Trait.LATER_UPLOAD) && now > 3 * TICK) ? SECOND : 0;
     long roundTrip = is(Trait.DISTANT) ? 6 * TICK : 0;
-    return is(Trait.BUSY)
-        ? new Life(
-            heardAt == now,
-            heardAt,
-            Owed.NOTHING,
-            reply,
-            false,
-            allowance,
-            roundTrip,
-            6 * TICK,
-            now,
-            now)
-        : new Life(
-            heardAt == now,
-            heardAt,
-            Owed.NOTHING,
-            reply,
-            false,
-            allowance,
-            roundTrip,
-            0,
-            heardAt,
-            LONG_AGO);
+    boolean isBusy = is(Trait.BUSY);
+    return new Life(
+        heardAt == now,
+        heardAt,
+        Owed.NOTHING,
+        reply,
+        false,
+        allowance,
+        roundTrip,
+        isBusy ? 6 * TICK : 0,
+        isBusy ? now : heardAt,
+        isBusy ? now : LONG_AGO);
   }
 
   private Quorum quorum(long now) {

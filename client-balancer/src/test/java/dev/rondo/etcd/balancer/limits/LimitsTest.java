@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
+import dev.rondo.etcd.balancer.limits.Limits.MoveLimits;
 import dev.rondo.etcd.balancer.limits.Limits.SlowLimits;
 import dev.rondo.etcd.balancer.limits.Limits.UploadLimits;
 import java.io.IOException;
@@ -129,6 +130,7 @@ class LimitsTest {
         Map.entry("lostWrite", limits.lostWrite(0)),
         Map.entry("repeatAtBalancer", limits.repeatAtBalancer(/* isWrite= */ true)),
         Map.entry("stuckMessage", Limits.stuckMessage(probes.latest())),
+        Map.entry("streamPatience", MoveLimits.streamPatience(probeTimes.size())),
         Map.entry("lateAfter", SlowLimits.lateAfter(calls)),
         Map.entry("overdrawnRest", SlowLimits.overdrawnRest(probeTimes.size())),
         Map.entry("stallMargin", SlowLimits.stallMargin(probes.latest())),
