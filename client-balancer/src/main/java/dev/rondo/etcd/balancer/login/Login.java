@@ -301,7 +301,7 @@ public final class Login implements TokenSource {
       }
       failed = finish();
     }
-    log.debug("the login failed", failure);
+    log.debug("the login failed: {}", failure.toString()); // its callers get the exception
     failed.forEach(each -> each.completeExceptionally(failure));
     if (failure instanceof EtcdException known && isTimeout(known.code())) {
       begin(() -> current != null); // nobody else would repeat a login in the background
