@@ -223,10 +223,9 @@ public final class MemberServer implements AutoCloseable {
   /** Listens on all ports, or on none. */
   private List<Server> listen(FaultGate gate, Function<MemberPort, NettyServerBuilder> builders) {
     var started = new ArrayList<Server>();
-    ports.release();
     for (var port : ports.all()) {
       try {
-        started.add(builders.apply(port).build().start());
+        started.add(bind(builders.apply(port)));
       } catch (IOException e) {
         gate.reset();
         started.forEach(Server::shutdownNow);
@@ -234,7 +233,21 @@ public final class MemberServer implements AutoCloseable {
             port.address(), e.getCause() instanceof IOException cause ? cause : e);
       }
     }
+    ports.release();
     return started;
+  }
+
+  /**
+   * Keeps the reservation meanwhile where the system allows that, or another process may take the
+   * port.
+   */
+  private Server bind(NettyServerBuilder builder) throws IOException {
+    try {
+      return builder.build().start();
+    } catch (IOException reserved) {
+      ports.release();
+      return builder.build().start();
+    }
   }
 
   /**
