@@ -10,7 +10,7 @@ import dev.rondo.etcd.balancer.internal.DropInSettings;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
-import dev.rondo.etcd.balancer.limits.Limits.MoveLimits;
+import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.login.Token;
 import dev.rondo.etcd.balancer.transport.CallAttempt;
 import dev.rondo.etcd.balancer.transport.Hedge;
@@ -116,7 +116,7 @@ final class AttemptSender<Q, R> {
   /** Unless the monitor finds another member for it, a login would only be hashed twice. */
   private @Nullable Duration patience() {
     return rpc.kind() == Rpc.Idempotency.LOGIN
-        ? LONE_LOGIN_PATIENCE.multipliedBy(1L << evictions)
+        ? Duration.ofNanos(Limits.doubled(LONE_LOGIN_PATIENCE.toNanos(), evictions))
         : calls.patience();
   }
 
@@ -343,7 +343,7 @@ final class AttemptSender<Q, R> {
     @Override
     public void onClose(Status status, Metadata trailers) {
       if (!attempt.isCopy() && attempt.evictionReason() != null) {
-        evictions = Math.min(attempt.earlierEvictions() + 1, MoveLimits.MAX_DOUBLINGS);
+        evictions = attempt.earlierEvictions() + 1;
       }
       if (attempt.isLost()) {
         int before = losses;

@@ -11,7 +11,6 @@ import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.MemberProber;
 import dev.rondo.etcd.balancer.probe.MemberReport;
 import dev.rondo.etcd.balancer.probe.QuorumProber;
-import dev.rondo.etcd.balancer.routing.RoutingRules;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import io.grpc.Status;
 import java.time.Duration;
@@ -93,10 +92,6 @@ public final class ConnectedMember
   public boolean isVoter() {
     MemberReport latest = report;
     return latest == null || !latest.isLearner();
-  }
-
-  public boolean isSoundVoter() {
-    return isVoter() && RoutingRules.isSound(connection.health().verdict());
   }
 
   /**

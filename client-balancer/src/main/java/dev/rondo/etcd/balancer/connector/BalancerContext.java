@@ -54,6 +54,6 @@ public record BalancerContext(
     long leader = leaders.leaderId();
     return leader != 0 && !isConnectedTo(leader)
         ? 0
-        : members.get().filter(ConnectedMember::isSoundVoter).count();
+        : members.get().filter(member -> member.monitored().isSoundVoter()).count();
   }
 }

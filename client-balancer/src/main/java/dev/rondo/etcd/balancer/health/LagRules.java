@@ -150,12 +150,14 @@ final class LagRules {
   }
 
   private static void overtake(Assessment member, List<Assessment> voters) {
-    var once = new Lag.Overtaken(member.quorum.awaitedAt());
-    if (member.lag.equals(once) && isLate(member)) {
-      member.lag = new Lag.Behind(once.awaitedAt(), member.now);
+    long awaitedAt = member.quorum.awaitedAt();
+    if (member.lag instanceof Lag.Overtaken once
+        && once.awaitedAt() == awaitedAt
+        && isLate(member)) {
+      member.lag = new Lag.Behind(awaitedAt, member.now);
       voters.forEach(each -> each.want(PROBE_STATUS)); // there may be a new leader
     } else if (!(member.lag instanceof Lag.Behind)) {
-      member.lag = once;
+      member.lag = new Lag.Overtaken(awaitedAt);
     }
   }
 }

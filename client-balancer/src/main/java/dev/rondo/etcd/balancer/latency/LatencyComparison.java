@@ -1,13 +1,13 @@
 package dev.rondo.etcd.balancer.latency;
 
+import static dev.rondo.etcd.balancer.limits.Limits.AVERAGED_CALLS;
 import static dev.rondo.etcd.balancer.limits.Limits.SlowLimits.MAX_ROUNDS;
+import static dev.rondo.etcd.balancer.limits.Limits.SlowLimits.READS_IN_A_ROW;
 import static dev.rondo.etcd.balancer.limits.Limits.SlowLimits.ROUNDS;
 import static dev.rondo.etcd.balancer.limits.Limits.SlowLimits.distantMargin;
 import static dev.rondo.etcd.balancer.limits.Limits.SlowLimits.nearMargin;
 import static dev.rondo.etcd.balancer.limits.Limits.SlowLimits.stallMargin;
 
-import dev.rondo.etcd.balancer.limits.Limits;
-import dev.rondo.etcd.balancer.limits.Limits.SlowLimits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -66,22 +66,24 @@ public final class LatencyComparison {
 
   /** Returns whether a few reads in a row have stalled at a member, or many look distant. */
   public static boolean isSuggestedByReads(List<MemberLatency> members) {
-    List<LongSummaryStatistics> few = newReads(members, SlowLimits.READS_IN_A_ROW, 0);
-    List<LongSummaryStatistics> many = newReads(members, Limits.AVERAGED_CALLS, 0);
-    long steadiest = least(few, LongSummaryStatistics::getMax);
-    // When a delay of all members ends, one of them has the first quick reads.
-    var earlier = newReads(members, Limits.AVERAGED_CALLS, SlowLimits.READS_IN_A_ROW);
-    long shortest = least(earlier, LongSummaryStatistics::getMin);
-    return few.stream().anyMatch(own -> own.getMin() - steadiest > stallMargin(steadiest))
-        || many.stream().anyMatch(own -> own.getMin() - shortest > distantMargin(shortest));
-  }
-
-  private static List<LongSummaryStatistics> newReads(
-      List<MemberLatency> members, int count, int skipped) {
-    return members.stream()
-        .filter(member -> !member.isSlow() && member.newReads() >= count)
-        .map(member -> member.latestReads(count, skipped))
-        .toList();
+    long steadiest = Long.MAX_VALUE;
+    long shortest = Long.MAX_VALUE;
+    long slowest = 0;
+    long farthest = 0;
+    for (MemberLatency member : members) {
+      if (!member.isSlow() && member.newReads() >= READS_IN_A_ROW) {
+        LongSummaryStatistics few = member.latestReads(READS_IN_A_ROW, 0);
+        steadiest = Math.min(steadiest, few.getMax());
+        slowest = Math.max(slowest, few.getMin());
+      }
+      if (!member.isSlow() && member.newReads() >= AVERAGED_CALLS) {
+        // When a delay of all members ends, one of them has the first quick reads.
+        shortest = Math.min(shortest, member.latestReads(AVERAGED_CALLS, READS_IN_A_ROW).getMin());
+        farthest = Math.max(farthest, member.latestReads(AVERAGED_CALLS, 0).getMin());
+      }
+    }
+    return slowest - steadiest > stallMargin(steadiest)
+        || farthest - shortest > distantMargin(shortest);
   }
 
   /** Records that each member has a probe in flight, which may be that of the round before. */

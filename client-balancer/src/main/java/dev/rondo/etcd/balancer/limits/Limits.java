@@ -28,7 +28,11 @@ public record Limits(
   /** A healthy member that is near responds to a probe within this time. */
   public static final long PROMPT = millis(100);
 
-  /** A member that takes this long for a probe has a queue, or is on another continent. */
+  /**
+   * A member that takes this long for a probe has a queue, or is on another continent. So members
+   * get this long to catch up after a stall that they shared, and to answer before they are asked
+   * again.
+   */
   public static final long BUSY = millis(200);
 
   /** However slow the cluster is, a request that has waited this long is worth a probe. */
@@ -37,7 +41,10 @@ public record Limits(
   /** etcd's default. It is also the least that a new leader adds to each lease. */
   public static final long ELECTION_TIMEOUT = millis(1_000);
 
-  /** A heartbeat that waits this long makes watches stale. An election is usually shorter. */
+  /**
+   * A heartbeat that waits this long makes watches stale. An election is usually shorter. No member
+   * with a stream goes unchecked for longer.
+   */
   public static final long STALE_AFTER = millis(2_000);
 
   /** While no other member responds, it may be this machine that is cut off or overloaded. */
@@ -202,7 +209,7 @@ public record Limits(
     return time / TICK * TICK;
   }
 
-  /** Doubles a time, at most {@link MoveLimits#MAX_DOUBLINGS} times. */
+  /** Doubles a time, up to 64 times as much. */
   public static long doubled(long time, int times) {
     return time << clamp(times, 0, MoveLimits.MAX_DOUBLINGS);
   }
@@ -267,7 +274,7 @@ public record Limits(
   /** Moves and copies of calls and streams. */
   public static final class MoveLimits {
     /** After so many, a wait outlasts the usual deadlines. */
-    public static final int MAX_DOUBLINGS = 6;
+    private static final int MAX_DOUBLINGS = 6;
 
     /**
      * The time between the two probes that overtake a lost write. It grows like {@link #lostWrite}.

@@ -82,10 +82,12 @@ final class LatencyMonitor implements ReadObserver, TickClock.Listener {
 
   @Override
   public long onLateTick() {
-    boolean hasReads =
-        local.connections().stream()
-            .anyMatch(connection -> connection.has(read -> read.attempt().hedge() != null));
-    return hasReads ? 0 : TickClock.UNTIL_STARTED;
+    for (EndpointConnection connection : local.connections()) {
+      if (connection.has(read -> read.attempt().hedge() != null)) {
+        return 0;
+      }
+    }
+    return TickClock.UNTIL_STARTED;
   }
 
   @Override

@@ -13,6 +13,7 @@ import dev.rondo.etcd.balancer.probe.MemberProber;
 import dev.rondo.etcd.balancer.probe.ProbeSender;
 import dev.rondo.etcd.balancer.probe.QuorumProber;
 import dev.rondo.etcd.balancer.probe.TokenCheck;
+import dev.rondo.etcd.balancer.routing.RoutingRules;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import dev.rondo.etcd.balancer.transport.EventLoopPulse;
 import dev.rondo.etcd.balancer.transport.NettyView;
@@ -47,6 +48,10 @@ public record MonitoredConnection(
 
   MemberHealth health() {
     return connection.health();
+  }
+
+  public boolean isSoundVoter() {
+    return quorum.canConfirm() && RoutingRules.isSound(health().verdict());
   }
 
   /** Returns whether the connection has ended, and nothing waits there. */

@@ -37,6 +37,7 @@ final class SlowMemberDetector {
   private final Runnable onVerdicts;
   private List<EndpointConnection> connections = List.of();
   private List<MemberLatency> members = List.of(); // of the connections
+  private List<MemberLatency> slow = List.of(); // among the members
   private @Nullable LatencyComparison comparison; // null between two
   private @Nullable Timer next; // round or recheck
   private boolean isCausedByReads; // the current comparison
@@ -75,11 +76,11 @@ final class SlowMemberDetector {
    * Returns when a read is late. The best member decides, because stalls are usual for a slow one.
    */
   long lateAfter() {
-    return members.stream()
-        .filter(member -> !member.isSlow())
-        .mapToLong(MemberLatency::lateAfter)
-        .min()
-        .orElse(Limits.LATE);
+    long best = Long.MAX_VALUE;
+    for (MemberLatency member : members) {
+      best = member.isSlow() ? best : Math.min(best, member.lateAfter());
+    }
+    return best;
   }
 
   Budget budget() {
@@ -106,9 +107,10 @@ final class SlowMemberDetector {
           .min(Comparator.comparing(member -> member.slowBy().orElseThrow()))
           .ifPresent(MemberLatency::markQuick);
     }
+    slow = members.stream().filter(MemberLatency::isSlow).toList();
     Timer.stop(next);
     // For watches, the distance must be known without any read.
-    if (comparison != null || hasSlowMember() || (hasNewMember && path == ReadPath.LOCAL)) {
+    if (comparison != null || !slow.isEmpty() || (hasNewMember && path == ReadPath.LOCAL)) {
       comparison = null;
       pause = SlowLimits.ROUND;
       compareLater();
@@ -128,7 +130,7 @@ final class SlowMemberDetector {
                 || LatencyComparison.isSuggestedByReads(members));
     boolean isRecheckDue =
         rested >= SlowLimits.RECHECK
-            && hasSlowMember()
+            && !slow.isEmpty()
             && members.stream().mapToLong(MemberLatency::newReads).sum() >= SlowLimits.FEW_READS;
     if (isInDoubt || isRecheckDue) {
       compare();
@@ -141,10 +143,6 @@ final class SlowMemberDetector {
     return hasNewMember
         && reads.get() > 0
         && connections.stream().anyMatch(each -> each.health().isSlow(ReadPath.LOCAL));
-  }
-
-  boolean hasSlowMember() {
-    return members.stream().anyMatch(MemberLatency::isSlow);
   }
 
   /** Returns whether the member has just let a probe wait, while another one has answered. */
@@ -199,10 +197,11 @@ final class SlowMemberDetector {
   }
 
   private void judge(LatencyComparison running) {
-    List<MemberLatency> wereSlow = slowMembers();
+    List<MemberLatency> wereSlow = slow;
     boolean isOpen = running.judge(scheduler.nanoTime());
-    if (!slowMembers().equals(wereSlow)) {
-      verdictsChanged(/* hasReturn= */ !slowMembers().containsAll(wereSlow));
+    slow = members.stream().filter(MemberLatency::isSlow).toList();
+    if (!slow.equals(wereSlow)) {
+      verdictsChanged(/* hasReturn= */ !slow.containsAll(wereSlow));
     } else if (isOpen) {
       startRound(running);
     } else {
@@ -235,14 +234,10 @@ final class SlowMemberDetector {
     probes = 0;
   }
 
-  private List<MemberLatency> slowMembers() {
-    return members.stream().filter(MemberLatency::isSlow).toList();
-  }
-
   /** Reads ask for another comparison by themselves, but watches do not. */
   private void postpone() {
     end();
-    if (path == ReadPath.LOCAL && !hasSlowMember()) {
+    if (path == ReadPath.LOCAL && slow.isEmpty()) {
       compareLater();
     }
   }
@@ -250,7 +245,7 @@ final class SlowMemberDetector {
   private void end() {
     comparison = null;
     comparedAt = scheduler.nanoTime();
-    if (hasSlowMember()) {
+    if (!slow.isEmpty()) {
       compareLater();
     }
   }

@@ -30,6 +30,8 @@ public final class MemberProber {
     default void onProxyError(Status status, long startNanos) {}
   }
 
+  private static final int SERVING = 1; // in the reply to a health check
+
   private final ProbeSender sender;
   private final EndpointConnection connection;
   private final MemberHealth health;
@@ -178,7 +180,7 @@ public final class MemberProber {
     Token token = needsToken ? sender.token() : null;
     if (token != null || !needsToken) {
       sender.send(
-          ProbeRequest.MEMBER_LIST,
+          ProbeRequest.memberList(),
           token,
           ProbeLimits.MAX_TIMEOUT,
           response -> rosterEnded(response, needsToken, then));
@@ -205,12 +207,12 @@ public final class MemberProber {
   public void healthCheck() {
     health.signs().healthCheckStarted();
     sender.send(
-        ProbeRequest.HEALTH_CHECK,
+        ProbeRequest.healthCheck(),
         null,
         health.limits().loneDisconnect(),
         response -> {
           if (response.message() != null) {
-            health.signs().healthAnswered(ProbeRequest.SERVING.equals(response.message()));
+            health.signs().healthAnswered(response.message().getValue() == SERVING);
           }
         });
   }

@@ -23,7 +23,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The requests that probes consist of. */
+/**
+ * The requests that probes consist of. Rare ones are methods, so that the first call does not wait
+ * for their classes.
+ */
 record ProbeRequest<Q, R>(
     MethodDescriptor<Q, R> method,
     Q message,
@@ -32,10 +35,6 @@ record ProbeRequest<Q, R>(
   /** Every etcd responds, with or without a leader or a vote. Newer versions may want a token. */
   static final ProbeRequest<?, StatusResponse> STATUS =
       of(Rpcs.Maintenance.STATUS, StatusRequest.getDefaultInstance());
-
-  /** Likewise. */
-  static final ProbeRequest<?, MemberListResponse> MEMBER_LIST =
-      of(Rpcs.Cluster.LOCAL_LIST, MemberListRequest.getDefaultInstance());
 
   /** A voter serves this alone and for anybody, because it names no key. */
   static final ProbeRequest<?, TxnResponse> EMPTY_TXN =
@@ -48,23 +47,30 @@ record ProbeRequest<Q, R>(
   /** A linearizable read. */
   static final ProbeRequest<?, RangeResponse> READ = of(Rpcs.Kv.GET, Rpcs.Kv.EMPTY_READ);
 
+  private static final Metadata.Key<String> HEARTBEAT =
+      Metadata.Key.of("rondo-heartbeat", Metadata.ASCII_STRING_MARSHALLER);
+
+  /** Every etcd responds, as for {@link #STATUS}. */
+  static ProbeRequest<?, MemberListResponse> memberList() {
+    return of(Rpcs.Cluster.LOCAL_LIST, MemberListRequest.getDefaultInstance());
+  }
+
   /**
    * gRPC's standard health check, which etcd answers from memory and without a login. Two of
    * protobuf's own types have the same encoding as its messages, which saves {@code grpc-services}.
    */
-  static final ProbeRequest<?, Int32Value> HEALTH_CHECK =
-      new ProbeRequest<>(
-          MethodDescriptor.newBuilder(
-                  ProtoUtils.marshaller(Empty.getDefaultInstance()),
-                  ProtoUtils.marshaller(Int32Value.getDefaultInstance()))
-              .setType(MethodDescriptor.MethodType.UNARY)
-              .setFullMethodName("grpc.health.v1.Health/Check")
-              .build(),
-          Empty.getDefaultInstance(),
-          Metadata::new,
-          reply -> ResponseHeader.getDefaultInstance());
-
-  static final Int32Value SERVING = Int32Value.of(1);
+  static ProbeRequest<?, Int32Value> healthCheck() {
+    return new ProbeRequest<>(
+        MethodDescriptor.newBuilder(
+                ProtoUtils.marshaller(Empty.getDefaultInstance()),
+                ProtoUtils.marshaller(Int32Value.getDefaultInstance()))
+            .setType(MethodDescriptor.MethodType.UNARY)
+            .setFullMethodName("grpc.health.v1.Health/Check")
+            .build(),
+        Empty.getDefaultInstance(),
+        Metadata::new,
+        reply -> ResponseHeader.getDefaultInstance());
+  }
 
   /** Returns a read that interceptors, proxies and the companion server can tell from others. */
   static ProbeRequest<?, RangeResponse> heartbeat(@Nullable ReadableKey readable) {
@@ -78,7 +84,7 @@ record ProbeRequest<Q, R>(
 
   private static Metadata heartbeatHeaders() {
     Metadata headers = Rpcs.Kv.GET.headers();
-    headers.put(Metadata.Key.of("rondo-heartbeat", Metadata.ASCII_STRING_MARSHALLER), "true");
+    headers.put(HEARTBEAT, "true");
     return headers;
   }
 
@@ -93,5 +99,9 @@ record ProbeRequest<Q, R>(
 
   ReadPath path() {
     return message instanceof RangeRequest ? ReadPath.QUORUM : ReadPath.LOCAL;
+  }
+
+  boolean isHealthCheck() {
+    return message instanceof Empty;
   }
 }

@@ -158,7 +158,7 @@ public final class ProbeSender {
       expectResponse();
     } else if (response.isServed() && request.path() == ReadPath.QUORUM) {
       connection.health().signs().responded(response.took());
-    } else if (response.isServed() && !request.equals(ProbeRequest.HEALTH_CHECK)) {
+    } else if (response.isServed() && !request.isHealthCheck()) {
       connection.health().signs().probeAnswered(response.took());
     }
   }

@@ -6,7 +6,6 @@ import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.limits.Limits.SearchLimits;
 import dev.rondo.etcd.balancer.monitor.MonitoredConnection;
 import dev.rondo.etcd.balancer.probe.MemberRoster;
-import dev.rondo.etcd.balancer.routing.RoutingRules;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -133,7 +132,7 @@ public final class MemberSearch {
     if (isNeeded() && !known.isEmpty()) {
       nextList = timers.schedule(this::list, Limits.IDLE);
       known.stream()
-          .filter(MemberSearch::isSound)
+          .filter(MonitoredConnection::isSoundVoter)
           .findFirst()
           .orElse(known.get(0))
           .prober()
@@ -248,7 +247,7 @@ public final class MemberSearch {
   }
 
   private boolean isStranded() {
-    return !hasMajority() && connections().noneMatch(MemberSearch::isSound);
+    return !hasMajority() && connections().noneMatch(MonitoredConnection::isSoundVoter);
   }
 
   private MemberRoster assumed() {
@@ -270,10 +269,5 @@ public final class MemberSearch {
   /** Another connection is of no use at a server without an identity, or a balancer of requests. */
   private static boolean isOneMember(MonitoredConnection member) {
     return memberId(member) != 0 || !member.quorum().canConfirm(); // a learner may name no ID
-  }
-
-  private static boolean isSound(MonitoredConnection member) {
-    return member.quorum().canConfirm()
-        && RoutingRules.isSound(member.connection().health().verdict());
   }
 }

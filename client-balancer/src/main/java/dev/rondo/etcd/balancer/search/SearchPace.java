@@ -14,7 +14,6 @@ final class SearchPace {
   private final Scheduler scheduler;
   private final Budget budget;
   private int tries; // since the last restart
-  private int quickTries = SearchLimits.QUICK_TRIES;
   private long missingLeader; // 0 unless the leader works, and is not connected
   private long lastAt; // the latest try or restart
   private double jitter = 1;
@@ -36,7 +35,10 @@ final class SearchPace {
       restart();
     }
     missingLeader = id;
-    quickTries = id != 0 ? SearchLimits.EAGER_TRIES : SearchLimits.QUICK_TRIES;
+  }
+
+  private int quickTries() {
+    return missingLeader != 0 ? SearchLimits.EAGER_TRIES : SearchLimits.QUICK_TRIES;
   }
 
   /** Begins again with the shortest pause after the quick tries. */
@@ -62,7 +64,7 @@ final class SearchPace {
   }
 
   boolean isQuick() {
-    return tries < quickTries;
+    return tries < quickTries();
   }
 
   /** Returns whether the tries are used up that an endpoint gets if it shows only one member. */
@@ -81,7 +83,7 @@ final class SearchPace {
 
   /** Returns the time until the next try, if that is a slow one. */
   long untilSlowTry(long maxPause) {
-    long doubled = Limits.doubled(SearchLimits.FIRST_SLOW_PAUSE, tries - quickTries);
+    long doubled = Limits.doubled(SearchLimits.FIRST_SLOW_PAUSE, tries - quickTries());
     return until((long) (Math.min(doubled, maxPause) * jitter));
   }
 

@@ -111,7 +111,7 @@ class SlowMemberDetectorTest {
     delays.clear();
     time.advance(ofSeconds(2));
 
-    assertThat(detector.hasSlowMember()).isFalse();
+    assertThat(List.of(a, b, c)).noneMatch(member -> latency(member).isSlow());
     assertThat(detector.budget().tokens() < 0).isEqualTo(isPaid);
   }
 
@@ -183,7 +183,7 @@ class SlowMemberDetectorTest {
 
     probesDuring(ofSeconds(2), this::lateRead);
 
-    assertThat(detector.hasSlowMember()).isFalse();
+    assertThat(List.of(a, b, c)).noneMatch(member -> latency(member).isSlow());
   }
 
   @Test
