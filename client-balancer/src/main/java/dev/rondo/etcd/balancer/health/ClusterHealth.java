@@ -26,6 +26,7 @@ public final class ClusterHealth {
   private final Scheduler scheduler;
   private LagRules.Round round;
   private long heartbeat;
+  volatile long hashingUntil;
 
   public ClusterHealth(
       LivenessSettings settings, TickClock clock, Scheduler scheduler, ReadObserver reads) {
@@ -33,6 +34,7 @@ public final class ClusterHealth {
     this.settings = settings;
     this.clock = clock;
     this.scheduler = scheduler;
+    this.hashingUntil = clock.nanoTime();
     this.round = new LagRules.Round.Closed(clock.nanoTime(), clock.nanoTime());
     this.heartbeat = settings.heartbeat().toNanos();
   }
@@ -41,7 +43,7 @@ public final class ClusterHealth {
   public long judge(Map<MemberHealth, ConnectionState> members) {
     List<MemberEvidence> each = new ArrayList<>();
     members.forEach((health, connection) -> each.add(health.takeEvidence(connection)));
-    var shared = new Limits(settings, 0, 0, reads.average(), writes.average());
+    var shared = new Limits(settings, hashingTime(), 0, reads.average(), writes.average());
     var result = Judge.judge(new Judge.Evidence(clock.nanoTime(), shared, heartbeat, each), round);
 
     round = result.round();
@@ -51,6 +53,11 @@ public final class ClusterHealth {
       heartbeat = health.wants(WantedAction.HEARTBEAT) ? nextHeartbeat() : heartbeat;
     }
     return result.pause();
+  }
+
+  /** Returns how long the latest login took, less the time since. */
+  long hashingTime() {
+    return Math.max(0, hashingUntil - clock.nanoTime());
   }
 
   /**

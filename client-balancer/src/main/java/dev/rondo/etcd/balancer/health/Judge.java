@@ -22,7 +22,7 @@ final class Judge {
   /**
    * The evidence at one tick.
    *
-   * @param shared the limits without the estimates about any member
+   * @param shared the limits before any member is looked at
    * @param heartbeat the time between two heartbeats, with its jitter
    */
   record Evidence(long now, Limits shared, long heartbeat, List<MemberEvidence> members) {}
@@ -72,9 +72,10 @@ final class Judge {
       }
     }
 
+    long shared = compared > 1 ? Math.max(quickestResponse, evidence.shared().roundTrip()) : 0;
     List<Assessment> members = new ArrayList<>();
     for (MemberEvidence member : evidence.members()) {
-      long roundTrip = Math.max(member.life().roundTrip(), compared > 1 ? quickestResponse : 0);
+      long roundTrip = Math.max(member.life().roundTrip(), shared);
       long quorumTime = member.connection().isBalancer() ? member.quorum().took() : quickestQuorum;
       Limits limits = evidence.shared().with(roundTrip, quorumTime);
       var next = new Assessment(evidence.now(), member, limits);

@@ -177,6 +177,11 @@ public final class MemberHealth {
     cluster.readObserver.readCompleted(path);
   }
 
+  /** Records a login. A slow one shows a fleet, for which other members may need as long again. */
+  public void loggedIn(long took) {
+    cluster.hashingUntil = clock().nanoTime() + took;
+  }
+
   public void defragmentationStarted() {
     defragmentations.incrementAndGet();
   }
@@ -250,8 +255,8 @@ public final class MemberHealth {
     return confirmations.renewalCountsFrom(sentAt);
   }
 
-  /** Returns how long the member takes for a probe at present; 0 if that is not known. */
+  /** Returns how long the member may take for a probe at present; 0 if that is not known. */
   public long responseTime() {
-    return signs.peek().presentTime(clock().nanoTime(), ruling);
+    return Math.max(signs.peek().presentTime(clock().nanoTime(), ruling), cluster.hashingTime());
   }
 }

@@ -3,7 +3,6 @@ package dev.rondo.etcd.balancer.latency;
 import dev.rondo.etcd.balancer.limits.Limits.SlowLimits;
 import dev.rondo.etcd.balancer.limits.RecentCalls;
 import java.time.Duration;
-import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +22,6 @@ public final class MemberLatency {
     reads.add(nanos);
   }
 
-  /** Returns the time after which a read would be unusually late for this member. */
-  public long lateAfter() {
-    return SlowLimits.lateAfter(reads);
-  }
-
   /** Marks the reads so far as old, because probes answer the question that they raised. */
   void markReadsOld() {
     readsAtComparison = reads.count();
@@ -38,8 +32,8 @@ public final class MemberLatency {
     return reads.count() - readsAtComparison;
   }
 
-  LongSummaryStatistics latestReads(long count, int skipped) {
-    return reads.latest(count, skipped);
+  public RecentCalls reads() {
+    return reads;
   }
 
   /** Records that a probe begins. */

@@ -11,8 +11,8 @@ import static java.lang.Math.min;
  * usual and its longest time, with the default {@link LivenessSettings}. No estimate counts for
  * more than {@link #MAX_ESTIMATE}, so it may delay a verdict, but never prevent it.
  *
- * @param roundTrip the shortest of this member, or what even the quickest member takes at present,
- *     if that is more
+ * @param roundTrip the most of: the shortest of this member, what even the quickest member takes at
+ *     present, and what the latest login took, less the time since
  * @param quorumTime what the quickest member takes at present to confirm a quorum
  * @param readTime the average of recent calls that may be retried
  * @param writeTime the average of recent writes

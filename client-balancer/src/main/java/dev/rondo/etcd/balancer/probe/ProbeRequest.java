@@ -23,10 +23,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The requests that probes consist of. Rare ones are methods, so that the first call does not wait
- * for their classes.
- */
+/** The requests that probes consist of. Rare ones are methods, so that their classes load late. */
 record ProbeRequest<Q, R>(
     MethodDescriptor<Q, R> method,
     Q message,

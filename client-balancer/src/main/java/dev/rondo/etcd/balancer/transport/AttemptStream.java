@@ -372,6 +372,9 @@ public final class AttemptStream extends ClientStreamTracer {
     if (isWrite()) {
       health.calls(/* areWrites= */ true).add(age());
     }
+    if (isLogin()) {
+      health.loggedIn(took);
+    }
     if (attempt.confirmsQuorum()) {
       health.confirmations().quorumShown();
     }

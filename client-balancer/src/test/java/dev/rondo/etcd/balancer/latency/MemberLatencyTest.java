@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.latency;
 import static java.time.Duration.ofMillis;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.balancer.limits.Limits.SlowLimits;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +15,7 @@ class MemberLatencyTest {
     for (int i = 0; i < count; i++) {
       member.readCompleted(ofMillis(millis).toNanos());
     }
-    return Duration.ofNanos(member.lateAfter());
+    return Duration.ofNanos(SlowLimits.lateAfter(member.reads()));
   }
 
   @Test

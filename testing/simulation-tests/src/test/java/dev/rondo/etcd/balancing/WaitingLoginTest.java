@@ -5,6 +5,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
@@ -109,6 +110,20 @@ class WaitingLoginTest {
 
     assertThat(cluster.members())
         .allSatisfy(member -> assertThat(Collections.frequency(logins, member)).isBetween(15, 45));
+  }
+
+  @Test
+  void afterASlowOneWatchesStayAtABusyMemberForAsLongAgain() {
+    cluster.members().forEach(member -> member.load().setLoginWork(ofSeconds(8)));
+    KvClient.over(connect(cluster.newProcess())).watch(KeyRange.prefix("config/"), batch -> {});
+    SimulatedMember issuer = logins.get(0);
+    issuer.delayClients(ofMillis(700));
+
+    cluster.advance(ofSeconds(6));
+    assertThat(issuer.watchedKeys()).isNotEmpty();
+
+    cluster.advance(ofSeconds(6));
+    assertThat(issuer.watchedKeys()).isEmpty();
   }
 
   @Test
