@@ -42,8 +42,8 @@ public record Limits(
   public static final long ELECTION_TIMEOUT = millis(1_000);
 
   /**
-   * A heartbeat that waits this long makes watches stale. An election is usually shorter. No member
-   * with a stream goes unchecked for longer.
+   * A heartbeat that waits this long makes watches stale. An election is usually shorter. It is
+   * also the longest pause of the ticks while a stream is open.
    */
   public static final long STALE_AFTER = millis(2_000);
 
