@@ -26,7 +26,7 @@ public final class ClusterHealth {
   private final Scheduler scheduler;
   private LagRules.Round round;
   private long heartbeat;
-  volatile long hashingUntil;
+  private volatile long hashingUntil;
 
   public ClusterHealth(
       LivenessSettings settings, TickClock clock, Scheduler scheduler, ReadObserver reads) {
@@ -43,8 +43,9 @@ public final class ClusterHealth {
   public long judge(Map<MemberHealth, ConnectionState> members) {
     List<MemberEvidence> each = new ArrayList<>();
     members.forEach((health, connection) -> each.add(health.takeEvidence(connection)));
-    var shared = new Limits(settings, hashingTime(), 0, reads.average(), writes.average());
-    var result = Judge.judge(new Judge.Evidence(clock.nanoTime(), shared, heartbeat, each), round);
+    var shared = new Limits(settings, 0, 0, reads.average(), writes.average());
+    var evidence = new Judge.Evidence(clock.nanoTime(), shared, hashingTime(), heartbeat, each);
+    Judge.Result result = Judge.judge(evidence, round);
 
     round = result.round();
     Iterator<Ruling> rulings = result.rulings().iterator();
@@ -53,6 +54,10 @@ public final class ClusterHealth {
       heartbeat = health.wants(WantedAction.HEARTBEAT) ? nextHeartbeat() : heartbeat;
     }
     return result.pause();
+  }
+
+  void loggedIn(long took) {
+    hashingUntil = clock.nanoTime() + took;
   }
 
   /** Returns how long the latest login took, less the time since. */

@@ -23,9 +23,11 @@ final class Judge {
    * The evidence at one tick.
    *
    * @param shared the limits before any member is looked at
+   * @param hashingTime how long the latest login took, less the time since
    * @param heartbeat the time between two heartbeats, with its jitter
    */
-  record Evidence(long now, Limits shared, long heartbeat, List<MemberEvidence> members) {}
+  record Evidence(
+      long now, Limits shared, long hashingTime, long heartbeat, List<MemberEvidence> members) {}
 
   /**
    * The result.
@@ -72,7 +74,7 @@ final class Judge {
       }
     }
 
-    long shared = compared > 1 ? Math.max(quickestResponse, evidence.shared().roundTrip()) : 0;
+    long shared = compared > 1 ? Math.max(quickestResponse, evidence.hashingTime()) : 0;
     List<Assessment> members = new ArrayList<>();
     for (MemberEvidence member : evidence.members()) {
       long roundTrip = Math.max(member.life().roundTrip(), shared);

@@ -179,7 +179,7 @@ public final class MemberHealth {
 
   /** Records a login. A slow one shows a fleet, for which other members may need as long again. */
   public void loggedIn(long took) {
-    cluster.hashingUntil = clock().nanoTime() + took;
+    cluster.loggedIn(took);
   }
 
   public void defragmentationStarted() {

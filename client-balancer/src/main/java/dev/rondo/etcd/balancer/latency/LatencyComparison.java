@@ -49,7 +49,7 @@ public final class LatencyComparison {
 
     /** On a busy machine, many reads show a distance better than a few probes. */
     long shortestWithReads() {
-      return Math.min(shortest, member.reads().latest(member.newReads(), 0).getMin());
+      return Math.min(shortest, member.latestReads(member.newReads(), 0).getMin());
     }
   }
 
@@ -72,15 +72,14 @@ public final class LatencyComparison {
     long farthest = 0;
     for (MemberLatency member : members) {
       if (!member.isSlow() && member.newReads() >= READS_IN_A_ROW) {
-        LongSummaryStatistics few = member.reads().latest(READS_IN_A_ROW, 0);
+        LongSummaryStatistics few = member.latestReads(READS_IN_A_ROW, 0);
         steadiest = Math.min(steadiest, few.getMax());
         slowest = Math.max(slowest, few.getMin());
       }
       if (!member.isSlow() && member.newReads() >= AVERAGED_CALLS) {
         // When a delay of all members ends, one of them has the first quick reads.
-        shortest =
-            Math.min(shortest, member.reads().latest(AVERAGED_CALLS, READS_IN_A_ROW).getMin());
-        farthest = Math.max(farthest, member.reads().latest(AVERAGED_CALLS, 0).getMin());
+        shortest = Math.min(shortest, member.latestReads(AVERAGED_CALLS, READS_IN_A_ROW).getMin());
+        farthest = Math.max(farthest, member.latestReads(AVERAGED_CALLS, 0).getMin());
       }
     }
     return slowest - steadiest > stallMargin(steadiest)

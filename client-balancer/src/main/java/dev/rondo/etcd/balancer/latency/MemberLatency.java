@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.latency;
 import dev.rondo.etcd.balancer.limits.Limits.SlowLimits;
 import dev.rondo.etcd.balancer.limits.RecentCalls;
 import java.time.Duration;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,11 @@ public final class MemberLatency {
     reads.add(nanos);
   }
 
+  /** Returns the time after which a read would be unusually late for this member. */
+  public long lateAfter() {
+    return SlowLimits.lateAfter(reads);
+  }
+
   /** Marks the reads so far as old, because probes answer the question that they raised. */
   void markReadsOld() {
     readsAtComparison = reads.count();
@@ -32,8 +38,8 @@ public final class MemberLatency {
     return reads.count() - readsAtComparison;
   }
 
-  public RecentCalls reads() {
-    return reads;
+  LongSummaryStatistics latestReads(long count, int skipped) {
+    return reads.latest(count, skipped);
   }
 
   /** Records that a probe begins. */

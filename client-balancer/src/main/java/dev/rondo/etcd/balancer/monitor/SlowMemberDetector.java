@@ -78,7 +78,7 @@ final class SlowMemberDetector {
   long lateAfter() {
     long best = Long.MAX_VALUE;
     for (MemberLatency member : members) {
-      best = member.isSlow() ? best : Math.min(best, SlowLimits.lateAfter(member.reads()));
+      best = member.isSlow() ? best : Math.min(best, member.lateAfter());
     }
     return best;
   }

@@ -23,6 +23,13 @@ public record PickTargets(
   public static final PickTargets NONE =
       new PickTargets(List.of(), List.of(), List.of(), List.of());
 
+  public PickTargets {
+    leader = List.copyOf(leader);
+    quorum = List.copyOf(quorum);
+    voters = List.copyOf(voters);
+    all = List.copyOf(all);
+  }
+
   /**
    * Returns the targets by a policy and by the verdicts about the members.
    *

@@ -40,6 +40,8 @@ final class ImaginedMember {
     DISTANT,
     /** Its latest probe took 300 ms. */
     BUSY,
+    /** It has just taken a second for a login. */
+    HASHING,
     /** A large response is arriving. */
     SENDING,
     /** Uploads need a second. */
@@ -72,6 +74,10 @@ final class ImaginedMember {
     this.key = new MemberKey(Endpoint.parse("http://member:2379"), id);
     this.traits = Stream.of(traits.split(" ", -1)).map(Trait::valueOf).toList();
     this.waiting = waiting;
+  }
+
+  long hashingTimeAt(long now) {
+    return is(Trait.HASHING) ? Math.max(0, SECOND - now) : 0;
   }
 
   /** Sends the probes of the last ruling, and returns the evidence a tick later. */

@@ -41,6 +41,7 @@ class JudgeTest {
           FROZEN DISTANT        | HEALTHY    | OTHER_CALL        | 1500 SILENT
           FROZEN BUSY           | BUSY       | OTHER_CALL        | 1500 SILENT
           FROZEN BUSY           | HEALTHY    | OTHER_CALL        | 200 SILENT
+          FROZEN HASHING        | HEALTHY    | OTHER_CALL        | 950 SILENT
           FROZEN UPLOAD         | HEALTHY    | OTHER_CALL        | 1200 SILENT
           FROZEN STARVED_CLIENT | HEALTHY    | READ              | 200 SILENT
           FROZEN SLOW_LOOP      | HEALTHY    | READ              | 200 SILENT
@@ -173,6 +174,7 @@ class JudgeTest {
           new Judge.Evidence(
               now,
               Ruling.first(LivenessSettings.DEFAULT).limits(),
+              members.get(0).hashingTimeAt(now),
               20 * TICK,
               members.stream().map(member -> member.evidenceAt(now)).toList());
       Judge.Result result = Judge.judge(evidence, round);

@@ -3,7 +3,6 @@ package dev.rondo.etcd.balancer.latency;
 import static java.time.Duration.ofMillis;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.balancer.limits.Limits.SlowLimits;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +14,7 @@ class MemberLatencyTest {
     for (int i = 0; i < count; i++) {
       member.readCompleted(ofMillis(millis).toNanos());
     }
-    return Duration.ofNanos(SlowLimits.lateAfter(member.reads()));
+    return Duration.ofNanos(member.lateAfter());
   }
 
   @Test
