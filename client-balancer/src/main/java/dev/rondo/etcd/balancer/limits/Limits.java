@@ -77,6 +77,9 @@ public record Limits(
   /** An average is taken over so many calls, so that one election does not decide it. */
   public static final int AVERAGED_CALLS = 64;
 
+  /** TCP fills its packets with more than this, while a ping or a health check takes less. */
+  public static final int FULL_PACKET_BYTES = 512;
+
   /** Caps the estimates. */
   public Limits {
     roundTrip = min(roundTrip, MAX_ESTIMATE);

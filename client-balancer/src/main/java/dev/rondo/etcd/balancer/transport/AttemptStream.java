@@ -48,6 +48,7 @@ public final class AttemptStream extends ClientStreamTracer {
   private final EndpointConnection connection;
   private final MemberHealth health;
   private final TickClock clock;
+  private final ArrivingMessage message;
   private final int number;
   private final int start; // in ticks
   private final long startNanos;
@@ -58,8 +59,6 @@ public final class AttemptStream extends ClientStreamTracer {
   private volatile long requestBytes; // 0 once they no longer count as on their way
   private volatile Uploads.@Nullable Upload upload; // null unless the request is large
   private volatile long allowance; // for its request and the uploads ahead of that
-  private volatile int receivingSince = -1; // when the current message began to arrive; -1 for none
-  private volatile int lastPartAt; // when the latest part of a message arrived
   private volatile int openSince = -1; // the oldest request of a stream since its last message
   private boolean hasTrailers; // used on the event loop
   private int evictions; // used in the synchronization context
@@ -71,6 +70,7 @@ public final class AttemptStream extends ClientStreamTracer {
     this.connection = connection;
     this.health = connection.health();
     this.clock = health.clock();
+    this.message = new ArrivingMessage(clock);
     this.number = number;
     this.startTerm = connection.term();
     this.start = clock.now();
@@ -101,7 +101,7 @@ public final class AttemptStream extends ClientStreamTracer {
 
   /** Returns whether the monitor has to look here again, although the member may owe nothing. */
   boolean needsTicks() {
-    return receivingSince >= 0
+    return message.isIncomplete()
         || attempt.evictionReason() != null
         || mayWaitForToken()
         || (isLogin() && hasMetElection());
@@ -227,10 +227,7 @@ public final class AttemptStream extends ClientStreamTracer {
 
   /** Returns whether a message has been arriving for this long, and has not got stuck. */
   boolean isReceivingFor(long time) {
-    int since = receivingSince;
-    long total = clock.since(since);
-    long pause = clock.since(lastPartAt);
-    return since >= 0 && total >= time && pause < Limits.stuckMessage(total - pause);
+    return message.hasLasted(time);
   }
 
   /** Lets the owner of a long-lived stream choose when it is evicted, within a short time. */
@@ -315,8 +312,7 @@ public final class AttemptStream extends ClientStreamTracer {
 
   @Override
   public void inboundMessage(int sequence) {
-    lastPartAt = clock.now();
-    receivingSince = lastPartAt;
+    message.begin();
     hasResponse = true;
     endUpload(/* isAnswered= */ true);
     if (openSince >= 0) {
@@ -326,17 +322,14 @@ public final class AttemptStream extends ClientStreamTracer {
 
   @Override
   public void inboundWireSize(long bytes) { // called for each part of a message
-    int now = clock.now();
-    if (lastPartAt != now) {
-      lastPartAt = now;
-    }
+    message.addPart();
     health.signs().dataReceived();
   }
 
   @Override
   public void inboundMessageRead(int sequence, long wireSize, long size) {
-    receivingSince = -1;
-    health.signs().dataReceived(); // an empty message has no parts
+    message.end();
+    connection.inbound().responseArrived();
   }
 
   @Override
@@ -352,8 +345,9 @@ public final class AttemptStream extends ClientStreamTracer {
     }
     remove();
     if (hasTrailers && FailureReason.isSignOfLife(status)) {
-      health.signs().dataReceived();
+      connection.inbound().responseArrived();
     } else if (FailureReason.isProxyError(status)) {
+      connection.inbound().proxyErrorArrived();
       health.signs().expectResponse();
     } else if (isUnanswered() && attempt.evictionReason() == null) {
       connection.doubt(attempt.token());

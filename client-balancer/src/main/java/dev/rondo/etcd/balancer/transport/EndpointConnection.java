@@ -48,6 +48,7 @@ public final class EndpointConnection {
   private final Map<Integer, AttemptStream> numbered = new ConcurrentHashMap<>();
   private final Collection<AttemptStream> attempts = numbered.values();
   private final NettyView netty;
+  private final InboundTraffic inbound;
   private final Runnable onStreamFree;
   private volatile MemberKey member;
   private volatile Runnable onOtherMember = () -> {};
@@ -78,6 +79,7 @@ public final class EndpointConnection {
     this.member = MemberKey.unidentified(endpoint);
     this.subchannel = subchannel;
     this.netty = netty;
+    this.inbound = new InboundTraffic(health);
     this.health = health;
     this.onStreamFree = onStreamFree;
     this.pick = PickResult.withSubchannel(subchannel, new AttemptTracerFactory());
@@ -167,6 +169,10 @@ public final class EndpointConnection {
     return netty.maxStreams();
   }
 
+  InboundTraffic inbound() {
+    return inbound;
+  }
+
   StreamPermits permits() {
     return permits;
   }
@@ -247,7 +253,9 @@ public final class EndpointConnection {
 
   /** Returns whether attempts may have to be ended at the next tick, whatever the verdict. */
   public boolean needsTicks() {
-    return isEnded() ? isOpen || inFlight() > 0 : has(AttemptStream::needsTicks);
+    return isEnded()
+        ? isOpen || inFlight() > 0
+        : inbound.isReceivingFor(0) || has(AttemptStream::needsTicks);
   }
 
   /**
@@ -289,7 +297,7 @@ public final class EndpointConnection {
 
   /** Returns whether a message has been arriving for so long that it may saturate the network. */
   public boolean isSaturated() {
-    return has(attempt -> attempt.isReceivingFor(Limits.BUSY));
+    return isReceivingFor(Limits.BUSY);
   }
 
   /** Returns whether a large message is being sent, or {@linkplain #isReceiving is arriving}. */
@@ -300,7 +308,11 @@ public final class EndpointConnection {
 
   /** Returns whether a large message is arriving, behind which others may have to wait. */
   public boolean isReceiving() {
-    return has(attempt -> attempt.isReceivingFor(Limits.PROMPT));
+    return isReceivingFor(Limits.PROMPT);
+  }
+
+  private boolean isReceivingFor(long time) {
+    return inbound.isReceivingFor(time) || has(attempt -> attempt.isReceivingFor(time));
   }
 
   /** Returns whether the member would respond to a probe if it were alive. */
@@ -357,6 +369,7 @@ public final class EndpointConnection {
     }
     isReady = true;
     permits = new StreamPermits(netty.maxStreams());
+    netty.observeReads(inbound);
     health.signs().responded(roundTrip.toNanos());
   }
 

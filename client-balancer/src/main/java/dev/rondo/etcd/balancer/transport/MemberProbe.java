@@ -85,7 +85,7 @@ public final class MemberProbe<R> extends ClientCall.Listener<R> {
 
       @Override
       public void inboundMessage(int sequence) {
-        connection.health().signs().dataReceived();
+        connection.inbound().responseArrived();
       }
 
       @Override
@@ -96,7 +96,9 @@ public final class MemberProbe<R> extends ClientCall.Listener<R> {
       @Override
       public void streamClosed(Status status) {
         if (hasTrailers && FailureReason.isSignOfLife(status)) {
-          connection.health().signs().dataReceived();
+          connection.inbound().responseArrived();
+        } else if (FailureReason.isProxyError(status)) {
+          connection.inbound().proxyErrorArrived();
         }
       }
     };

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What Netty knows of one connection and gRPC does not tell: how many streams the server allows,
- * and which event loop serves it. gRPC shows Netty's objects to the credentials only.
+ * which event loop serves it, and what its socket reads. gRPC shows Netty's objects to the
+ * credentials only.
  */
 public final class NettyView {
   private static final Attributes.Key<NettyView> KEY =
@@ -57,6 +58,14 @@ public final class NettyView {
   /** Returns whether gRPC has started the connection, and no event loop has taken it yet. */
   boolean isWaitingForEventLoop() {
     return connection != null && eventLoop == null;
+  }
+
+  /** Shows a handler what the socket reads from now on, before TLS has decrypted it. */
+  void observeReads(ChannelHandler handler) {
+    Channel open = socket;
+    if (open != null) {
+      open.pipeline().addFirst(handler);
+    }
   }
 
   /** Closes the socket once its streams have ended. gRPC itself would wait for five seconds. */

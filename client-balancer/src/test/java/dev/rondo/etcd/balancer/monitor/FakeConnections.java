@@ -15,9 +15,9 @@ import io.grpc.SynchronizationContext;
 import java.time.Duration;
 
 /** Makes connections without a socket, on fake time. Random pauses have their mean length. */
-final class FakeConnections {
-  final FakeTime time = new FakeTime();
-  final ContextTimers timers =
+public final class FakeConnections {
+  public final FakeTime time = new FakeTime();
+  public final ContextTimers timers =
       new ContextTimers(
           new SynchronizationContext(
               (thread, failure) -> {
@@ -26,7 +26,7 @@ final class FakeConnections {
           new ExecutorScheduler(time, time::nanoTime, () -> Long.MIN_VALUE));
 
   /** Returns a context whose clock ticks for ever once an attempt has started it. */
-  ClusterHealth newContext(Runnable onTick) {
+  public ClusterHealth newContext(Runnable onTick) {
     return new ClusterHealth(
         LivenessSettings.DEFAULT,
         new TickClock(

@@ -237,7 +237,7 @@ class ArchitectureTest {
         .containsOnly(
             "AttemptStream",
             "EndpointConnection",
-            "MemberProbe",
+            "InboundTraffic",
             "ProbeSender",
             "MemberProber",
             "QuorumProber",

@@ -1,0 +1,73 @@
+package dev.rondo.etcd.balancer.transport;
+
+import static dev.rondo.etcd.balancer.limits.Limits.TICK;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.monitor.FakeConnections;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests which reads of a socket count as parts of a member's response. */
+class InboundTrafficTest {
+  private static final int PACKET = 1_448;
+
+  private final FakeConnections fakes = new FakeConnections();
+  private final MemberHealth health = new MemberHealth(fakes.newContext(() -> {}));
+  private final InboundTraffic traffic = new InboundTraffic(health);
+  private final EmbeddedChannel socket = new EmbeddedChannel(traffic);
+
+  @BeforeEach
+  void identifyMember() {
+    health.clock().start();
+    traffic.responseArrived();
+  }
+
+  private void readForASecond(int bytesPerTick) {
+    for (int i = 0; i < 20; i++) {
+      assertThat(socket.writeInbound(Unpooled.wrappedBuffer(new byte[bytesPerTick])))
+          .as("passed on")
+          .isTrue();
+      socket.releaseInbound();
+      fakes.time.advance(Duration.ofNanos(TICK));
+    }
+  }
+
+  @Test
+  void packetsCountUntilASecondAfterTheLast() {
+    readForASecond(PACKET);
+    assertThat(traffic.isReceivingFor(20 * TICK)).isTrue();
+
+    fakes.time.advance(Duration.ofSeconds(1));
+    assertThat(traffic.isReceivingFor(0)).isFalse();
+  }
+
+  /** Or the events of a busy watch would excuse a member that lags. */
+  @Test
+  void manyMessagesDoNotAddUpToALargeOne() {
+    readForASecond(PACKET);
+    traffic.responseArrived();
+    readForASecond(PACKET);
+
+    assertThat(traffic.isReceivingFor(21 * TICK)).isFalse();
+  }
+
+  @Test
+  void pingsDoNotCount() {
+    readForASecond(17);
+
+    assertThat(traffic.isReceivingFor(0)).isFalse();
+  }
+
+  @Test
+  void aProxysErrorPagesDoNotCount() {
+    readForASecond(PACKET);
+    traffic.proxyErrorArrived();
+    readForASecond(PACKET);
+
+    assertThat(traffic.isReceivingFor(0)).isFalse();
+  }
+}
