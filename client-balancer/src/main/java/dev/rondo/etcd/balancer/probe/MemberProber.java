@@ -207,7 +207,7 @@ public final class MemberProber {
   public void healthCheck() {
     health.signs().healthCheckStarted();
     sender.send(
-        ProbeRequest.healthCheck(),
+        ProbeRequest.HEALTH_CHECK,
         null,
         health.limits().loneDisconnect(),
         response -> {

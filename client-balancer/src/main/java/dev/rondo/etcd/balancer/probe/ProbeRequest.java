@@ -23,7 +23,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The requests that probes consist of. Rare ones are methods, so that their classes load late. */
+/**
+ * The requests that probes consist of. Those of a failover are constants, so that it does not wait
+ * for their classes to load.
+ */
 record ProbeRequest<Q, R>(
     MethodDescriptor<Q, R> method,
     Q message,
@@ -44,29 +47,28 @@ record ProbeRequest<Q, R>(
   /** A linearizable read. */
   static final ProbeRequest<?, RangeResponse> READ = of(Rpcs.Kv.GET, Rpcs.Kv.EMPTY_READ);
 
+  /**
+   * gRPC's standard health check, which etcd answers from memory and without a login. Two of
+   * protobuf's own types have the same encoding as its messages, which saves {@code grpc-services}.
+   */
+  static final ProbeRequest<?, Int32Value> HEALTH_CHECK =
+      new ProbeRequest<>(
+          MethodDescriptor.newBuilder(
+                  ProtoUtils.marshaller(Empty.getDefaultInstance()),
+                  ProtoUtils.marshaller(Int32Value.getDefaultInstance()))
+              .setType(MethodDescriptor.MethodType.UNARY)
+              .setFullMethodName("grpc.health.v1.Health/Check")
+              .build(),
+          Empty.getDefaultInstance(),
+          Metadata::new,
+          reply -> ResponseHeader.getDefaultInstance());
+
   private static final Metadata.Key<String> HEARTBEAT =
       Metadata.Key.of("rondo-heartbeat", Metadata.ASCII_STRING_MARSHALLER);
 
   /** Every etcd responds, as for {@link #STATUS}. */
   static ProbeRequest<?, MemberListResponse> memberList() {
     return of(Rpcs.Cluster.LOCAL_LIST, MemberListRequest.getDefaultInstance());
-  }
-
-  /**
-   * gRPC's standard health check, which etcd answers from memory and without a login. Two of
-   * protobuf's own types have the same encoding as its messages, which saves {@code grpc-services}.
-   */
-  static ProbeRequest<?, Int32Value> healthCheck() {
-    return new ProbeRequest<>(
-        MethodDescriptor.newBuilder(
-                ProtoUtils.marshaller(Empty.getDefaultInstance()),
-                ProtoUtils.marshaller(Int32Value.getDefaultInstance()))
-            .setType(MethodDescriptor.MethodType.UNARY)
-            .setFullMethodName("grpc.health.v1.Health/Check")
-            .build(),
-        Empty.getDefaultInstance(),
-        Metadata::new,
-        reply -> ResponseHeader.getDefaultInstance());
   }
 
   /** Returns a read that interceptors, proxies and the companion server can tell from others. */
