@@ -16,6 +16,9 @@ import dev.rondo.etcd.testing.etcd.EtcdMember;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,8 +28,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests tokens that some members accept and others do not, or that end at a bad time. */
 @Timeout(120)
 class UnknownTokensTest {
+  /** A token goes to all members after 1 s, and a login in the background follows within 5 s. */
+  private static final Duration LATEST_LOGIN = Duration.ofSeconds(7);
+
   private final Guarded.Logins logins = new Guarded.Logins();
+  private final List<CountedClient> clients = new ArrayList<>();
   @TempDir private Path folder;
+
+  @AfterEach
+  void closeClients() {
+    clients.forEach(client -> client.etcd().close());
+  }
 
   private Etcd alice(Guarded guarded) {
     return guarded.client().user(ALICE, ALICE_PASSWORD).grpc(logins.tuning()).build();
@@ -60,16 +72,19 @@ class UnknownTokensTest {
     }
   }
 
+  /** A refusal on a connection that is newer than the token looks like a restart. */
   @Test
-  void oneLoginSufficesInTheMiddleOfAnUpgrade() {
+  void oneLoginAfterTheLastNewConnectionSufficesInTheMiddleOfAnUpgrade() {
     EtcdBackend next = EtcdBackend.ofVersion("3.5");
     try (Guarded guarded = Guarded.start(EtcdBackend.ofVersion("3.4").cluster().members(3))) {
       EtcdMember upgraded = guarded.cluster.followers().get(0);
 
       upgraded.restartAs(next);
       upgraded.awaitApplied();
+      addClient(guarded.cluster.endpoints()); // its first call logs in
+      addClientForEachIssuer(guarded);
 
-      assertEachClientLogsInOnce(guarded);
+      assertLoginsSettleAt(List.of(1, 2, 2, 2));
     }
   }
 
@@ -84,34 +99,53 @@ class UnknownTokensTest {
       key.replace();
       restarted.restart();
       restarted.awaitApplied();
+      addClientForEachIssuer(guarded);
 
-      assertEachClientLogsInOnce(guarded);
+      assertLoginsSettleAt(List.of(1, 1, 1));
     }
   }
 
-  /** Has a client log in at each member, and then use all of them. */
-  private void assertEachClientLogsInOnce(Guarded guarded) {
+  /** Has a client log in at each member, and then connect to the others. */
+  private void addClientForEachIssuer(Guarded guarded) {
     for (String issuer : guarded.cluster.endpoints()) {
-      int before = logins.count();
-      try (Etcd alice =
-          Etcd.builder()
-              .endpoints(issuer)
-              .user(ALICE, ALICE_PASSWORD)
-              .liveness(PATIENCE, PATIENCE)
-              .grpc(logins.tuning())
-              .build()) {
-        alice.kv().put("a/key", "value");
-        alice.connection().replaceEndpoints(guarded.cluster.endpoints());
-        await().until(() -> AllConnected.of(alice.connection()));
-        Sleep.of(Duration.ofSeconds(1)); // the age at which the token goes to all members
+      Etcd alice = addClient(List.of(issuer));
+      alice.kv().put("a/key", "value");
+      alice.connection().replaceEndpoints(guarded.cluster.endpoints());
+      await().until(() -> AllConnected.of(alice.connection()));
+    }
+  }
 
-        for (int i = 0; i < 10; i++) {
-          alice.kv().watch(KeyRange.prefix("a/"), batch -> {}).close();
-          alice.kv().put("a/key", "value");
-          assertThat(alice.kv().get("a/key")).isPresent();
-        }
-      }
-      assertThat(logins.count() - before).as("logins with a token of " + issuer).isOne();
+  private Etcd addClient(List<String> endpoints) {
+    var counted = new Guarded.Logins();
+    Etcd alice =
+        Etcd.builder()
+            .endpoints(endpoints)
+            .user(ALICE, ALICE_PASSWORD)
+            .liveness(PATIENCE, PATIENCE)
+            .grpc(counted.tuning())
+            .build();
+    clients.add(new CountedClient(alice, counted));
+    await().until(() -> AllConnected.of(alice.connection()));
+    return alice;
+  }
+
+  /** Uses all clients until no further login can be due. A call that fails ends the test. */
+  private void assertLoginsSettleAt(List<Integer> expected) {
+    await("the logins of each client")
+        .during(LATEST_LOGIN)
+        .until(
+            () -> {
+              clients.forEach(CountedClient::use);
+              return clients.stream().map(client -> client.logins().count()).toList();
+            },
+            expected::equals);
+  }
+
+  private record CountedClient(Etcd etcd, Guarded.Logins logins) {
+    void use() {
+      etcd.kv().watch(KeyRange.prefix("a/"), batch -> {}).close();
+      etcd.kv().put("a/key", "value");
+      assertThat(etcd.kv().get("a/key")).isPresent();
     }
   }
 
