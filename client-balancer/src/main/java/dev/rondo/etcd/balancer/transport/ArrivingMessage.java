@@ -5,6 +5,7 @@ import dev.rondo.etcd.balancer.limits.Limits;
 
 /**
  * The progress of a message that arrives in parts. The event loop reports, and any thread reads.
+ * Most reports change nothing, and then cost no volatile write.
  */
 final class ArrivingMessage {
   private final TickClock clock;
@@ -21,11 +22,16 @@ final class ArrivingMessage {
   }
 
   void addPart() {
-    lastPartAt = clock.now();
+    int now = clock.now();
+    if (lastPartAt != now) {
+      lastPartAt = now;
+    }
   }
 
   void end() {
-    begunAt = -1;
+    if (isIncomplete()) {
+      begunAt = -1;
+    }
   }
 
   boolean isIncomplete() {

@@ -344,12 +344,10 @@ public final class AttemptStream extends ClientStreamTracer {
       progress = Progress.REFUSED;
     }
     remove();
-    if (hasTrailers && FailureReason.isSignOfLife(status)) {
-      connection.inbound().responseArrived();
-    } else if (FailureReason.isProxyError(status)) {
-      connection.inbound().proxyErrorArrived();
+    boolean isEndedByMember = connection.inbound().streamClosed(status, hasTrailers);
+    if (FailureReason.isProxyError(status)) {
       health.signs().expectResponse();
-    } else if (isUnanswered() && attempt.evictionReason() == null) {
+    } else if (!isEndedByMember && isUnanswered() && attempt.evictionReason() == null) {
       connection.doubt(attempt.token());
     }
     if (status.isOk()) {

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.transport;
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.health.SignsOfLife;
 import dev.rondo.etcd.balancer.limits.Limits;
+import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -42,9 +43,16 @@ final class InboundTraffic extends ChannelInboundHandlerAdapter {
     signs.dataReceived();
   }
 
-  void proxyErrorArrived() {
-    isFromMember = false;
-    packets.end();
+  /** Records the end of a stream, and returns whether the member itself has ended it. */
+  boolean streamClosed(Status status, boolean hasTrailers) {
+    boolean isResponse = hasTrailers && FailureReason.isSignOfLife(status);
+    if (isResponse) {
+      responseArrived();
+    } else if (FailureReason.isProxyError(status)) {
+      isFromMember = false;
+      packets.end();
+    }
+    return isResponse;
   }
 
   /** See {@link ArrivingMessage#hasLasted}. Called on any thread. */

@@ -95,11 +95,7 @@ public final class MemberProbe<R> extends ClientCall.Listener<R> {
 
       @Override
       public void streamClosed(Status status) {
-        if (hasTrailers && FailureReason.isSignOfLife(status)) {
-          connection.inbound().responseArrived();
-        } else if (FailureReason.isProxyError(status)) {
-          connection.inbound().proxyErrorArrived();
-        }
+        connection.inbound().streamClosed(status, hasTrailers);
       }
     };
   }

@@ -17,7 +17,7 @@ import java.time.Duration;
 /** Makes connections without a socket, on fake time. Random pauses have their mean length. */
 public final class FakeConnections {
   public final FakeTime time = new FakeTime();
-  public final ContextTimers timers =
+  final ContextTimers timers =
       new ContextTimers(
           new SynchronizationContext(
               (thread, failure) -> {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.balancer.health.MemberHealth;
 import dev.rondo.etcd.balancer.monitor.FakeConnections;
+import io.grpc.Status;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
@@ -65,7 +66,8 @@ class InboundTrafficTest {
   @Test
   void aProxysErrorPagesDoNotCount() {
     readForASecond(PACKET);
-    traffic.proxyErrorArrived();
+    traffic.streamClosed(
+        Status.UNAVAILABLE.withDescription("no healthy upstream"), /* hasTrailers= */ true);
     readForASecond(PACKET);
 
     assertThat(traffic.isReceivingFor(0)).isFalse();

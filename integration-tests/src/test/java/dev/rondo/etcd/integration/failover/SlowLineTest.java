@@ -62,8 +62,7 @@ class SlowLineTest {
   @ValueSource(booleans = {false, true})
   void aWriteSucceedsBehindResponsesThatWereGivenUp(boolean hasTls) {
     EtcdClusterBuilder members = backend.cluster().members(3).proxied();
-    ConnectionBuilder<Etcd> builder =
-        Etcd.builder().calls(call -> call.timeout(Duration.ofMinutes(2))).listener(events::add);
+    ConnectionBuilder<Etcd> builder = patientClient();
     if (hasTls) {
       members.tls(certificates);
       builder.tls(Tls.builder().trust(certificates.ca()).build());
@@ -91,12 +90,7 @@ class SlowLineTest {
   }
 
   private void overSlowLines(EtcdCluster cluster) {
-    try (Etcd client =
-        Etcd.builder()
-            .endpoints(cluster.endpoints())
-            .calls(call -> call.timeout(Duration.ofMinutes(2)))
-            .listener(events::add)
-            .build()) {
+    try (Etcd client = patientClient().endpoints(cluster.endpoints()).build()) {
       KvClient kv = client.kv();
       slowDown(cluster, client, BYTES_PER_SECOND);
 
@@ -116,6 +110,10 @@ class SlowLineTest {
                   event instanceof ConnectionEvent.Disconnected
                       || event instanceof ConnectionEvent.Retried);
     }
+  }
+
+  private ConnectionBuilder<Etcd> patientClient() {
+    return Etcd.builder().calls(call -> call.timeout(Duration.ofMinutes(2))).listener(events::add);
   }
 
   private void slowDown(EtcdCluster cluster, Etcd client, long bytesPerSecond) {
