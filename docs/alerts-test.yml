@@ -5,8 +5,8 @@ tests:
   - name: a healthy client raises no alert
     interval: 30s
     input_series:
-      - { series: 'etcd_client_calls_seconds_count{operation="get", status="OK"}', values: 1+9x60 }
-      - { series: 'etcd_client_calls_seconds_count{operation="lock", status="DEADLINE_EXCEEDED"}', values: 1+1x60 }
+      - { series: 'etcd_client_calls_seconds_count{operation="get", status="OK", category="none"}', values: 1+9x60 }
+      - { series: 'etcd_client_calls_seconds_count{operation="lock", status="DEADLINE_EXCEEDED", category="RETRY_LATER"}', values: 1+1x60 }
       - { series: 'etcd_client_watches_staleness_seconds', values: 1+0x60 }
       - { series: 'etcd_client_caches_staleness_seconds', values: NaN NaN NaN NaN }
       - { series: 'etcd_client_leases{state="ACTIVE"}', values: 2+0x60 }
@@ -14,26 +14,29 @@ tests:
       - { series: 'etcd_client_unhandled_ends_total{kind="watch"}', values: 0+0x60 }
       - { series: 'etcd_client_unknown_outcomes_total', values: 0+0x60 }
       - { series: 'etcd_client_endpoints{state="CONNECTED"}', values: 3+0x60 }
+      - { series: 'etcd_client_members{member="e1", address="http://a", verdict="HEALTHY"}', values: 1+0x60 }
+      - { series: 'etcd_client_certificate_expiry_seconds', values: NaN NaN NaN NaN }
       - { series: 'etcd_client_endpoints{state="DISCONNECTED"}', values: 0+0x60 }
-      - { series: 'etcd_client_endpoints_slow', values: 0+0x60 }
+      - { series: 'etcd_client_members{member="e1", address="http://a", verdict="SLOW"}', values: 0+0x60 }
     promql_expr_test:
       - { expr: 'count_over_time(ALERTS{alertstate="firing"}[30m])', eval_time: 30m, exp_samples: [] }
 
   - name: a short failover raises no alert
     interval: 30s
     input_series:
-      - { series: 'etcd_client_calls_seconds_count{operation="get", status="NO_LEADER"}', values: 1 1 5+0x58 }
+      - { series: 'etcd_client_calls_seconds_count{operation="get", status="NO_LEADER", category="RETRY_LATER"}', values: 1 1 5+0x58 }
       - { series: 'etcd_client_watches_staleness_seconds', values: 1 1 4 1+0x57 }
       - { series: 'etcd_client_leases{state="AT_RISK"}', values: 0 0 1 0+0x57 }
       - { series: 'etcd_client_endpoints{state="DISCONNECTED"}', values: 0 0 1 1 1 0+0x55 }
-      - { series: 'etcd_client_endpoints_slow', values: 0+0x4 1 1 0+0x53 }
+      - { series: 'etcd_client_members{member="e1", address="http://a", verdict="NOT_CONNECTED"}', values: 0 0 1 1 1 0+0x55 }
+      - { series: 'etcd_client_members{member="e1", address="http://a", verdict="SLOW"}', values: 0+0x4 1 1 0+0x53 }
     promql_expr_test:
       - { expr: 'count_over_time(ALERTS{alertstate="firing"}[30m])', eval_time: 30m, exp_samples: [] }
 
   - name: the health check keeps failing
     interval: 30s
     input_series:
-      - { series: 'etcd_client_calls_seconds_count{operation="check quorum", status="NO_LEADER"}', values: 1+3x10 31+0x10 }
+      - { series: 'etcd_client_calls_seconds_count{operation="check quorum", status="NO_LEADER", category="RETRY_LATER"}', values: 1+3x10 31+0x10 }
     alert_rule_test:
       - alertname: RondoCallsFail
         eval_time: 4m
@@ -45,7 +48,7 @@ tests:
   - name: the first failure counts, and so does a later one
     interval: 30s
     input_series:
-      - { series: 'etcd_client_calls_seconds_count{operation="put", status="NO_SPACE"}', values: _ _ 1+0x20 2+0x10 }
+      - { series: 'etcd_client_calls_seconds_count{operation="put", status="NO_SPACE", category="NEEDS_OPERATOR"}', values: _ _ 1+0x20 2+0x10 }
     alert_rule_test:
       - alertname: RondoNeedsOperator
         eval_time: 1m
@@ -62,7 +65,7 @@ tests:
   - name: the first refusal counts, and so does a later one
     interval: 30s
     input_series:
-      - { series: 'etcd_client_calls_seconds_count{operation="get", status="PERMISSION_DENIED"}', values: _ _ 1+0x20 2+0x10 }
+      - { series: 'etcd_client_calls_seconds_count{operation="get", status="PERMISSION_DENIED", category="ACCESS_DENIED"}', values: _ _ 1+0x20 2+0x10 }
     alert_rule_test:
       - alertname: RondoAccessDenied
         eval_time: 1m
@@ -136,22 +139,60 @@ tests:
     input_series:
       - { series: 'etcd_client_endpoints{state="DISCONNECTED"}', values: 1+0x5 0 1+0x6 0+0x6 }
       - { series: 'etcd_client_endpoints{state="CONNECTING"}', values: 0+0x5 1 0+0x13 }
+      - { series: 'etcd_client_members{member="e1", address="http://a", verdict="NOT_CONNECTED"}', values: 1+0x13 0+0x6 }
     alert_rule_test:
       - alertname: RondoEndpointDown
         eval_time: 6m
         exp_alerts:
-          - exp_labels: { severity: warning }
-            exp_annotations: { summary: "An endpoint of etcd cannot be reached." }
+          - exp_labels: { severity: warning, member: e1, address: "http://a", verdict: NOT_CONNECTED }
+            exp_annotations: { summary: "etcd member e1 at http://a cannot be reached." }
       - { alertname: RondoEndpointDown, eval_time: 9m, exp_alerts: [] }
 
   - name: a member stays slow
     interval: 30s
     input_series:
-      - { series: 'etcd_client_endpoints_slow', values: 1+0x34 0+0x6 }
+      - { series: 'etcd_client_members{member="e1", address="http://a", verdict="SLOW"}', values: 1+0x34 0+0x6 }
     alert_rule_test:
       - alertname: RondoEndpointSlow
         eval_time: 16m
         exp_alerts:
-          - exp_labels: { severity: warning }
-            exp_annotations: { summary: "Reads avoid a slow member of etcd." }
+          - exp_labels: { severity: warning, member: e1, address: "http://a", verdict: SLOW }
+            exp_annotations: { summary: "Reads avoid the slow etcd member e1 at http://a." }
       - { alertname: RondoEndpointSlow, eval_time: 20m, exp_alerts: [] }
+
+  - name: two instances find a member isolated, with a short gap
+    interval: 30s
+    input_series:
+      - { series: 'etcd_client_members{member="e1", address="http://a", verdict="ISOLATED", instance="x"}', values: 1+0x9 0 1+0x24 0+0x6 }
+      - { series: 'etcd_client_members{member="e1", address="http://a", verdict="ISOLATED", instance="y"}', values: 1+0x9 0 1+0x24 0+0x6 }
+    alert_rule_test:
+      - alertname: RondoMemberUnsound
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: { severity: warning, member: e1, address: "http://a", verdict: ISOLATED }
+            exp_annotations: { summary: "etcd member e1 at http://a is ISOLATED." }
+      - { alertname: RondoMemberUnsound, eval_time: 20m, exp_alerts: [] }
+
+  - name: a certificate enters its last week, and is renewed
+    interval: 30s
+    input_series:
+      - { series: 'etcd_client_certificate_expiry_seconds', values: 604830-30x5 7776000-30x5 }
+    alert_rule_test:
+      - alertname: RondoCertificateExpires
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations: { summary: "The client certificate for etcd expires within a week." }
+      - { alertname: RondoCertificateExpires, eval_time: 4m, exp_alerts: [] }
+
+  - name: the process pauses
+    interval: 30s
+    input_series:
+      - { series: 'etcd_client_pauses_total', values: 0 0 _ 1+0x40 }
+    alert_rule_test:
+      - alertname: RondoProcessPaused
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations: { summary: "The program has not run for seconds, which can cost it leases and locks." }
+      - { alertname: RondoProcessPaused, eval_time: 20m, exp_alerts: [] }

@@ -6,8 +6,8 @@ groups:
       # Locks and elections also time out while others hold them.
       - alert: RondoCallsFail
         expr: |
-          sum without (operation, status, error) (
-            rate(etcd_client_calls_seconds_count{status=~"UNAVAILABLE|NO_LEADER|DEADLINE_EXCEEDED", operation!~"lock|read lock|semaphore|election"}[1m])
+          sum without (operation, status, category, error) (
+            rate(etcd_client_calls_seconds_count{category="RETRY_LATER", operation!~"lock|read lock|semaphore|election"}[1m])
           ) > 0
         for: 2m
         labels:
@@ -18,10 +18,10 @@ groups:
       # The series of a status begins with its first failure, which increase() misses. "unless" finds such a new series.
       - alert: RondoNeedsOperator
         expr: |
-          sum without (operation, error) (
-            increase(etcd_client_calls_seconds_count{status=~"NO_SPACE|CORRUPT|DATA_LOSS|RESOURCE_EXHAUSTED|CLUSTER_ID_MISMATCH|INCOMPATIBLE_LIBRARY"}[5m]) > 0
+          sum without (operation, category, error) (
+            increase(etcd_client_calls_seconds_count{category="NEEDS_OPERATOR"}[5m]) > 0
             or
-            etcd_client_calls_seconds_count{status=~"NO_SPACE|CORRUPT|DATA_LOSS|RESOURCE_EXHAUSTED|CLUSTER_ID_MISMATCH|INCOMPATIBLE_LIBRARY"}
+            etcd_client_calls_seconds_count{category="NEEDS_OPERATOR"}
               unless last_over_time(etcd_client_calls_seconds_count[1h] offset 5m)
           ) > 0
         labels:
@@ -31,10 +31,10 @@ groups:
 
       - alert: RondoAccessDenied
         expr: |
-          sum without (operation, error) (
-            increase(etcd_client_calls_seconds_count{status=~"PERMISSION_DENIED|AUTH_FAILED|USER_EMPTY|INVALID_AUTH_TOKEN|AUTH_OLD_REVISION|UNAUTHENTICATED"}[5m]) > 0
+          sum without (operation, category, error) (
+            increase(etcd_client_calls_seconds_count{category="ACCESS_DENIED"}[5m]) > 0
             or
-            etcd_client_calls_seconds_count{status=~"PERMISSION_DENIED|AUTH_FAILED|USER_EMPTY|INVALID_AUTH_TOKEN|AUTH_OLD_REVISION|UNAUTHENTICATED"}
+            etcd_client_calls_seconds_count{category="ACCESS_DENIED"}
               unless last_over_time(etcd_client_calls_seconds_count[1h] offset 5m)
           ) > 0
         labels:
@@ -74,18 +74,44 @@ groups:
           summary: Writes have failed, but may have been applied.
 
       - alert: RondoEndpointDown
-        expr: sum without (state) (etcd_client_endpoints{state!="CONNECTED"}) > 0
+        expr: |
+          etcd_client_members{verdict="NOT_CONNECTED"} > 0
+            and ignoring (member, address, verdict) sum without (state) (etcd_client_endpoints{state!="CONNECTED"}) > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: An endpoint of etcd cannot be reached.
+          summary: "etcd member {{ $labels.member }} at {{ $labels.address }} cannot be reached."
 
-      # Remove this rule if some members are always far away, as in another zone.
-      - alert: RondoEndpointSlow
-        expr: etcd_client_endpoints_slow > 0
+      # One alert for all instances. Behind a shared address, a single client may need minutes to find a member again.
+      - alert: RondoMemberUnsound
+        expr: avg by (job, member, address, verdict) (max_over_time(etcd_client_members{verdict!~"HEALTHY|SLOW"}[1m])) > 0.2
         for: 15m
         labels:
           severity: warning
         annotations:
-          summary: Reads avoid a slow member of etcd.
+          summary: "etcd member {{ $labels.member }} at {{ $labels.address }} is {{ $labels.verdict }}."
+
+      # Remove this rule if some members are always far away, as in another zone.
+      - alert: RondoEndpointSlow
+        expr: etcd_client_members{verdict="SLOW"} > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Reads avoid the slow etcd member {{ $labels.member }} at {{ $labels.address }}."
+
+      # Choose a time that is shorter than what is left of a certificate when you renew it.
+      - alert: RondoCertificateExpires
+        expr: etcd_client_certificate_expiry_seconds < 7 * 86400
+        labels:
+          severity: warning
+        annotations:
+          summary: The client certificate for etcd expires within a week.
+
+      - alert: RondoProcessPaused
+        expr: increase(etcd_client_pauses_total[15m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: The program has not run for seconds, which can cost it leases and locks.

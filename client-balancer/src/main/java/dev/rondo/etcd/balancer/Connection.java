@@ -4,13 +4,16 @@ import static java.util.Objects.requireNonNull;
 
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.balancer.endpoint.ClientCertificate;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.balancer.endpoint.KnownMember;
 import dev.rondo.etcd.balancer.observer.CallObserver;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -48,6 +51,27 @@ public sealed interface Connection extends AutoCloseable permits GrpcConnection 
 
   /** Returns the current status of each endpoint, in the order in which they were given. */
   List<EndpointStatus> endpoints();
+
+  /**
+   * Returns the members that the client uses or misses, also behind a shared address, in the order
+   * of their addresses. Unlike those of {@link #endpoints}, these verdicts ignore brief faults, so
+   * they suit meters and alerts. Makes no call.
+   */
+  List<KnownMember> members();
+
+  /**
+   * Notifies {@code listener} of the {@link #members} now and after changes, on the connection's
+   * executor. A slow listener skips to the latest list.
+   *
+   * @return removes the listener when it is closed
+   */
+  Subscription onMembersChange(Consumer<List<KnownMember>> listener);
+
+  /**
+   * Returns the certificate that new connections present; empty without one, and with a TLS context
+   * of your own.
+   */
+  Optional<ClientCertificate> clientCertificate();
 
   /**
    * Returns why calls cannot succeed now, in one line for people: no endpoint can be reached, the

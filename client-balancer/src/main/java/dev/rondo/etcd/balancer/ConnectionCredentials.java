@@ -1,12 +1,17 @@
 package dev.rondo.etcd.balancer;
 
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.internal.KeyText;
 import dev.rondo.etcd.balancer.credentials.CredentialBundle;
 import dev.rondo.etcd.balancer.credentials.CredentialReloader;
+import dev.rondo.etcd.balancer.endpoint.ClientCertificate;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
+import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -56,13 +61,14 @@ final class ConnectionCredentials {
   synchronized void replace(Tls next) {
     bundle = next.bundle();
     tls = next;
+    ConnectionLog.get().info("the TLS settings were replaced{}", describe(bundle.certificate()));
     startReloading();
   }
 
   /** Starts to check the files of the current settings, if they ask for that. */
   synchronized void startReloading() {
     if (tls != null && tls.reloadEvery().isPresent()) {
-      var reloader = new CredentialReloader(tls.trusted(), tls.identity(), bundle, onReloaded);
+      var reloader = new CredentialReloader(tls.trusted(), tls.identity(), bundle, this::reloaded);
       // at once, because the settings may be older than the connection
       reload(reloader, bundle, tls.reloadEvery().orElseThrow());
     }
@@ -80,5 +86,26 @@ final class ConnectionCredentials {
             }
           }
         });
+  }
+
+  private void reloaded(ConnectionEvent.CredentialsReloaded event) {
+    String trusted = event.trusted() == 0 ? "those of the JDK" : Integer.toString(event.trusted());
+    ConnectionLog.get()
+        .info(
+            "the TLS files were reloaded; trusted certificates: {}{}",
+            trusted,
+            describe(event.identity()));
+    onReloaded.accept(event);
+  }
+
+  private static String describe(Optional<ClientCertificate> certificate) {
+    return certificate
+        .map(
+            own ->
+                "; the client certificate "
+                    + KeyText.of(Bytes.utf8(own.subject()))
+                    + " is valid until "
+                    + own.notAfter())
+        .orElse("");
   }
 }

@@ -21,14 +21,17 @@ import dev.rondo.etcd.balancer.discovery.Discovery;
 import dev.rondo.etcd.balancer.discovery.EndpointSource;
 import dev.rondo.etcd.balancer.dns.DnsClient;
 import dev.rondo.etcd.balancer.dns.HostLookup;
+import dev.rondo.etcd.balancer.endpoint.ClientCertificate;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.balancer.endpoint.KnownMember;
 import dev.rondo.etcd.balancer.internal.BeforeClose;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.balancer.internal.observed.CallObservers;
+import dev.rondo.etcd.balancer.internal.observed.LatestValue;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.login.TokenSource;
 import dev.rondo.etcd.balancer.login.UserCredentials;
@@ -46,6 +49,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,6 +82,7 @@ final class GrpcConnection
   private final DnsClient dns;
   private final Discovery discovery;
   private final OutageLog outages;
+  private final LatestValue<List<KnownMember>> members = new LatestValue<>();
 
   /** Completes at the next change of the endpoints or the calls in flight, or at the close. */
   private final AtomicReference<CompletableFuture<Void>> changed =
@@ -102,6 +107,7 @@ final class GrpcConnection
         settings.executor() == null ? scheduler.callbacks() : executors.guard(settings.executor());
     this.events = new EventDispatcher(callbacks);
     events.add(listener);
+    scheduler.pauses().setListener(this::paused);
     this.observers = new CallObservers(scheduler);
     firstObservers.forEach(observers::add);
     this.scheme = source.scheme();
@@ -162,6 +168,13 @@ final class GrpcConnection
     return discovery.dnsFailure();
   }
 
+  private void paused(Duration atLeast) {
+    log.warn(
+        "this process has not run for at least {} s, so calls may time out and leases may expire. Check its garbage collection and its CPU limit",
+        atLeast.toSeconds());
+    events.dispatch(new ConnectionEvent.ProcessPaused(atLeast));
+  }
+
   private void renewed(ConnectionEvent event) {
     events.dispatch(event);
     channel.replaceConnections();
@@ -192,6 +205,11 @@ final class GrpcConnection
   }
 
   @Override
+  public void reportUndecodable() {
+    calls.reportUndecodable();
+  }
+
+  @Override
   public CallObservers observers() {
     return observers;
   }
@@ -219,6 +237,21 @@ final class GrpcConnection
   @Override
   public List<EndpointStatus> endpoints() {
     return channel.statuses();
+  }
+
+  @Override
+  public List<KnownMember> members() {
+    return members.get().orElse(List.of());
+  }
+
+  @Override
+  public Subscription onMembersChange(Consumer<List<KnownMember>> listener) {
+    return members.subscribe(listener, executor());
+  }
+
+  @Override
+  public Optional<ClientCertificate> clientCertificate() {
+    return credentials.bundle().certificate();
   }
 
   @Override
@@ -376,5 +409,10 @@ final class GrpcConnection
   @Override
   public void onEvent(ConnectionEvent event) {
     events.dispatch(event);
+  }
+
+  @Override
+  public void onMembers(List<KnownMember> now) {
+    members.set(now);
   }
 }

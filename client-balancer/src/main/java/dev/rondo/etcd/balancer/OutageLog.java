@@ -2,7 +2,9 @@ package dev.rondo.etcd.balancer;
 
 import dev.rondo.etcd.balancer.channel.Reachability;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,10 +15,13 @@ import org.slf4j.LoggerFactory;
 final class OutageLog {
   private static final Logger log = LoggerFactory.getLogger(Connection.class);
 
+  /** Attempts at silent endpoints take longer, so they seldom have all failed at one moment. */
+  private static final Duration MAX_WAIT = Duration.ofMillis(2_500);
+
   private final Reachability reachability;
   private final Scheduler scheduler;
   private boolean isOutage;
-  private long since;
+  private OptionalLong lostAt = OptionalLong.empty(); // empty while an endpoint is connected
 
   OutageLog(Reachability reachability, Scheduler scheduler) {
     this.scheduler = scheduler;
@@ -25,16 +30,18 @@ final class OutageLog {
 
   /** Logs a line if an outage has begun or ended. */
   void update() {
-    if (!isOutage && reachability.isOutage()) {
-      isOutage = true;
-      since = scheduler.nanoTime();
-      log.warn("no endpoint can be reached: {}", reachability.description());
-    } else if (isOutage && reachability.isConnected()) {
+    boolean isConnected = reachability.isConnected();
+    long start = lostAt.orElseGet(scheduler::nanoTime);
+    lostAt = isConnected ? OptionalLong.empty() : OptionalLong.of(start);
+    Duration length = scheduler.since(start).truncatedTo(ChronoUnit.MILLIS);
+    if (isOutage && isConnected) {
       isOutage = false;
-      log.info(
-          "an endpoint can be reached again after {}: {}",
-          scheduler.since(since).truncatedTo(ChronoUnit.MILLIS),
-          reachability.description());
+      log.info("an endpoint can be reached again after {}: {}", length, reachability.description());
+    } else if (!isOutage
+        && !isConnected
+        && (reachability.isOutage() || length.compareTo(MAX_WAIT) > 0)) {
+      isOutage = true;
+      log.warn("no endpoint can be reached: {}", reachability.description());
     }
   }
 }

@@ -552,7 +552,11 @@ public class AsyncKvClient {
 
   /** Returns a view of the keys under a prefix; see {@link KvClient#typed}. */
   public <T> AsyncTypedKv<T> typed(String prefix, Codec<T> codec) {
-    return new AsyncTypedKv<>(this, TypedKeys.of(prefix, codec), /* decodesOnCaller= */ false);
+    return new AsyncTypedKv<>(this, typedKeys(prefix, codec), /* decodesOnCaller= */ false);
+  }
+
+  <T> TypedKeys<T> typedKeys(String prefix, Codec<T> codec) {
+    return TypedKeys.of(prefix, codec, calls::reportUndecodable);
   }
 
   /** Returns a client for the keys under a prefix; see {@link KvClient#namespace(String)}. */

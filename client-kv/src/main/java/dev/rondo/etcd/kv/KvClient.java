@@ -24,7 +24,6 @@ import dev.rondo.etcd.kv.cache.sync.CacheRegistry;
 import dev.rondo.etcd.kv.transact.TransactResult;
 import dev.rondo.etcd.kv.transact.Transaction;
 import dev.rondo.etcd.kv.transact.run.TransactCall;
-import dev.rondo.etcd.kv.typed.decode.TypedKeys;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchIterator;
@@ -522,7 +521,7 @@ public class KvClient {
    * @param prefix not empty; no separator is added, so it should end with one, such as {@code /}
    */
   public <T> TypedKv<T> typed(String prefix, Codec<T> codec) {
-    return new TypedKv<>(this, TypedKeys.of(prefix, codec));
+    return new TypedKv<>(this, direct().typedKeys(prefix, codec));
   }
 
   /**

@@ -254,6 +254,11 @@ public record GrpcCalls(
   }
 
   @Override
+  public void reportUndecodable() {
+    context.events().accept(new ConnectionEvent.UndecodableValue());
+  }
+
+  @Override
   public <S> S shared(Class<S> type, Supplier<S> make) {
     return type.cast(context.shared().computeIfAbsent(type, absent -> make.get()));
   }

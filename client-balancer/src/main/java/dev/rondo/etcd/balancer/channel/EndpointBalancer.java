@@ -14,6 +14,7 @@ import dev.rondo.etcd.balancer.connector.ConnectorStatus;
 import dev.rondo.etcd.balancer.connector.EndpointConnector;
 import dev.rondo.etcd.balancer.connector.MonitoredContext;
 import dev.rondo.etcd.balancer.connector.ReplacementQueue;
+import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.balancer.health.ContextTimers;
@@ -23,6 +24,7 @@ import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.limits.Limits;
 import dev.rondo.etcd.balancer.monitor.HealthMonitor;
 import dev.rondo.etcd.balancer.monitor.MonitoredBalancer;
+import dev.rondo.etcd.balancer.overview.MemberOverview;
 import dev.rondo.etcd.balancer.probe.ProbeChannel;
 import dev.rondo.etcd.balancer.routing.PickTargets;
 import dev.rondo.etcd.balancer.search.MemberSearch;
@@ -53,6 +55,7 @@ final class EndpointBalancer extends LoadBalancer {
   private final LeaderTracker tracker;
   private final LeaderMonitor leaders;
   private final MemberSearch search;
+  private final MemberOverview overview;
   private final BalancerContext context;
   private final ConnectGracePeriod gracePeriod;
   private final PickerPublisher publisher;
@@ -88,7 +91,7 @@ final class EndpointBalancer extends LoadBalancer {
     tracker = cluster.handOverLeader();
     var monitored =
         new MonitoredBalancer(
-            publisher::targets, tracker::leaderId, this::publish, channel.listener()::onEvent);
+            publisher::targets, tracker::leaderId, this::verdictChanged, this::onMonitorEvent);
     monitor = new HealthMonitor(timers, settings.liveness(), keepWarm, monitored);
     leaders =
         new LeaderMonitor(
@@ -105,7 +108,14 @@ final class EndpointBalancer extends LoadBalancer {
             settings.maxConnectionsPerEndpoint(),
             () -> connectors.values().stream().map(EndpointConnector::pool).toList(),
             () -> tracker.isMissing() ? 0 : tracker.leaderId(),
-            this::updateSearch);
+            this::searchChanged);
+    overview =
+        new MemberOverview(
+            timers,
+            () -> connectors.values(),
+            search,
+            monitor::recheck,
+            channel.listener()::onMembers);
     gracePeriod = new ConnectGracePeriod(timers, this::publish);
     ClusterAdmission admission =
         new ClusterAdmission(
@@ -184,10 +194,27 @@ final class EndpointBalancer extends LoadBalancer {
 
   /** Handles a change of the state of a connector. */
   private void changed() {
-    publish();
+    verdictChanged();
     channel.listener().onChange();
     if (hasNoEventLoops()) {
       onOver.run();
+    }
+  }
+
+  private void verdictChanged() {
+    publish();
+    overview.update();
+  }
+
+  private void searchChanged() {
+    updateSearch();
+    overview.update();
+  }
+
+  private void onMonitorEvent(ConnectionEvent event) {
+    channel.listener().onEvent(event);
+    if (event instanceof ConnectionEvent.Slow || event instanceof ConnectionEvent.NoLongerSlow) {
+      overview.update();
     }
   }
 
@@ -347,6 +374,7 @@ final class EndpointBalancer extends LoadBalancer {
   public void shutdown() {
     isShutDown = true; // first, because the rest may fail without memory
     search.stop();
+    overview.stop();
     connectors.values().forEach(EndpointConnector::close);
     monitor.stop();
     leaders.stop();

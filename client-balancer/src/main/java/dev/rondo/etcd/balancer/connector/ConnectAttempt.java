@@ -41,7 +41,7 @@ final class ConnectAttempt {
    */
   private static final int MAX_PER_ADDRESS = 6;
 
-  private static final ConnectFailure NOTHING_TO_TRY =
+  static final ConnectFailure NOTHING_TO_TRY =
       ConnectFailure.of(FailureKind.OTHER, "the host has no new address");
 
   private static final Status NOT_NEEDED =

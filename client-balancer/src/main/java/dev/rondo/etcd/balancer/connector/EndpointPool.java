@@ -18,8 +18,10 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -59,7 +61,11 @@ public final class EndpointPool implements SearchedEndpoint {
   private final AddressRotation addresses = new AddressRotation();
   private final List<FurtherAttempt> attempts = new ArrayList<>(); // in flight
   private final Set<Long> shownMembers = new HashSet<>();
+  private final Map<Long, ConnectFailure> losses =
+      new HashMap<>(); // of members, while others stayed
+
   private volatile List<ConnectedMember> members = List.of(); // the oldest first
+  private @Nullable ConnectFailure searchFailure; // since a member was last added
   private Duration connectTime = Duration.ZERO;
   private boolean isOtherClusterLogged;
 
@@ -71,6 +77,21 @@ public final class EndpointPool implements SearchedEndpoint {
 
   public List<ConnectedMember> members() {
     return members;
+  }
+
+  /** Returns why this member was lost, if the endpoint has stayed connected. */
+  public Optional<ConnectFailure> lossOf(long memberId) {
+    return Optional.ofNullable(losses.get(memberId));
+  }
+
+  /** Returns why a try to find a further member has failed. */
+  public Optional<ConnectFailure> searchFailure() {
+    return Optional.ofNullable(searchFailure);
+  }
+
+  @Override
+  public boolean hasFailedTry() {
+    return searchFailure != null;
   }
 
   boolean isConnected() {
@@ -107,6 +128,8 @@ public final class EndpointPool implements SearchedEndpoint {
     if (key.memberId() != 0) {
       shownMembers.add(key.memberId());
     }
+    losses.remove(key.memberId());
+    searchFailure = null;
     members = Stream.concat(members.stream(), Stream.of(member)).toList();
     return member;
   }
@@ -176,6 +199,7 @@ public final class EndpointPool implements SearchedEndpoint {
       listener.onLastMemberLost(member.report(), why);
       return true;
     }
+    losses.put(member.key().memberId(), why);
     String id = Long.toHexString(member.key().memberId());
     log.debug("lost member {} behind {}: {}", id, endpoint, FailureReason.of(why.status()));
     listener.onMembersChanged();
@@ -219,6 +243,7 @@ public final class EndpointPool implements SearchedEndpoint {
     List<ConnectedMember> before = members;
     stopLooking(why);
     members = List.of();
+    losses.clear();
     return before;
   }
 
@@ -302,6 +327,9 @@ public final class EndpointPool implements SearchedEndpoint {
     @Override
     public void failed(ConnectFailure why) {
       ended();
+      if (!why.equals(ConnectAttempt.NOTHING_TO_TRY)) {
+        searchFailure = why;
+      }
       EndpointFailure failure = why.describe(endpoint());
       if (failure.code() == Code.CLUSTER_ID_MISMATCH && !isOtherClusterLogged) {
         isOtherClusterLogged = true;

@@ -84,4 +84,9 @@ public enum FailureKind {
   public Optional<String> advice() {
     return this == OTHER ? Optional.empty() : Optional.of(advice);
   }
+
+  /** Returns whether one side does not accept the certificate of the other. */
+  public boolean isAboutCertificate() {
+    return this == EXPIRED || this == WRONG_NAME || this == UNTRUSTED || this == CLIENT_REFUSED;
+  }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.credentials;
 
+import dev.rondo.etcd.balancer.endpoint.ClientCertificate;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Causes;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
@@ -26,6 +27,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -188,6 +190,11 @@ public final class CredentialBundle {
         failure.getDescription()
             + "; "
             + (ours == null ? "we showed no certificate" : ours.describe(now)));
+  }
+
+  /** Returns the client certificate, if there is one and it is known. */
+  public Optional<ClientCertificate> certificate() {
+    return Optional.ofNullable(identity).map(Identity::summary);
   }
 
   /** Returns whether handshakes may include a client certificate. */

@@ -1,13 +1,11 @@
 package dev.rondo.etcd.balancer.credentials;
 
-import dev.rondo.etcd.balancer.endpoint.ClientCertificate;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.internal.ConnectionLog;
 import java.security.cert.X509Certificate;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +22,7 @@ public final class CredentialReloader {
   private static final Logger log = ConnectionLog.get();
 
   private final CredentialBundle bundle;
-  private final Consumer<ConnectionEvent> onReloaded;
+  private final Consumer<? super ConnectionEvent.CredentialsReloaded> onReloaded;
   private final Set<String> problems = new HashSet<>(); // those already logged
   private @Nullable FileBacked<List<X509Certificate>> trusted;
   private @Nullable FileBacked<Identity> identity;
@@ -40,7 +38,7 @@ public final class CredentialReloader {
       @Nullable FileBacked<List<X509Certificate>> trusted,
       @Nullable FileBacked<Identity> identity,
       CredentialBundle bundle,
-      Consumer<ConnectionEvent> onReloaded) {
+      Consumer<? super ConnectionEvent.CredentialsReloaded> onReloaded) {
     this.trusted = trusted;
     this.identity = identity;
     this.bundle = bundle;
@@ -93,14 +91,9 @@ public final class CredentialReloader {
       found.add(Objects.requireNonNull(e.getMessage()));
       return false;
     }
-    var certificate = Optional.ofNullable(identityNow).map(own -> certificate(own.certificate()));
-    onReloaded.accept(new ConnectionEvent.CredentialsReloaded(trustedNow.size(), certificate));
+    onReloaded.accept(
+        new ConnectionEvent.CredentialsReloaded(trustedNow.size(), bundle.certificate()));
     return true;
-  }
-
-  private static ClientCertificate certificate(X509Certificate certificate) {
-    return new ClientCertificate(
-        certificate.getSubjectX500Principal().getName(), certificate.getNotAfter().toInstant());
   }
 
   private void warn(Set<String> found) {

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.credentials;
 
+import dev.rondo.etcd.balancer.endpoint.ClientCertificate;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -19,6 +20,12 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
   /** Returns the client certificate. */
   public X509Certificate certificate() {
     return chain.get(0);
+  }
+
+  /** Returns what users see of the certificate. */
+  ClientCertificate summary() {
+    return new ClientCertificate(
+        certificate().getSubjectX500Principal().getName(), certificate().getNotAfter().toInstant());
   }
 
   /** Describes the owner of the certificate, and whether it has expired or is not yet valid. */

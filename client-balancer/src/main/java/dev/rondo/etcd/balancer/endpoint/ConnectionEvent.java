@@ -115,6 +115,17 @@ public interface ConnectionEvent {
    */
   record UnhandledEnd(String kind, Code code) implements ConnectionEvent {}
 
+  /** A typed view or the service registry has met a value that its codec cannot decode. */
+  record UndecodableValue() implements ConnectionEvent {}
+
+  /**
+   * This process has not run for three seconds or more, as in a long garbage collection. Sent at
+   * most once a minute. A client without calls, watches and leases may not notice.
+   *
+   * @param atLeast how late a timer of the client was
+   */
+  record ProcessPaused(Duration atLeast) implements ConnectionEvent {}
+
   /**
    * The gRPC channel failed, for example because memory ran out, and was replaced. All endpoints
    * are connected again.

@@ -222,6 +222,9 @@ public interface Calls {
     ConnectionLog.get().warn(warning);
   }
 
+  /** Has a value counted that cannot be decoded. */
+  default void reportUndecodable() {}
+
   /** Returns the connection's clock, timers, random numbers and threads. */
   Scheduler scheduler();
 

@@ -12,7 +12,7 @@ public final class Budget {
    * @param max the most that can be {@linkplain #earn earned}
    */
   public record Terms(int burst, long period, int max) {
-    Terms(int burst, long period) {
+    public Terms(int burst, long period) {
       this(burst, period, burst);
     }
   }

@@ -78,6 +78,11 @@ public final class HealthMonitor {
     calls.leaderChanged();
   }
 
+  /** Has the members judged at the next tick, although no response may be due. */
+  public void recheck() {
+    clock.start();
+  }
+
   /** Returns whether a write is in flight, also at a member that was disconnected. */
   public boolean hasWrites() {
     return members.stream().anyMatch(member -> member.connection().has(AttemptStream::isWrite));

@@ -4,8 +4,10 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.limits.Limits.SearchLimits;
 import dev.rondo.etcd.wire.Member;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What a member has said about the members of its cluster. */
 public final class MemberRoster {
@@ -60,5 +62,32 @@ public final class MemberRoster {
             .map(Member::getID)
             .toList();
     return advertising.equals(List.of(memberId));
+  }
+
+  /** Returns the IDs of the voters, in the order of the list. */
+  public List<Long> voterIds() {
+    return members.stream().map(Member::getID).filter(voters::contains).toList();
+  }
+
+  /** Returns whether the cluster may have this voter besides those members. */
+  public boolean mayBeFurtherVoter(long id, Set<Long> others) {
+    return votersAmong(Set.of(id)) > 0 && votersAmong(others) < voters();
+  }
+
+  /** Returns the name of a member, which may be any text. */
+  public Optional<String> nameOf(long id) {
+    return withId(id).map(Member::getName).filter(name -> !name.isEmpty()).findFirst();
+  }
+
+  /** Returns the first URL that a member advertises to clients, unless that has user info. */
+  public Optional<String> urlOf(long id) {
+    return withId(id)
+        .flatMap(member -> member.getClientURLsList().stream())
+        .filter(url -> !url.contains("@"))
+        .findFirst();
+  }
+
+  private Stream<Member> withId(long id) {
+    return members.stream().filter(member -> id != 0 && member.getID() == id);
   }
 }

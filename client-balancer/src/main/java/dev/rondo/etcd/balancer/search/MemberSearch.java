@@ -109,6 +109,25 @@ public final class MemberSearch {
     return isNeeded() && !isAlone;
   }
 
+  /**
+   * Returns whether a voter should be found behind this endpoint. If all tries lead to a sound
+   * minority, the others must be alive, and the balancer only keeps this client from them.
+   */
+  public boolean missesVoterAt(SearchedEndpoint endpoint) {
+    return isNeeded()
+        && candidates().contains(endpoint)
+        && (hasMajority() || isStranded() || endpoint.hasFailedTry() || !pace.isExhausted());
+  }
+
+  /** Returns the voters whose absence behind this endpoint is hardly bad luck. */
+  public List<Long> overdueVoters(SearchedEndpoint endpoint) {
+    List<Long> missing = roster().voterIds().stream().filter(id -> !reached.contains(id)).toList();
+    boolean isOnlySuspect = missing.size() == 1 && endpoint.hasFailedTry() && !pace.isQuick();
+    return isBalanced(endpoint) && (isOnlySuspect || pace.hasTriedEachOf(roster().voters()))
+        ? missing
+        : List.of();
+  }
+
   /** Stops permanently, because the channel is closed. */
   public void stop() {
     isStopped = true;
@@ -158,7 +177,7 @@ public final class MemberSearch {
     Set<Long> before = reached;
     reached = memberIds().collect(Collectors.toSet());
     boolean isChanged = !reached.equals(before);
-    if (nextList == null || (isChanged && assumed().equals(MemberRoster.UNKNOWN))) {
+    if (nextList == null || (isChanged && roster().equals(MemberRoster.UNKNOWN))) {
       list();
     }
     if (!isChanged || !isAnyBalanced()) {
@@ -215,7 +234,7 @@ public final class MemberSearch {
   private List<SearchedEndpoint> candidates() {
     long unconnected =
         endpoints.get().stream().filter(each -> each.connections().isEmpty()).count();
-    if (assumed().votersAmong(reached) + unconnected >= assumed().voters()) {
+    if (roster().votersAmong(reached) + unconnected >= roster().voters()) {
       return List.of();
     }
     return endpoints.get().stream()
@@ -230,27 +249,31 @@ public final class MemberSearch {
         && connections.size() < maxConnections
         && isOneMember(connections.get(0))
         && (isBalanced(endpoint)
-            || !assumed().isOwnAddress(memberId(connections.get(0)), endpoint.endpoint()));
+            || !roster().isOwnAddress(memberId(connections.get(0)), endpoint.endpoint()));
   }
 
   private boolean isAnyBalanced() {
     return endpoints.get().stream().anyMatch(this::isBalanced);
   }
 
-  /** A member that has been replaced does not count, because its successor may have its address. */
-  private boolean isBalanced(SearchedEndpoint endpoint) {
-    return assumed().votersAmong(endpoint.shownMembers()) > 1;
+  /**
+   * Returns whether the endpoint has led to several voters. One that was replaced does not count,
+   * because its successor may have its address.
+   */
+  public boolean isBalanced(SearchedEndpoint endpoint) {
+    return roster().votersAmong(endpoint.shownMembers()) > 1;
   }
 
   private boolean hasMajority() {
-    return 2 * assumed().votersAmong(reached) > assumed().voters();
+    return 2 * roster().votersAmong(reached) > roster().voters();
   }
 
   private boolean isStranded() {
     return !hasMajority() && connections().noneMatch(MonitoredConnection::isSoundVoter);
   }
 
-  private MemberRoster assumed() {
+  /** Returns the latest member list, or one that is unknown. */
+  public MemberRoster roster() {
     return Objects.requireNonNullElse(roster, MemberRoster.UNKNOWN);
   }
 

@@ -67,6 +67,13 @@ final class SearchPace {
     return tries < quickTries();
   }
 
+  /**
+   * Returns whether the tries should have met each of so many members, but for a chance below 1 %.
+   */
+  boolean hasTriedEachOf(int members) {
+    return tries >= SearchLimits.QUICK_TRIES * members;
+  }
+
   /** Returns whether the tries are used up that an endpoint gets if it shows only one member. */
   boolean isExhausted() {
     return tries >= SearchLimits.MAX_TRIES;

@@ -22,6 +22,9 @@ public interface SearchedEndpoint {
   /** Returns whether the latest lookup of the host had an address that was never tried. */
   boolean hasUntriedAddress();
 
+  /** Returns whether a try has failed since a member was last found there. */
+  boolean hasFailedTry();
+
   /**
    * Makes one more connection, and keeps it if it leads to a member that is not connected.
    *

@@ -80,7 +80,7 @@ final class CallMeters implements CallObserver {
   }
 
   /** Keeps the number of timers bounded where members come and go under new addresses. */
-  private void removeTimersOfFormerEndpoints() {
+  synchronized void removeTimersOfFormerEndpoints() {
     List<Endpoint> current = connection.endpoints().stream().map(EndpointStatus::endpoint).toList();
     attempts.forEach(
         (kind, timer) -> {

@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Registers the meters of one connection, whose names begin with {@code etcd.client}: endpoints and
- * their latency, retries, unknown outcomes, background calls, leases, watches and caches. The timer
- * of the application's calls comes from {@link EtcdObservations}.
+ * Registers the meters of one connection, whose names begin with {@code etcd.client}: members,
+ * endpoints and their latency, retries, unknown outcomes, background calls, leases, watches and
+ * caches. The timer of the application's calls comes from {@link EtcdObservations}.
  *
  * <p>Reading a meter makes no call, and no tag contains a key or a value. Safe for use by many
  * threads.
@@ -52,7 +52,22 @@ public final class EtcdMetrics implements MeterBinder, AutoCloseable {
       return;
     }
     new StateGauges(meters).register(connection);
-    subscriptions.add(connection.addObserver(new CallMeters(connection, meters)));
+    var calls = new CallMeters(connection, meters);
+    subscriptions.add(connection.addObserver(calls));
+    var members = new MemberGauges(connection, meters);
+    members.update();
+    subscriptions.add(
+        connection.onMembersChange(
+            changed -> {
+              members.update();
+              calls.removeTimersOfFormerEndpoints();
+            }));
+    countEvents(meters);
+  }
+
+  private synchronized void countEvents(RegisteredMeters meters) {
+    Counter undecodable = meters.counter("undecodable", "Values that a codec could not decode");
+    Counter pauses = meters.counter("pauses", "Times that this process has not run for seconds");
     Counter disconnects =
         meters.counter("disconnects", "Endpoints that were lost or could not be reached");
     ENDING_KINDS.forEach(kind -> unhandledEnds(meters, kind)); // so that the first end is a rise
@@ -63,6 +78,10 @@ public final class EtcdMetrics implements MeterBinder, AutoCloseable {
                 disconnects.increment();
               } else if (event instanceof ConnectionEvent.UnhandledEnd end) {
                 unhandledEnds(meters, end.kind()).increment();
+              } else if (event instanceof ConnectionEvent.UndecodableValue) {
+                undecodable.increment();
+              } else if (event instanceof ConnectionEvent.ProcessPaused) {
+                pauses.increment();
               }
             }));
   }

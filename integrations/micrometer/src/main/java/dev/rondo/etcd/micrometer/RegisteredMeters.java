@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,6 +29,10 @@ final class RegisteredMeters {
     this.tags = tags;
   }
 
+  Instant now() {
+    return Instant.ofEpochMilli(registry.config().clock().wallTime());
+  }
+
   Counter counter(String name, String description, String... more) {
     return add(
         Counter.builder(PREFIX + name)
@@ -44,8 +49,8 @@ final class RegisteredMeters {
             .register(registry));
   }
 
-  void gauge(String name, String description, Supplier<Number> value, String... more) {
-    add(
+  Gauge gauge(String name, String description, Supplier<Number> value, String... more) {
+    return add(
         Gauge.builder(PREFIX + name, value)
             .description(description)
             .tags(tags.and(more))

@@ -26,6 +26,13 @@ final class StateGauges {
 
   void register(Connection connection) {
     endpoints(connection);
+    meters.timeGauge(
+        "certificate.expiry",
+        "The time until the client certificate expires",
+        () ->
+            connection
+                .clientCertificate()
+                .map(own -> Duration.between(meters.now(), own.notAfter())));
     leases(LeaseClient.over(connection));
     KvClient kv = KvClient.over(connection);
     watches(kv);

@@ -16,6 +16,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -50,8 +51,7 @@ class AlertRulesTest {
       metrics.bindTo(registry);
 
       acquireEachKindOfLock(etcd);
-      codes(Category.NEEDS_OPERATOR).forEach(code -> failWith(code, etcd));
-      codes(Category.ACCESS_DENIED).forEach(code -> failWith(code, etcd));
+      Stream.of(Code.values()).forEach(code -> failWith(code, etcd));
       checkTheQuorumDuringOutages(cluster, etcd);
 
       samples = registry.scrape().lines().toList();
@@ -98,41 +98,51 @@ class AlertRulesTest {
   void theClientExportsEachMetricLabelAndValueOfARule(String alert) {
     String expression = expressionOf(alert);
     List<String> summedLabels =
-        firstGroups("(\\w+)", String.join(",", firstGroups("without \\((.*?)\\)", expression)));
+        firstGroups(
+            "(\\w+)",
+            String.join(",", firstGroups("(?:without|ignoring) \\((.*?)\\)", expression)));
     // Of the names with an underscore, only those of functions are followed by a parenthesis.
     List<MatchResult> selectors = find("([a-z]+_\\w++)(?!\\()(\\{.*?}|)", expression);
 
     assertThat(selectors).isNotEmpty();
+    List<String> selected = new ArrayList<>();
     for (MatchResult selector : selectors) {
       List<String> series =
           samples.stream().filter(line -> line.matches(selector.group(1) + "[{ ].*")).toList();
       assertThat(series).as(selector.group(1)).isNotEmpty();
-      summedLabels.forEach(label -> assertThat(values(label, series)).as(label).isNotEmpty());
+      selected.addAll(series);
       for (MatchResult matcher : find("(\\w+)[=!~ ]+\"(.*?)\"", selector.group(2))) {
         assertThat(values(matcher.group(1), series)).contains(matcher.group(2).split("\\|", -1));
       }
     }
+    summedLabels.forEach(label -> assertThat(values(label, selected)).as(label).isNotEmpty());
   }
 
   @Test
   void aFailedHealthCheckCountsAsAFailedCall() {
-    String statuses = statusPatternsOf("RondoCallsFail").get(0);
+
     List<String> checks =
         samples.stream()
             .filter(line -> line.matches("etcd_client_calls_seconds_count.*\"check quorum\".*"))
             .toList();
 
-    assertThat(values("status", checks)).isNotEmpty().allMatch(status -> status.matches(statuses));
+    assertThat(values("category", checks)).containsOnly("RETRY_LATER");
   }
 
   @ParameterizedTest
-  @CsvSource({"RondoNeedsOperator, NEEDS_OPERATOR", "RondoAccessDenied, ACCESS_DENIED"})
+  @CsvSource({
+    "RondoCallsFail, RETRY_LATER",
+    "RondoNeedsOperator, NEEDS_OPERATOR",
+    "RondoAccessDenied, ACCESS_DENIED"
+  })
   void theRuleForACategoryHasAllItsCodes(String alert, Category category) {
     List<String> names = codes(category).map(Code::name).toList();
 
-    assertThat(statusPatternsOf(alert))
-        .isNotEmpty()
-        .allSatisfy(pattern -> assertThat(pattern.split("\\|", -1)).hasSameElementsAs(names));
+    String selector = "category=\"" + category + "\"";
+
+    assertThat(expressionOf(alert)).contains(selector).doesNotContain("status=");
+    assertThat(values("status", samples.stream().filter(line -> line.contains(selector)).toList()))
+        .hasSameElementsAs(names);
   }
 
   @Test
@@ -151,10 +161,6 @@ class AlertRulesTest {
 
   private static String expressionOf(String alert) {
     return firstGroups("(?s)- alert: " + alert + "\\s+expr:(.*?)(?:for|labels):", RULES).get(0);
-  }
-
-  private static List<String> statusPatternsOf(String alert) {
-    return firstGroups("status=~\"(.*?)\"", expressionOf(alert));
   }
 
   private static List<String> values(String label, List<String> series) {

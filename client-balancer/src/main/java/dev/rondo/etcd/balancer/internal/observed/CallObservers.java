@@ -19,6 +19,9 @@ public final class CallObservers {
 
     /** Reports that something has ended by itself, and that the application has no handler. */
     void reportUnhandledEnd(String kind, Code code, String warning);
+
+    /** Has a value counted that cannot be decoded. */
+    void reportUndecodable();
   }
 
   private final Scheduler scheduler;

@@ -35,6 +35,7 @@ public abstract class Scheduler implements Executor {
 
   private final Deadline.Ticker clock;
   private final ScheduledExecutorService timers;
+  private final PauseDetector pauses = new PauseDetector();
   private final Set<Timer> dueAtClose = Collections.synchronizedSet(new LinkedHashSet<>());
 
   Scheduler(Deadline.Ticker clock, ScheduledExecutorService timers) {
@@ -137,12 +138,23 @@ public abstract class Scheduler implements Executor {
    */
   public final Timer after(long nanos, Executor executor, Runnable task) {
     Timer timer = new Timer(executor, task);
+    long dueAt = nanoTime() + Math.max(0, nanos);
     try {
-      timer.setAlarm(timers.schedule(timer::fire, nanos, TimeUnit.NANOSECONDS));
+      timer.setAlarm(timers.schedule(() -> fire(timer, dueAt), nanos, TimeUnit.NANOSECONDS));
     } catch (RejectedExecutionException closed) {
       // ignored, like the timers that were set before the close
     }
     return timer;
+  }
+
+  private void fire(Timer timer, long dueAt) {
+    long now = nanoTime();
+    timer.fire(); // first, because the rest may fail without memory
+    pauses.timerFired(now, now - dueAt);
+  }
+
+  public final PauseDetector pauses() {
+    return pauses;
   }
 
   /** Runs {@code task} after this time, unless {@code awaited} ends before. */

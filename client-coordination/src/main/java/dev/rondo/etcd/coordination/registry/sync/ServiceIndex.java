@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.DecodingException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.balancer.internal.observed.CallObservers;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.kv.cache.CacheBatch;
 import dev.rondo.etcd.kv.cache.CacheChange;
@@ -77,15 +78,20 @@ final class ServiceIndex<T> {
     try {
       instances.put(key.id(), kv.value(context.codec()), kv.lease());
     } catch (DecodingException e) {
-      instances.skip(key.id());
+      skip(instances, key);
       log.warn("skipping an entry of the registry: {}", e.reason());
     } catch (Error e) { // such as a parser whose stack overflows; the other entries must go on
-      instances.skip(key.id());
+      skip(instances, key);
       log.warn(
           "skipping an entry of the registry: the codec threw {} for {}",
           e.getClass().getName(),
           KeyRange.key(kv.key()));
     }
+  }
+
+  private void skip(ServiceInstances<T> instances, InstanceKey key) {
+    instances.skip(key.id());
+    ((CallObservers.ObservedConnection) context.connection()).reportUndecodable();
   }
 
   private void delete(Bytes key) {

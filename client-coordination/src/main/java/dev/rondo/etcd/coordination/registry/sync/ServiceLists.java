@@ -1,6 +1,7 @@
 package dev.rondo.etcd.coordination.registry.sync;
 
 import dev.rondo.etcd.api.Subscription;
+import dev.rondo.etcd.balancer.internal.observed.LatestValue;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

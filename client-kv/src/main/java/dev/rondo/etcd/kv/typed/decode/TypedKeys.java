@@ -28,17 +28,22 @@ import org.jspecify.annotations.Nullable;
  * @param skipped receives what lists leave out; null if they fail instead
  */
 public record TypedKeys<T>(
-    Bytes prefix, Codec<T> codec, @Nullable Consumer<DecodingException> skipped) {
+    Bytes prefix,
+    Codec<T> codec,
+    Runnable onUndecodable,
+    @Nullable Consumer<DecodingException> skipped) {
   /** Checks the arguments of a new view. */
-  public static <T> TypedKeys<T> of(String prefix, Codec<T> codec) {
+  public static <T> TypedKeys<T> of(String prefix, Codec<T> codec, Runnable onUndecodable) {
     if (Objects.requireNonNull(prefix, "prefix").isEmpty()) {
       throw new IllegalArgumentException("prefix must have at least one character, was empty");
     }
-    return new TypedKeys<>(Bytes.utf8(prefix), Objects.requireNonNull(codec, "codec"), null);
+    return new TypedKeys<>(
+        Bytes.utf8(prefix), Objects.requireNonNull(codec, "codec"), onUndecodable, null);
   }
 
   public TypedKeys<T> skipping(Consumer<DecodingException> listener) {
-    return new TypedKeys<>(prefix, codec, Objects.requireNonNull(listener, "listener"));
+    return new TypedKeys<>(
+        prefix, codec, onUndecodable, Objects.requireNonNull(listener, "listener"));
   }
 
   /** Returns the client's key for one of the view. */
@@ -82,7 +87,12 @@ public record TypedKeys<T>(
   }
 
   public T decode(KeyValue kv) {
-    return DecodingException.decodeEntry(codec, kv);
+    try {
+      return DecodingException.decodeEntry(codec, kv);
+    } catch (DecodingException e) {
+      onUndecodable.run();
+      throw e;
+    }
   }
 
   public TypedEntry<T> entry(KeyValue kv) {

@@ -2,6 +2,8 @@ package dev.rondo.etcd.spring.autoconfigure;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
+import dev.rondo.etcd.balancer.endpoint.KnownMember;
+import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.spring.config.ConfigStatus;
 import dev.rondo.etcd.spring.config.EtcdImport;
 import dev.rondo.etcd.spring.connection.EtcdConfigurationException;
@@ -44,9 +46,23 @@ final class QuorumHealthIndicator extends AbstractHealthIndicator {
       endpoints.put(status.endpoint().toString(), status.state());
     }
     health.withDetail("endpoints", endpoints);
+    health.withDetail(
+        "members",
+        etcd.connection().members().stream().map(QuorumHealthIndicator::details).toList());
     if (imported != null) {
       health.withDetail("configuration", details(imported.status()));
     }
+  }
+
+  private static Map<String, Object> details(KnownMember member) {
+    Map<String, Object> details = new LinkedHashMap<>();
+    details.put("member", member.label());
+    details.put("address", member.address());
+    details.put("verdict", member.verdict());
+    if (member.verdict() != MemberVerdict.HEALTHY) {
+      details.put("reason", member.reason());
+    }
+    return details;
   }
 
   /** A refused revision leaves the status up: a restart would fail on it. */

@@ -1,9 +1,10 @@
-package dev.rondo.etcd.coordination.registry.sync;
+package dev.rondo.etcd.balancer.internal.observed;
 
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -14,12 +15,17 @@ import org.jspecify.annotations.Nullable;
  * A value that changes, with its listeners. A slow listener skips values, and delays no other. Safe
  * for use by many threads.
  */
-final class LatestValue<V> {
+public final class LatestValue<V> {
   private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
   private volatile @Nullable V value; // written by one thread at a time
 
+  /** Returns the value; empty before the first. */
+  public Optional<V> get() {
+    return Optional.ofNullable(value);
+  }
+
   /** Notifies the listeners, unless the value equals the previous one. */
-  void set(V next) {
+  public void set(V next) {
     if (!next.equals(value)) {
       value = next;
       subscribers.forEach(Subscriber::wake);
@@ -27,14 +33,14 @@ final class LatestValue<V> {
   }
 
   /** Adds a listener, which first receives the current value if there is one. */
-  Subscription subscribe(Consumer<V> listener, Executor executor) {
+  public Subscription subscribe(Consumer<V> listener, Executor executor) {
     Subscriber subscriber = new Subscriber(listener, executor);
     subscribers.add(subscriber);
     subscriber.wake();
-    return subscriber;
+    return new NamedSubscription("changes", subscriber::close);
   }
 
-  private final class Subscriber implements Subscription {
+  private final class Subscriber {
     private final Consumer<V> listener;
     private final Executor calls;
     private final AtomicBoolean isScheduled = new AtomicBoolean();
@@ -43,7 +49,7 @@ final class LatestValue<V> {
 
     Subscriber(Consumer<V> listener, Executor executor) {
       this.listener = Objects.requireNonNull(listener, "listener");
-      this.calls = new SerialExecutor(executor, "a listener of a service registry");
+      this.calls = new SerialExecutor(executor, "a listener");
     }
 
     void wake() {
@@ -61,8 +67,7 @@ final class LatestValue<V> {
       }
     }
 
-    @Override
-    public void close() {
+    void close() {
       isClosed = true;
       subscribers.remove(this);
     }

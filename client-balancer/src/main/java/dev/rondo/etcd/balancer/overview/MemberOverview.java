@@ -1,0 +1,138 @@
+package dev.rondo.etcd.balancer.overview;
+
+import dev.rondo.etcd.balancer.connector.EndpointConnector;
+import dev.rondo.etcd.balancer.endpoint.KnownMember;
+import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
+import dev.rondo.etcd.balancer.health.ContextTimers;
+import dev.rondo.etcd.balancer.internal.time.Timer;
+import dev.rondo.etcd.balancer.overview.MemberLog.Others;
+import dev.rondo.etcd.balancer.search.MemberSearch;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the lasting verdict about each member that the client uses or misses, and has its changes
+ * logged. It takes samples only while something is unsettled. Runs in gRPC's synchronization
+ * context.
+ */
+public final class MemberOverview {
+  private record TrackedMember(LastingVerdict verdict, MemberLog log) {}
+
+  private final ContextTimers timers;
+  private final Supplier<Collection<EndpointConnector>> connectors;
+  private final MemberSearch search;
+  private final Runnable recheck;
+  private final Consumer<List<KnownMember>> onUpdate;
+  private Map<String, TrackedMember> members = Map.of(); // by the keys of their samples
+  private int outageSamples; // how many more count as part of an outage
+  private @Nullable Timer timer;
+  private boolean isStopped;
+
+  /**
+   * Creates an empty overview.
+   *
+   * @param recheck has the members judged again
+   */
+  public MemberOverview(
+      ContextTimers timers,
+      Supplier<Collection<EndpointConnector>> connectors,
+      MemberSearch search,
+      Runnable recheck,
+      Consumer<List<KnownMember>> onUpdate) {
+    this.timers = timers;
+    this.connectors = connectors;
+    this.search = search;
+    this.recheck = recheck;
+    this.onUpdate = onUpdate;
+  }
+
+  /** Handles a change of the connections, of a verdict or of the member list. */
+  public void update() {
+    if (!isStopped) {
+      refresh();
+      publish();
+      sampleLater();
+    }
+  }
+
+  /** Stops permanently, because the channel is closed. */
+  public void stop() {
+    isStopped = true;
+    Timer.stop(timer);
+  }
+
+  private void sampleLater() {
+    if (timer == null) {
+      timer = timers.schedule(this::sample, LastingVerdict.INTERVAL);
+    }
+  }
+
+  private void sample() {
+    timer = null;
+    refresh();
+    boolean isConnected = connectors.get().stream().anyMatch(EndpointConnector::isConnected);
+    outageSamples = isConnected ? Math.max(0, outageSamples - 1) : LastingVerdict.SAMPLES;
+    Others others = others();
+    for (TrackedMember member : members.values()) {
+      LastingVerdict verdict = member.verdict();
+      verdict.count();
+      if (member.log().update(others)
+          || !verdict.isSettled()
+          || (isConnected && others == Others.OUTAGE)) {
+        sampleLater();
+      }
+      if (verdict.latest().verdict() == MemberVerdict.BEHIND && !verdict.isFaulty()) {
+        recheck.run(); // without calls, this verdict would outlast a brief stall
+      }
+    }
+    publish();
+  }
+
+  private Others others() {
+    if (outageSamples > 0) {
+      return Others.OUTAGE;
+    }
+    return verdicts().anyMatch(verdict -> verdict.latest().isSound())
+        ? Others.SOME_SOUND
+        : Others.NONE_SOUND;
+  }
+
+  private void refresh() {
+    Map<String, MemberSample> samples =
+        MemberSampler.sample(connectors.get(), search, verdicts().toList());
+    Map<String, TrackedMember> before = new LinkedHashMap<>(members);
+    members = new LinkedHashMap<>();
+    for (MemberSample sample : samples.values()) {
+      TrackedMember member = before.remove(sample.key());
+      if (member == null) { // the endpoint may have stood for it
+        member = before.remove(sample.endpoint().toString());
+      }
+      if (member == null) {
+        var verdict = new LastingVerdict(sample);
+        member = new TrackedMember(verdict, new MemberLog(verdict, timers.scheduler()));
+      }
+      member.verdict().update(sample);
+      members.put(sample.key(), member);
+    }
+    before.values().forEach(gone -> gone.log().removed());
+  }
+
+  private void publish() {
+    onUpdate.accept(
+        verdicts()
+            .map(verdict -> verdict.lasting().member())
+            .sorted(Comparator.comparing(KnownMember::address).thenComparing(KnownMember::label))
+            .toList());
+  }
+
+  private Stream<LastingVerdict> verdicts() {
+    return members.values().stream().map(TrackedMember::verdict);
+  }
+}

@@ -1,0 +1,148 @@
+package dev.rondo.etcd.balancer.overview;
+
+import dev.rondo.etcd.api.MemberId;
+import dev.rondo.etcd.balancer.cluster.ConnectedMember;
+import dev.rondo.etcd.balancer.connector.ConnectFailure;
+import dev.rondo.etcd.balancer.connector.ConnectorStatus;
+import dev.rondo.etcd.balancer.connector.EndpointConnector;
+import dev.rondo.etcd.balancer.connector.EndpointPool;
+import dev.rondo.etcd.balancer.endpoint.EndpointFailure;
+import dev.rondo.etcd.balancer.endpoint.KnownMember;
+import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
+import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.probe.MemberRoster;
+import dev.rondo.etcd.balancer.search.MemberSearch;
+import dev.rondo.etcd.balancer.transport.FailureReason;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds the members that the client uses or misses at one moment, and their verdicts. */
+final class MemberSampler {
+  private static final int MAX_NAME = 63;
+  private static final int MAX_URL = 200;
+  private static final Pattern NO_PLAIN_TEXT = Pattern.compile("[^\\p{L}\\p{N}.:/\\[\\]-]");
+
+  private final MemberSearch search;
+  private final List<LastingVerdict> known;
+  private final Map<String, MemberSample> samples = new LinkedHashMap<>();
+
+  private MemberSampler(MemberSearch search, List<LastingVerdict> known) {
+    this.search = search;
+    this.known = known;
+  }
+
+  /**
+   * Returns a sample of each member, by its key.
+   *
+   * @param known the members of the last call, in its order
+   */
+  static Map<String, MemberSample> sample(
+      Collection<EndpointConnector> connectors, MemberSearch search, List<LastingVerdict> known) {
+    var sampler = new MemberSampler(search, known);
+    connectors.forEach(connector -> sampler.addConnected(connector.pool()));
+    connectors.stream()
+        .filter(connector -> !connector.isConnected())
+        .forEach(sampler::addUnreachable);
+    connectors.stream()
+        .map(EndpointConnector::pool)
+        .filter(search::missesVoterAt)
+        .forEach(sampler::addMissing);
+    return sampler.samples;
+  }
+
+  private void addConnected(EndpointPool pool) {
+    for (ConnectedMember member : pool.members()) {
+      MemberHealth health = member.connection().health();
+      MemberVerdict judged = health.verdict();
+      MemberVerdict verdict =
+          judged == MemberVerdict.DEFRAGMENTING ? MemberVerdict.HEALTHY : judged;
+      long id = member.report() == null ? 0 : member.report().memberId();
+      add(
+          new MemberSample(
+              describe(id, pool, verdict, health.reason(verdict)), pool.endpoint(), false));
+    }
+  }
+
+  /** The members that were last known at an endpoint share its failure. */
+  private void addUnreachable(EndpointConnector connector) {
+    ConnectorStatus status = connector.connectorStatus();
+    String reason = status.description().map(EndpointFailure::reason).orElse("still connecting");
+    List<Long> ids = absentAt(connector.pool()).map(member -> member.latest().id()).toList();
+    for (long id : ids.isEmpty() ? List.of(0L) : ids) {
+      addNotConnected(id, connector.pool(), reason, status.lastFailure());
+    }
+  }
+
+  /**
+   * Behind a shared address, it is luck which members are found. So a member counts as missing only
+   * if it was lost while others stayed, or if bad luck no longer explains its absence.
+   */
+  private void addMissing(EndpointPool pool) {
+    Optional<ConnectFailure> failure = pool.searchFailure();
+    Stream<Long> lost =
+        absentAt(pool)
+            .filter(member -> member.isFaulty() || pool.lossOf(member.latest().id()).isPresent())
+            .map(member -> member.latest().id());
+    String tries =
+        "it is not found behind "
+            + pool.endpoint()
+            + failure
+                .map(why -> ", where a connection failed: " + FailureReason.of(why.status()))
+                .orElse("");
+    for (long id : Stream.concat(lost, search.overdueVoters(pool).stream()).toList()) {
+      Set<Long> listed =
+          samples.values().stream().map(MemberSample::id).collect(Collectors.toSet());
+      if (search.roster().mayBeFurtherVoter(id, listed)) {
+        String loss = pool.lossOf(id).map(why -> FailureReason.of(why.status()) + "; ").orElse("");
+        addNotConnected(id, pool, loss + tries, failure);
+      }
+    }
+  }
+
+  private Stream<LastingVerdict> absentAt(EndpointPool pool) {
+    return known.stream()
+        .filter(member -> member.latest().endpoint().equals(pool.endpoint()))
+        .filter(member -> member.latest().id() != 0 && !samples.containsKey(member.latest().key()));
+  }
+
+  private void addNotConnected(
+      long id, EndpointPool pool, String reason, Optional<ConnectFailure> failure) {
+    boolean failsHandshake = failure.filter(why -> why.kind().isAboutCertificate()).isPresent();
+    add(
+        new MemberSample(
+            describe(id, pool, MemberVerdict.NOT_CONNECTED, reason),
+            pool.endpoint(),
+            failsHandshake));
+  }
+
+  private void add(MemberSample sample) {
+    samples.putIfAbsent(sample.key(), sample);
+  }
+
+  private KnownMember describe(long id, EndpointPool pool, MemberVerdict verdict, String reason) {
+    MemberRoster roster = search.roster();
+    Optional<String> url = search.isBalanced(pool) ? roster.urlOf(id) : Optional.empty();
+    return new KnownMember(
+        id == 0 ? Optional.empty() : Optional.of(MemberId.of(id)),
+        roster.nameOf(id).map(name -> plainText(name, MAX_NAME)),
+        url.map(text -> plainText(text, MAX_URL)).orElseGet(pool.endpoint()::toString),
+        verdict,
+        reason);
+  }
+
+  /**
+   * etcd accepts any name. Logs and the formats of meters each have their own special characters.
+   */
+  private static String plainText(String text, int maxLength) {
+    return NO_PLAIN_TEXT
+        .matcher(text.substring(0, Math.min(text.length(), maxLength)))
+        .replaceAll("_");
+  }
+}
