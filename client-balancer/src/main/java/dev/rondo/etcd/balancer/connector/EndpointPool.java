@@ -41,9 +41,6 @@ public final class EndpointPool implements SearchedEndpoint {
   private static final Status NOT_NEEDED =
       Status.UNAVAILABLE.withDescription("another connection to the endpoint takes its place");
 
-  private static final ConnectFailure NO_RESPONSE =
-      ConnectFailure.of(FailureKind.OTHER, "unresponsive: no response to a probe");
-
   /** Is notified of all changes but those that it makes with {@link #add} and {@link #clear}. */
   interface PoolListener {
     /** Called when members have come or gone, and at least one is left. */
@@ -183,8 +180,12 @@ public final class EndpointPool implements SearchedEndpoint {
 
   /** Disconnects an unresponsive member and evicts the attempts on its connection. */
   void unresponsive(EndpointConnection gone) {
-    disconnect(gone, NO_RESPONSE);
-    gone.evictAll(NO_RESPONSE.status());
+    ConnectFailure why =
+        ConnectFailure.of(
+            FailureKind.OTHER,
+            "unresponsive: no response to a probe" + gone.health().silenceHint());
+    disconnect(gone, why);
+    gone.evictAll(why.status());
   }
 
   /** Removes the member behind a connection. Returns false if there is none. */

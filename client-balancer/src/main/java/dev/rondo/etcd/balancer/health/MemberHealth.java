@@ -93,15 +93,22 @@ public final class MemberHealth {
     return switch (verdict) {
       case HEALTHY, NOT_CONNECTED -> "nothing speaks against it";
       case SLOW ->
-          "it answers reads " + slowBy().orElse(Duration.ZERO) + " later than the quickest member";
+          "it answers reads "
+              + slowBy().orElse(Duration.ZERO).toMillis()
+              + " ms later than the quickest member";
       case DEFRAGMENTING -> "this client has asked it to defragment its store";
       case STALE -> "it does not confirm heartbeats in time, and no other member does better";
       case NO_QUORUM -> noQuorum;
       case BEHIND ->
           "it has not confirmed that it is current, while another member has done so twice";
       case ISOLATED -> noQuorum + ", while another member has a quorum";
-      case SILENT -> "it does not respond to a probe, while another member does";
+      case SILENT -> "it does not respond to a probe, while another member does" + silenceHint();
     };
+  }
+
+  /** Returns what to add to a reason, if more is known about why the member is silent. */
+  public String silenceHint() {
+    return signs.isStoreBlocked() ? " (its process runs, and may wait for the disk)" : "";
   }
 
   MemberEvidence takeEvidence(ConnectionState connection) {

@@ -20,6 +20,7 @@ public final class SignsOfLife {
   private volatile Owed owed = Owed.NOTHING;
   private volatile long probedAt;
   private volatile long busyAt;
+  private volatile boolean isStoreBlocked;
   private long heardAt;
   private HealthReply healthReply = HealthReply.NOT_ASKED;
   private boolean hasNewLeader;
@@ -80,6 +81,11 @@ public final class SignsOfLife {
     healthReply = isServing ? HealthReply.SERVING : HealthReply.NOT_SERVING;
   }
 
+  /** Returns whether only health checks are answered, which do not wait for the store. */
+  boolean isStoreBlocked() {
+    return isStoreBlocked;
+  }
+
   void leaderElected() {
     hasNewLeader = true;
   }
@@ -87,6 +93,11 @@ public final class SignsOfLife {
   /** Returns the evidence, and begins the next tick. */
   Life take() {
     Life life = peek();
+    isStoreBlocked =
+        !life.isHeard()
+            && (isStoreBlocked
+                || healthReply == HealthReply.SERVING
+                || healthReply == HealthReply.NOT_SERVING);
     if (life.isHeard()) { // an unconditional write could lose data that arrives just now
       isHeard = false;
     }

@@ -87,7 +87,7 @@ final class MemberLog {
           "{} is {}: {}. {}{}",
           who(now),
           now.verdict(),
-          now.member().reason(),
+          now.member().reason().replaceFirst("\\.$", ""),
           action(now, others),
           summary);
     } else if (isSummary) {

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Codec;
+import dev.rondo.etcd.api.DecodingException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.simulation.SimulatedCluster;
@@ -64,6 +67,31 @@ class EtcdMetricsTest {
 
     assertThat(value("endpoints", "state", "CONNECTED")).isEqualTo(2);
     assertThat(value("disconnects")).isEqualTo(1);
+    String address =
+        cluster.members().stream()
+            .filter(SimulatedMember::isDead)
+            .findAny()
+            .orElseThrow()
+            .endpoint();
+    assertThat(value("members", "address", address, "verdict", "NOT_CONNECTED")).isOne();
+    assertThat(value("members", "address", address, "verdict", "HEALTHY")).isZero();
+  }
+
+  @Test
+  void eachReaderCountsAValueThatCannotBeDecoded() {
+    Codec<Integer> numbers =
+        Codec.of(number -> Bytes.utf8(number.toString()), bytes -> Integer.valueOf(bytes.utf8()));
+    var typed = etcd.kv().typed("numbers/", numbers);
+    typed.cache();
+    typed.watch(change -> {});
+    etcd.coordination().registry("numbers/", numbers).directory();
+
+    etcd.kv().put("numbers/a/good", "1");
+    etcd.kv().put("numbers/a/bad", "one");
+    assertThatThrownBy(() -> typed.get("a/bad")).isInstanceOf(DecodingException.class);
+    cluster.advance(Duration.ofSeconds(1));
+
+    assertThat(value("undecodable")).isEqualTo(4);
   }
 
   @Test

@@ -84,6 +84,26 @@ class WebApplicationTest {
     await().until(() -> get("/actuator/health/etcd").statusCode() == 200);
   }
 
+  @Test
+  void healthStaysUpWithoutOneMemberAndNamesIt() {
+    CompanionMember leader = etcd.cluster().awaitLeader();
+    CompanionMember follower =
+        etcd.cluster().members().stream().filter(each -> each != leader).findFirst().orElseThrow();
+    String details =
+        "\"address\":\"" + follower.endpoint() + "\",\"verdict\":\"NOT_CONNECTED\",\"reason\":";
+
+    follower.kill();
+    try {
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(get("/actuator/health/etcd").body())
+                      .contains("\"status\":\"UP\"", details));
+    } finally {
+      follower.restart();
+    }
+  }
+
   static Stream<Arguments> faults() {
     return Stream.of(
         fault("killed", CompanionMember::kill, CompanionMember::restart),

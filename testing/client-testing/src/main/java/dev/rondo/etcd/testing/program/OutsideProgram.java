@@ -32,6 +32,7 @@ public enum OutsideProgram {
   LOCALEDEF("Debian: libc-bin"),
   NGINX("Debian: nginx-light"),
   OPENSSL("Debian: openssl"),
+  PROMTOOL("Debian: prometheus"),
   PYTHON3("Debian: python3"),
   STRACE("Debian: strace"),
   TINYPROXY("Debian: tinyproxy-bin");

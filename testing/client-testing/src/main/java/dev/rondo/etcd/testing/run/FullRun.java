@@ -65,4 +65,13 @@ public final class FullRun {
   @Target({ElementType.TYPE, ElementType.METHOD})
   @Retention(RetentionPolicy.RUNTIME)
   public @interface Release {}
+
+  /**
+   * Tests that read the log and the meters of services for many minutes. They run one at a time.
+   */
+  @Tag("full")
+  @Tag("on-call")
+  @Target({ElementType.TYPE, ElementType.METHOD})
+  @Retention(RetentionPolicy.RUNTIME)
+  public @interface OnCall {}
 }

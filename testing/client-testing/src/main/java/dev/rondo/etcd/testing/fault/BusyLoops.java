@@ -1,4 +1,4 @@
-package dev.rondo.etcd.integration;
+package dev.rondo.etcd.testing.fault;
 
 import java.io.IOException;
 import java.util.ArrayList;
