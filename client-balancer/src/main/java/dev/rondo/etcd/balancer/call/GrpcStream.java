@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.health.StreamFreshness;
 import dev.rondo.etcd.balancer.health.StreamProgress;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.ReadableKey;
@@ -51,6 +52,7 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   private final RestoreDetector.StorePosition startPosition;
   private final CallAttempt attempt;
   private final StreamProgress progress = new StreamProgress();
+  private final StreamFreshness freshness = new StreamFreshness();
   private final Object sending = new Object(); // gRPC does not allow concurrent sends
   private volatile @Nullable CompletableFuture<Token> pendingToken;
   private volatile @Nullable SentToken token;
@@ -250,13 +252,24 @@ final class GrpcStream<Q, R> extends ClientCall.Listener<R>
   }
 
   @Override
-  public OptionalLong currentAt() {
-    MemberHealth health = attempt.health();
-    if (health == null) {
-      return OptionalLong.empty();
-    }
+  public StreamFreshness freshness() {
+    return freshness;
+  }
+
+  @Override
+  public void eventsReceived(long revision) {
+    freshness.eventsReceived(revision, calls.scheduler().nanoTime());
+  }
+
+  @Override
+  public OptionalLong currentAt(long next) {
+    return freshness.currentAt(next);
+  }
+
+  @Override
+  public OptionalLong confirmedAt(MemberHealth health) {
     return health.isBalancer() && progressRequest != null
-        ? progress.currentAt()
+        ? freshness.timeBefore(progress.revision() + 1)
         : health.currentAt();
   }
 

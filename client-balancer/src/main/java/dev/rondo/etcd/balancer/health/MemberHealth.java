@@ -257,6 +257,11 @@ public final class MemberHealth {
     return confirmations.settledAt(/* needsRevision= */ false);
   }
 
+  /** As {@link #currentAt}, but empty if that confirmation has shown no revision. */
+  public OptionalLong revisionShownAt() {
+    return confirmations.settledAt(/* needsRevision= */ true);
+  }
+
   /** Returns from when a renewal counts that was sent at this time, and has just been answered. */
   public long renewalCountsFrom(long sentAt) {
     return confirmations.renewalCountsFrom(sentAt);

@@ -3,21 +3,17 @@ package dev.rondo.etcd.balancer.health;
 import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 
 import dev.rondo.etcd.balancer.limits.Limits;
-import java.util.OptionalLong;
 
 /**
  * How far one stream has come, compared with the other responses of its connection. Behind a
  * balancer of requests, a heartbeat says nothing about the member that serves the stream.
  *
- * <p>Messages are recorded, and {@link #currentAt} is read, on any thread. The rest runs in gRPC's
- * synchronization context.
+ * <p>Messages are recorded on any thread. The rest runs in gRPC's synchronization context.
  */
 public final class StreamProgress {
   private volatile long revision;
-  private volatile OptionalLong currentAt = OptionalLong.empty();
 
   private long target; // the revision to reach
-  private OptionalLong targetTime = OptionalLong.empty(); // all before it is in the target
   private long behindFor = -TICK; // negative until the next target is set
   private long stillFor;
   private long revisionAtLastTick;
@@ -34,9 +30,9 @@ public final class StreamProgress {
     return revision > 0;
   }
 
-  /** Returns the latest time at which the member of the stream had all changes of the cluster. */
-  public OptionalLong currentAt() {
-    return currentAt;
+  /** Returns the highest revision that the member of the stream has shown. */
+  public long revision() {
+    return revision;
   }
 
   /**
@@ -46,18 +42,16 @@ public final class StreamProgress {
    * @param canAsk whether the server would answer a progress request. If not, the stream is never
    *     behind
    */
-  public void tick(MemberHealth balancer, long latest, boolean canAsk) {
+  public void tick(long latest, boolean canAsk) {
     long reached = revision;
     behindFor += TICK;
     if (behindFor == 0) {
       target = latest;
-      targetTime = balancer.confirmations().settledAt(/* needsRevision= */ true);
     }
     stillFor = behindFor <= 0 || reached > revisionAtLastTick ? 0 : stillFor + TICK;
     revisionAtLastTick = reached;
     if (behindFor >= 0 && reached >= Math.min(target, latest)) { // a restore lowers the latest
       behindFor = behindFor == 0 ? -TICK : -Limits.LATE; // a pause between progress requests
-      currentAt = targetTime.isPresent() ? targetTime : currentAt;
     } else if (!canAsk) {
       behindFor = -TICK;
     }

@@ -47,10 +47,17 @@ public interface RpcStream<Q> {
   default void setProgressRequest(@Nullable Q request, long fromRevision) {}
 
   /**
-   * Returns the latest time at which the member is known to have had all changes of the cluster, by
-   * the connection's clock; empty if there is none.
+   * Reports a message with events, before their watch gets them.
+   *
+   * @param revision at which the message became due; 0 if that is unknown
    */
-  default OptionalLong currentAt() {
+  default void eventsReceived(long revision) {}
+
+  /**
+   * Returns the latest time at which a watch that needs the revision {@code next} is known to have
+   * had all changes, by the connection's clock; empty if there is none.
+   */
+  default OptionalLong currentAt(long next) {
     return OptionalLong.empty();
   }
 

@@ -47,6 +47,12 @@ public record Limits(
    */
   public static final long STALE_AFTER = millis(2_000);
 
+  /** Events that arrive so long after their revision was confirmed show a backlog. */
+  public static final long BACKLOG = millis(1_000);
+
+  /** A shorter pause does not end a backlog. etcd serves watches that lag every 100 ms. */
+  public static final long BACKLOG_PAUSE = millis(500);
+
   /** While no other member responds, it may be this machine that is cut off or overloaded. */
   public static final long LONE_TIMEOUT = millis(3_000);
 

@@ -3,6 +3,7 @@ package dev.rondo.etcd.balancer.monitor;
 import static dev.rondo.etcd.balancer.limits.Limits.TICK;
 
 import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.health.StreamFreshness;
 import dev.rondo.etcd.balancer.health.StreamProgress;
 import dev.rondo.etcd.balancer.health.WantedAction;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
@@ -19,6 +20,7 @@ import io.grpc.Status;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,6 +114,9 @@ final class StreamMover {
         health.balancesStreams()
             && member.connection().isFree()
             && isStuck(member, attempt, stream);
+    if (!stream.isRenewal()) {
+      updateFreshness(member, attempt, stream);
+    }
     stream.setStale(health.wants(WantedAction.MARK_STALE) || stream.progress().isStale());
     if (!isStuck && !RoutingRules.isOvertaken(health.verdict())) {
       if (earlier != null
@@ -141,6 +146,23 @@ final class StreamMover {
           || (isStuck && episode.length >= MoveLimits.HUNG_STREAM)) {
         attempt.evict(why);
       }
+    }
+  }
+
+  private static void updateFreshness(
+      MonitoredConnection member, AttemptStream attempt, MonitoredStream stream) {
+    MemberHealth health = member.health();
+    StreamFreshness freshness = stream.freshness();
+    long latest = member.probes().latestRevision();
+    health.revisionShownAt().ifPresent(time -> freshness.revisionShown(time, latest));
+    OptionalLong confirmedAt = stream.confirmedAt(health);
+    if (!freshness.tick(confirmedAt, latest, attempt.hasIncompleteMessage())) {
+      health.clock().start(); // the next tick may find the stream quiet
+    }
+    if (freshness.wantsRevision(confirmedAt)) {
+      member
+          .probes()
+          .readRevision(found -> freshness.revisionShown(confirmedAt.getAsLong(), found));
     }
   }
 
@@ -175,7 +197,7 @@ final class StreamMover {
     StreamProgress progress = stream.progress();
     long stuckFor = attempt.openFor();
     if (!stream.isRenewal() && progress.hasBegun()) {
-      progress.tick(health, member.probes().latestRevision(), stream.canRequestProgress());
+      progress.tick(member.probes().latestRevision(), stream.canRequestProgress());
       if (progress.isRequestDue()) {
         stream.requestProgress();
       }

@@ -18,6 +18,7 @@ import dev.rondo.etcd.wire.RangeResponse;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,19 @@ public final class ProbeSender {
   /** Returns the highest revision in any response of the cluster. */
   public long latestRevision() {
     return shared.store().latest().revision();
+  }
+
+  /** Asks the member for its revision, which needs no token. A failure is not reported. */
+  public void readRevision(LongConsumer then) {
+    send(
+        ProbeRequest.EMPTY_TXN,
+        null,
+        ProbeLimits.MAX_TIMEOUT,
+        response -> {
+          if (response.status().isOk()) {
+            then.accept(Math.max(response.header().getRevision(), latestRevision()));
+          }
+        });
   }
 
   /** Has the member checked for silence unless data arrives, although no call waits there. */

@@ -111,7 +111,8 @@ public final class QuorumProber {
     }
     if (!health.isBalancer()) { // or else the RepeatedProbe knows which time counts
       health.confirmations().probeTook(health.clock().nanoTime() - start);
-    } else if (response.isAuthRefusal()) {
+    }
+    if (response.isAuthRefusal()) {
       health.confirmations().probeWasBlind();
     }
     listener.onQuorum(start, response.header().getRaftTerm());

@@ -225,6 +225,11 @@ public final class AttemptStream extends ClientStreamTracer {
     return evictions > 0;
   }
 
+  /** Returns whether a message has begun to arrive, and its rest is missing. */
+  public boolean hasIncompleteMessage() {
+    return message.isIncomplete();
+  }
+
   /** Returns whether a message has been arriving for this long, and has not got stuck. */
   boolean isReceivingFor(long time) {
     return message.hasLasted(time);

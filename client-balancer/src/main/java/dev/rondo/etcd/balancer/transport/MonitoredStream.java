@@ -1,7 +1,10 @@
 package dev.rondo.etcd.balancer.transport;
 
+import dev.rondo.etcd.balancer.health.MemberHealth;
+import dev.rondo.etcd.balancer.health.StreamFreshness;
 import dev.rondo.etcd.balancer.health.StreamProgress;
 import dev.rondo.etcd.balancer.internal.ReadableKey;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** A long-lived stream, as the balancer sees it. Called in gRPC's synchronization context. */
@@ -14,6 +17,12 @@ public interface MonitoredStream {
 
   /** Returns how far the messages of the stream have come. */
   StreamProgress progress();
+
+  /** Returns how current the watches of the stream are. */
+  StreamFreshness freshness();
+
+  /** Returns when the stream's member was last known to be current, by its connection's health. */
+  OptionalLong confirmedAt(MemberHealth health);
 
   /** Returns whether the server would answer {@link #requestProgress}. */
   boolean canRequestProgress();

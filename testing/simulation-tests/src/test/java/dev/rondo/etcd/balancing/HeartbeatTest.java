@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.cache.CacheState;
@@ -181,6 +182,72 @@ class HeartbeatTest {
       cluster.advance(ofMillis(20));
       assertThat(watcher.watch.staleness()).isLessThan(ofMillis(1_300));
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, false", "70, false", "400, false", "5, true", "70, true"})
+  void norAreABusyWatchAndItsQuietNeighbour(int pauseMillis, boolean hasTokenExpired) {
+    try (var guarded = withJwts(ofSeconds(hasTokenExpired ? 2 : 600))) {
+      KvClient writer = KvClient.over(guarded.connect(guarded.newProcess(), withPassword()));
+      TimedWatcher busy = new TimedWatcher(guarded, withPassword());
+      Watch quiet = busy.kv.watch(KeyRange.key("quiet"), batch -> {});
+
+      while (guarded.now().toSeconds() < 15) {
+        TimedWatcher.change(guarded, writer);
+        writer.put("elsewhere", "value");
+        guarded.advance(ofMillis(pauseMillis));
+        assertThat(List.of(busy.watch.staleness(), quiet.staleness()))
+            .allSatisfy(staleness -> assertThat(staleness).isLessThan(ofMillis(1_400)));
+      }
+      assertThat(busy.moves()).isZero();
+    }
+  }
+
+  @Test
+  void norIsTheNeighbourOfAWatchThatGetsOldChanges() {
+    TimedWatcher quiet = new TimedWatcher(cluster, Connection.builder());
+    Revision old = quiet.kv.put("old", "value").header().revision();
+    cluster.advance(ofSeconds(30));
+
+    Watch late =
+        quiet.kv.watch(KeyRange.key("old"), options -> options.startRevision(old), batch -> {});
+    cluster.runUntil("it has the change", () -> late.revision().equals(old));
+
+    assertThat(quiet.watch.staleness()).isLessThan(ofMillis(1_300));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void writesToOtherKeysCostAQuietWatchNoRequest(boolean hasTokenExpired) {
+    try (var guarded = withJwts(ofSeconds(hasTokenExpired ? 2 : 600))) {
+      SimulatedMember member = guarded.followers().get(0);
+      TimedWatcher quiet = TimedWatcher.at(member, guarded, HeartbeatTest::withPassword);
+      SimulatedProcess process = guarded.newProcess();
+      process.front().offer(List.of(guarded.leader()));
+      KvClient writer = KvClient.over(guarded.connect(process, withPassword()));
+      guarded.advance(ofSeconds(5));
+      List<Object> requests = new ArrayList<>();
+      member.load().onRequest(requests::add);
+
+      Duration end = guarded.now().plusSeconds(30);
+      while (guarded.now().compareTo(end) < 0) {
+        writer.put("elsewhere", "value");
+        guarded.advance(ofMillis(100));
+        assertThat(quiet.watch.staleness()).isLessThan(ofMillis(1_300));
+      }
+
+      assertThat(requests).hasOnlyElementsOfType(RangeRequest.class).hasSizeBetween(27, 30);
+    }
+  }
+
+  private static SimulatedCluster withJwts(Duration ttl) {
+    var logins = new LoginSetup(ttl, /* isJwt= */ true, /* isStrict= */ true);
+    return new SimulatedCluster(
+        new EventLoop(1), new ClusterSetup("3.6.5", 3, Integer.MAX_VALUE, Optional.of(logins)));
+  }
+
+  private static ConnectionBuilder<Connection> withPassword() {
+    return Connection.builder().user("user", "password");
   }
 
   @Test

@@ -189,11 +189,8 @@ final class ResumableWatch {
   }
 
   private void advanceTo(Revision received) {
-    long from = next;
     next = received.value() + 1;
-    if (freshness.isFromThePast(from)) {
-      freshness.receivedPast(next, manager.now());
-    }
+    freshness.advancedTo(next, manager.now());
   }
 
   private void roomAvailable() {

@@ -6,9 +6,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a watch was last known to have received all changes. That is when its member was last known
- * to be current, unless the member is still sending it the past. Tasks of the {@link WatchManager}
- * write, and any thread reads.
+ * When a watch was last known to have received all changes. Its stream knows that, unless the
+ * member is still sending it the past. Tasks of the {@link WatchManager} write, and any thread
+ * reads.
  */
 final class WatchFreshness {
   /**
@@ -33,6 +33,7 @@ final class WatchFreshness {
 
   private volatile long known; // from earlier streams, or the start of the watch
   private volatile @Nullable Source source;
+  private volatile long next; // the buffer has got all earlier revisions
   private volatile boolean isHeldBack;
 
   WatchFreshness(long now) {
@@ -46,7 +47,7 @@ final class WatchFreshness {
     if (from == null || isHeldBack) {
       return before;
     }
-    long confirmed = from.stream().currentAt().orElse(before);
+    long confirmed = from.stream().currentAt(next).orElse(before);
     return confirmed - from.validFrom() >= 0 && confirmed - before > 0 ? confirmed : before;
   }
 
@@ -57,6 +58,7 @@ final class WatchFreshness {
         missing <= 0
             ? known
             : now + MIN_SILENCE.plus(SILENCE_PER_REVISION.multipliedBy(missing)).toNanos();
+    this.next = next;
     source = new Source(stream, revision, validFrom, missing > FEW_REVISIONS);
   }
 
@@ -72,10 +74,20 @@ final class WatchFreshness {
     return at != null && revision <= at.createdAt();
   }
 
-  /** Called when the watch has received changes from the past, and needs {@code next}. */
-  void receivedPast(long next, long now) {
-    Source at = Objects.requireNonNull(source);
-    created(at.stream(), at.createdAt(), next, now);
+  /** Called before the watch gets a message whose events begin at {@code first}. */
+  void arriving(long first, long headerRevision) {
+    // The past is old without being late. Only the header may show when it was sent.
+    long sentAt = isFromThePast(first) ? headerRevision : first;
+    Objects.requireNonNull(source).stream().eventsReceived(isFromThePast(sentAt) ? 0 : sentAt);
+  }
+
+  /** Called when the watch has received all changes before {@code revision}. */
+  void advancedTo(long revision, long now) {
+    Source at = source;
+    if (at != null && isFromThePast(next)) {
+      created(at.stream(), at.createdAt(), revision, now);
+    }
+    next = revision;
   }
 
   /** Sets whether the stream keeps the messages of the watch until a check has ended. */

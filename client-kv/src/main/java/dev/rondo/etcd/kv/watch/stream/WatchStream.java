@@ -360,6 +360,8 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
 
   /** Passes events to their watch. If they are invalid, the watch moves to another stream. */
   private void receiveEvents(Created known, WatchResponse response) {
+    long first = response.getEvents(0).getKv().getModRevision();
+    known.watch().freshness().arriving(first, response.getHeader().getRevision());
     try {
       known.revisions().accept(response);
     } catch (EtcdException malformed) {

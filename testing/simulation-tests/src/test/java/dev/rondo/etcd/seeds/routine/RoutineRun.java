@@ -36,6 +36,9 @@ public final class RoutineRun {
   /** One of so many seeds has a routine event. */
   private static final int SEEDS_PER_EVENT = 4;
 
+  /** One of so many seeds has a backlog. */
+  private static final int SEEDS_PER_BACKLOG = 8;
+
   final EventLoop loop;
   private final List<Etcd> clients = new ArrayList<>();
   private boolean hasLogins;
@@ -46,19 +49,24 @@ public final class RoutineRun {
 
   /** Runs the event of a seed, if it has one. */
   public static void run(long seed, EventLoop loop) {
+    RoutineRun run = new RoutineRun(loop);
     if (seed % SEEDS_PER_EVENT == 0) {
-      RoutineRun run = new RoutineRun(loop);
       EVENTS.get((int) (seed / SEEDS_PER_EVENT % EVENTS.size())).accept(run);
-      run.clients.forEach(Etcd::close);
+    } else if (seed % SEEDS_PER_BACKLOG == 1) {
+      BacklogEvent.run(run);
     }
+    run.clients.forEach(Etcd::close);
   }
 
   /** Starts three members that are up to 10 ms apart. Tokens are of etcd's default kind. */
   SimulatedCluster startCluster(boolean needsLogins) {
+    return startCluster(needsLogins, Duration.ofMinutes(5), /* isJwt= */ false);
+  }
+
+  SimulatedCluster startCluster(boolean needsLogins, Duration tokenTtl, boolean isJwt) {
     hasLogins = needsLogins || loop.chance(0.3);
     boolean isRecent = loop.chance(0.6);
-    var logins =
-        new LoginSetup(Duration.ofMinutes(5), /* isJwt= */ false, /* isStrict= */ isRecent);
+    var logins = new LoginSetup(tokenTtl, isJwt, /* isStrict= */ isRecent);
     var setup =
         new ClusterSetup(
             isRecent ? "3.7.4" : "3.5.16",

@@ -28,6 +28,17 @@ public final class CacheFollowers implements SeededWorkload {
 
   public CacheFollowers(RunContext run) {
     this.run = run;
+    run.everyTick(() -> open.forEach(this::checkStaleness));
+  }
+
+  private void checkStaleness(OpenCache read) {
+    if (!read.application().isClosed() && !run.history.wasRestoredSince(read.since())) {
+      WatchedHistory.firstAfter(run, read.cache().revision().value())
+          .ifPresent(
+              missing ->
+                  StalenessCheck.check(
+                      run, read.application(), read.cache().staleness(), missing.time()));
+    }
   }
 
   @Override

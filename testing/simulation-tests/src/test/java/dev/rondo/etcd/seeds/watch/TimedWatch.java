@@ -9,7 +9,6 @@ import dev.rondo.etcd.seeds.fault.LoggedFault;
 import dev.rondo.etcd.seeds.progress.Promise;
 import dev.rondo.etcd.seeds.run.Application;
 import dev.rondo.etcd.seeds.run.RunContext;
-import dev.rondo.etcd.simulation.network.Addressing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,23 +67,17 @@ final class TimedWatch implements WatchListener {
 
   private void checkWait(long since) {
     application.progress.check(Promise.EVENT, since);
-    long currentAt = run.loop.now() - Objects.requireNonNull(watch).staleness().toNanos();
+    Duration staleness = Objects.requireNonNull(watch).staleness();
+    StalenessCheck.check(run, application, staleness, since);
+    long currentAt = run.loop.now() - staleness.toNanos();
     run.check(
         currentAt <= since
             || fellSilentJustAfter(currentAt)
-            || hangsBehindUnseenBalancer()
-            || hasBacklog(currentAt),
+            || StalenessCheck.hangsBehindUnseenBalancer(run, application),
         "%s lacks a change of %s ns, but says that it was current at %s ns",
         this,
         since,
         currentAt);
-  }
-
-  /** The guide names the limit that events which wait for the bandwidth do not count. */
-  private boolean hasBacklog(long since) {
-    return run.faults
-        .since(since, application.process)
-        .anyMatch(fault -> fault.effect() == FaultEffect.TRANSFER);
   }
 
   /** A confirmation may overtake the events that it covers, which the network may then hold up. */
@@ -109,16 +102,6 @@ final class TimedWatch implements WatchListener {
         .mapToLong(Duration::toNanos)
         .max()
         .orElse(0);
-  }
-
-  /**
-   * With one member, no response shows a balancer of requests. Heartbeats may then use another of
-   * its connections than the watch. The guide names this limit.
-   */
-  private boolean hangsBehindUnseenBalancer() {
-    return run.front() == Addressing.REQUESTS
-        && run.setup.members() == 1
-        && silences().findAny().isPresent();
   }
 
   private Stream<LoggedFault> silences() {

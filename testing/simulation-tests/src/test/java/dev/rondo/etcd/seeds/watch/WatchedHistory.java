@@ -137,7 +137,11 @@ final class WatchedHistory implements WatchListener {
 
   /** Returns the oldest revision of the present store whose changes have not arrived yet. */
   Optional<Epoch.Entry> firstMissing() {
-    return run.history.current().between(progress, Long.MAX_VALUE).stream()
+    return firstAfter(run, progress);
+  }
+
+  static Optional<Epoch.Entry> firstAfter(RunContext run, long revision) {
+    return run.history.current().between(revision, Long.MAX_VALUE).stream()
         .filter(
             entry ->
                 entry.changes().stream()

@@ -30,6 +30,7 @@ public final class NetworkLink {
   private Duration oneWay = Duration.ZERO;
   private long bytesPerSecond = Long.MAX_VALUE;
   private Consumer<Duration> onTransfer = time -> {};
+  private int window = Integer.MAX_VALUE;
   private int refusals;
   private boolean isBlocked;
   private double faultRate;
@@ -81,6 +82,18 @@ public final class NetworkLink {
   public void setLine(Duration roundTrip, long bytesPerSecond) {
     this.oneWay = roundTrip.dividedBy(2);
     this.bytesPerSecond = bytesPerSecond;
+  }
+
+  /**
+   * Lets the responses of a call wait at the member while so many of their bytes are under way, as
+   * the flow control of HTTP/2 does. Other calls overtake them.
+   */
+  public void setWindow(int bytes) {
+    window = bytes;
+  }
+
+  int window() {
+    return window;
   }
 
   /** Calls {@code listener} when a message is sent, with the time until its last byte has left. */

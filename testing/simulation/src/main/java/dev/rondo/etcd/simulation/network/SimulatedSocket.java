@@ -24,11 +24,14 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import java.net.SocketAddress;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -229,6 +232,8 @@ final class SimulatedSocket extends HandlerRegistry {
     private final ServerCall<MessageLite, MessageLite> call;
     private final String name;
     private final CallHeaders headers;
+    private final Queue<Runnable> unsent = new ArrayDeque<>(1); // frames that wait for the window
+    private int bytesUnderWay;
     private @Nullable ClientStreamTracer
         tracer; // until the end: members keep this exchange for longer
     private @Nullable CallReceiver receiver; // from the first request on
@@ -265,6 +270,7 @@ final class SimulatedSocket extends HandlerRegistry {
       }
       open.remove(this);
       tracer = null;
+      unsent.clear();
       abort();
     }
 
@@ -281,7 +287,28 @@ final class SimulatedSocket extends HandlerRegistry {
     }
 
     private void toClient(int bytes, Runnable arrival) {
-      transmit(toClient, bytes, () -> arrive(arrival));
+      inWindow(bytes, arrival, then -> transmit(toClient, bytes, then));
+    }
+
+    private void inWindow(int bytes, Runnable arrival, Consumer<Runnable> sender) {
+      Runnable arrived =
+          () -> {
+            bytesUnderWay -= bytes;
+            fillWindow();
+            arrive(arrival);
+          };
+      unsent.add(
+          () -> {
+            bytesUnderWay += bytes;
+            sender.accept(arrived);
+          });
+      fillWindow();
+    }
+
+    private void fillWindow() {
+      while (!unsent.isEmpty() && bytesUnderWay < link.window()) {
+        unsent.remove().run();
+      }
     }
 
     private void arrive(Runnable arrival) {
@@ -294,11 +321,15 @@ final class SimulatedSocket extends HandlerRegistry {
       int size = response.getSerializedSize();
       for (int frame = 0; frame < size / FRAME_BYTES && !isCut; frame++) {
         boolean isFirst = frame == 0;
-        toClient.send(
-            enqueue(toClient, FRAME_BYTES).plus(link.oneWay()).plus(link.member.clientDelay()),
-            () -> arrive(() -> frameArrived(isFirst)));
+        inWindow(FRAME_BYTES, () -> frameArrived(isFirst), this::sendFrame);
       }
       toClient(size % FRAME_BYTES, () -> respond(response));
+    }
+
+    private void sendFrame(Runnable arrival) {
+      toClient.send(
+          enqueue(toClient, FRAME_BYTES).plus(link.oneWay()).plus(link.member.clientDelay()),
+          arrival);
     }
 
     private void frameArrived(boolean isFirst) {

@@ -1,0 +1,97 @@
+package dev.rondo.etcd.balancer.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The cluster of these tests makes one revision in each millisecond. */
+class StreamFreshnessTest {
+  private static final long QUIET_WATCH = 1; // its next revision
+
+  private final StreamFreshness freshness = new StreamFreshness();
+
+  private static long at(long millis) {
+    return TimeUnit.MILLISECONDS.toNanos(millis);
+  }
+
+  private void heartbeat(long millis, boolean isReceiving) {
+    freshness.revisionShown(at(millis), millis);
+    freshness.tick(OptionalLong.of(at(millis)), millis, isReceiving);
+  }
+
+  private void heartbeats(long... millis) {
+    for (long each : millis) {
+      heartbeat(each, /* isReceiving= */ false);
+    }
+  }
+
+  @BeforeEach
+  void beginQuietly() {
+    heartbeats(1_000);
+  }
+
+  @Test
+  void aHeartbeatDoesNotCountWhileAMessageArrives() {
+    heartbeat(2_000, /* isReceiving= */ true);
+
+    assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(1_000));
+  }
+
+  @Test
+  void timelyEventsCountForAllWatches() {
+    heartbeat(2_000, /* isReceiving= */ true);
+
+    freshness.eventsReceived(2_900, at(2_950));
+    heartbeat(3_000, /* isReceiving= */ true);
+
+    assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(2_000));
+  }
+
+  @Test
+  void eventsTakeBackTheHeartbeatsThatHaveOvertakenThem() {
+    heartbeats(2_000, 3_000, 4_000);
+
+    freshness.eventsReceived(2_500, at(4_100));
+
+    assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(2_000));
+  }
+
+  @Test
+  void inABacklogEventsCountOnlyForTheirOwnWatch() {
+    heartbeats(2_000, 3_000, 4_000);
+    freshness.eventsReceived(1_500, at(4_100));
+
+    freshness.eventsReceived(4_050, at(4_150));
+    heartbeat(4_200, /* isReceiving= */ true);
+
+    assertThat(freshness.currentAt(1_501)).hasValue(at(1_000));
+    assertThat(freshness.currentAt(4_051)).hasValue(at(4_000));
+  }
+
+  @Test
+  void onlyALongPauseEndsABacklog() {
+    heartbeats(2_000, 3_000);
+    freshness.eventsReceived(1_500, at(3_100));
+
+    heartbeats(3_200, 3_500);
+    assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(1_000));
+
+    heartbeats(3_700);
+    assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(3_700));
+  }
+
+  @Test
+  void onlyABusyStreamWantsTheRevisionThatAHeartbeatLacks() {
+    OptionalLong first = OptionalLong.of(at(2_000));
+    freshness.tick(first, 1_000, /* isReceiving= */ false);
+    assertThat(freshness.wantsRevision(first)).isFalse();
+
+    OptionalLong second = OptionalLong.of(at(3_000));
+    freshness.tick(second, 1_000, /* isReceiving= */ true);
+    assertThat(freshness.wantsRevision(second)).isTrue();
+    assertThat(freshness.wantsRevision(second)).isFalse();
+  }
+}
