@@ -20,10 +20,10 @@ public final class StreamFreshness {
   // Guarded by this.
   private final RevisionTimeline timeline = new RevisionTimeline();
   private OptionalLong currentAt = OptionalLong.empty(); // of all watches
+  private OptionalLong busyUntil = OptionalLong.empty();
   private OptionalLong backlogUntil = OptionalLong.empty();
   private OptionalLong revisionWantedFor = OptionalLong.empty();
   private long latestEvents; // the revision at which they became due
-  private boolean hasNewEvents; // since the last tick
 
   /** Records that no change before this time has a higher revision. */
   public synchronized void revisionShown(long time, long revision) {
@@ -32,7 +32,7 @@ public final class StreamFreshness {
 
   /** Records a message with events that became due at this revision; 0 if that is unknown. */
   public synchronized void eventsReceived(long revision, long now) {
-    hasNewEvents = true;
+    busyUntil = OptionalLong.of(now + Limits.QUIET_STREAM);
     if (revision == 0) {
       return;
     }
@@ -47,15 +47,16 @@ public final class StreamFreshness {
   }
 
   /**
-   * Counts a tick, and returns whether the stream was quiet since the last one.
+   * Counts a tick, and returns whether the stream is quiet.
    *
    * @param confirmedAt when the member of the stream was last known to be current
    * @param latest the highest revision in any response
-   * @param isReceiving whether a message has begun to arrive
    */
-  public synchronized boolean tick(OptionalLong confirmedAt, long latest, boolean isReceiving) {
-    boolean isQuiet = !isReceiving && !hasNewEvents;
-    hasNewEvents = false;
+  public synchronized boolean tick(OptionalLong confirmedAt, long latest, long now) {
+    if (isAfter(currentAt, confirmedAt)) {
+      currentAt = confirmedAt; // the connection has turned out to lead to a balancer
+    }
+    boolean isQuiet = isAfter(OptionalLong.of(now), busyUntil);
     OptionalLong reached = isQuiet ? confirmedAt : timeline.before(latestEvents);
     if (isAfter(reached, currentAt) && isAfter(reached, backlogUntil)) {
       currentAt = reached;

@@ -47,6 +47,9 @@ public record Limits(
    */
   public static final long STALE_AFTER = millis(2_000);
 
+  /** A stream without events for this long is quiet. A frame of HTTP/2 takes 131 ms at 1 Mbit/s. */
+  public static final long QUIET_STREAM = millis(200);
+
   /** Events that arrive so long after their revision was confirmed show a backlog. */
   public static final long BACKLOG = millis(1_000);
 

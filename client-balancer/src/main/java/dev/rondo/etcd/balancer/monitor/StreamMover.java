@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * its first request or a renewal is not answered, or if it does not reach the revision of other
  * responses. It moves once a later probe has been answered.
  *
- * <p>Runs in gRPC's synchronization context.
+ * <p>Each tick also updates the {@link StreamFreshness} of watches. Runs in gRPC's synchronization
+ * context.
  */
 final class StreamMover {
   private static final Status MISDIRECTED =
@@ -114,7 +115,7 @@ final class StreamMover {
         health.balancesStreams()
             && member.connection().isFree()
             && isStuck(member, attempt, stream);
-    if (!stream.isRenewal()) {
+    if (stream.readableKey() != null) { // it has a watch
       updateFreshness(member, attempt, stream);
     }
     stream.setStale(health.wants(WantedAction.MARK_STALE) || stream.progress().isStale());
@@ -155,9 +156,13 @@ final class StreamMover {
     StreamFreshness freshness = stream.freshness();
     long latest = member.probes().latestRevision();
     health.revisionShownAt().ifPresent(time -> freshness.revisionShown(time, latest));
+    long now = health.clock().nanoTime();
+    if (attempt.hasIncompleteMessage()) {
+      freshness.eventsReceived(/* revision= */ 0, now);
+    }
     OptionalLong confirmedAt = stream.confirmedAt(health);
-    if (!freshness.tick(confirmedAt, latest, attempt.hasIncompleteMessage())) {
-      health.clock().start(); // the next tick may find the stream quiet
+    if (!freshness.tick(confirmedAt, latest, now)) {
+      health.clock().start(); // a later tick may find the stream quiet
     }
     if (freshness.wantsRevision(confirmedAt)) {
       member

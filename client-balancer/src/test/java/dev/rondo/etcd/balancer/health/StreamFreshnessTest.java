@@ -17,14 +17,10 @@ class StreamFreshnessTest {
     return TimeUnit.MILLISECONDS.toNanos(millis);
   }
 
-  private void heartbeat(long millis, boolean isReceiving) {
-    freshness.revisionShown(at(millis), millis);
-    freshness.tick(OptionalLong.of(at(millis)), millis, isReceiving);
-  }
-
   private void heartbeats(long... millis) {
     for (long each : millis) {
-      heartbeat(each, /* isReceiving= */ false);
+      freshness.revisionShown(at(each), each);
+      freshness.tick(OptionalLong.of(at(each)), each, at(each));
     }
   }
 
@@ -35,17 +31,20 @@ class StreamFreshnessTest {
 
   @Test
   void aHeartbeatDoesNotCountWhileAMessageArrives() {
-    heartbeat(2_000, /* isReceiving= */ true);
+    freshness.eventsReceived(0, at(1_850));
+
+    heartbeats(2_000);
 
     assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(1_000));
   }
 
   @Test
   void timelyEventsCountForAllWatches() {
-    heartbeat(2_000, /* isReceiving= */ true);
+    freshness.eventsReceived(1_900, at(1_950));
+    heartbeats(2_000);
 
     freshness.eventsReceived(2_900, at(2_950));
-    heartbeat(3_000, /* isReceiving= */ true);
+    heartbeats(3_000);
 
     assertThat(freshness.currentAt(QUIET_WATCH)).hasValue(at(2_000));
   }
@@ -65,7 +64,7 @@ class StreamFreshnessTest {
     freshness.eventsReceived(1_500, at(4_100));
 
     freshness.eventsReceived(4_050, at(4_150));
-    heartbeat(4_200, /* isReceiving= */ true);
+    heartbeats(4_200);
 
     assertThat(freshness.currentAt(1_501)).hasValue(at(1_000));
     assertThat(freshness.currentAt(4_051)).hasValue(at(4_000));
@@ -86,11 +85,12 @@ class StreamFreshnessTest {
   @Test
   void onlyABusyStreamWantsTheRevisionThatAHeartbeatLacks() {
     OptionalLong first = OptionalLong.of(at(2_000));
-    freshness.tick(first, 1_000, /* isReceiving= */ false);
+    freshness.tick(first, 1_000, at(2_000));
     assertThat(freshness.wantsRevision(first)).isFalse();
 
     OptionalLong second = OptionalLong.of(at(3_000));
-    freshness.tick(second, 1_000, /* isReceiving= */ true);
+    freshness.eventsReceived(2_900, at(2_950));
+    freshness.tick(second, 2_900, at(3_000));
     assertThat(freshness.wantsRevision(second)).isTrue();
     assertThat(freshness.wantsRevision(second)).isFalse();
   }

@@ -108,9 +108,9 @@ public interface KeyCache extends AutoCloseable {
 
   /**
    * Returns how long ago the cache was last known to be current: it has applied all changes that
-   * were made before then. While all is well, that is up to one heartbeat of the connection, by
-   * default a little more than a second. It grows while no member confirms that it is current, and
-   * while the cache catches up or reads its range again.
+   * were made before then. That is normally up to about one heartbeat, by default a second. It
+   * grows while no member confirms that it is current, while changes wait for the network, and
+   * while the cache catches up or reloads.
    */
   default Duration staleness() {
     throw new UnsupportedOperationException(getClass().getName() + " does not implement staleness");

@@ -43,9 +43,9 @@ public interface Watch extends AutoCloseable {
 
   /**
    * Returns how long ago the watch was last known to be current: it has delivered all changes that
-   * were made before then. While all is well, that is up to one heartbeat of the connection, by
-   * default a little more than a second. It grows while no member confirms that it is current,
-   * while the watch catches up, and while changes wait for the application.
+   * were made before then. That is normally up to about one heartbeat, by default a second. It
+   * grows while no member confirms that it is current, while the watch catches up, and while
+   * changes wait for the network or the application.
    */
   default Duration staleness() {
     throw new UnsupportedOperationException(getClass().getName() + " does not implement staleness");

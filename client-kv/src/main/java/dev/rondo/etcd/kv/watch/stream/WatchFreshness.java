@@ -1,8 +1,8 @@
 package dev.rondo.etcd.kv.watch.stream;
 
 import dev.rondo.etcd.balancer.internal.RpcStream;
+import dev.rondo.etcd.wire.WatchResponse;
 import java.time.Duration;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,11 +74,15 @@ final class WatchFreshness {
     return at != null && revision <= at.createdAt();
   }
 
-  /** Called before the watch gets a message whose events begin at {@code first}. */
-  void arriving(long first, long headerRevision) {
+  /** Called before the watch gets a message with events. */
+  void arrived(WatchResponse response) {
+    long first = response.getEvents(0).getKv().getModRevision();
     // The past is old without being late. Only the header may show when it was sent.
-    long sentAt = isFromThePast(first) ? headerRevision : first;
-    Objects.requireNonNull(source).stream().eventsReceived(isFromThePast(sentAt) ? 0 : sentAt);
+    long sentAt = isFromThePast(first) ? response.getHeader().getRevision() : first;
+    Source at = source;
+    if (at != null) {
+      at.stream().eventsReceived(isFromThePast(sentAt) ? 0 : sentAt);
+    }
   }
 
   /** Called when the watch has received all changes before {@code revision}. */

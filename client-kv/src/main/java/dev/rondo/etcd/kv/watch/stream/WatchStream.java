@@ -266,6 +266,10 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
     requested--;
     if (state != State.OVER) {
       creationTimers.messageReceived();
+      Created known = created.get(response.getWatchId());
+      if (known != null && response.getEventsCount() > 0) {
+        known.watch().freshness().arrived(response);
+      }
       receive(response);
       requestMessages();
     }
@@ -360,8 +364,6 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
 
   /** Passes events to their watch. If they are invalid, the watch moves to another stream. */
   private void receiveEvents(Created known, WatchResponse response) {
-    long first = response.getEvents(0).getKv().getModRevision();
-    known.watch().freshness().arriving(first, response.getHeader().getRevision());
     try {
       known.revisions().accept(response);
     } catch (EtcdException malformed) {
@@ -414,10 +416,10 @@ final class WatchStream implements StreamListener<WatchResponse>, CreationTimers
       cancelOnServer(id); // the watch left before it was created
       return;
     }
+    progress.watchCreated(watch.next()); // first, because it decides what heartbeats show
     rpc.setReadableKey(
         new ReadableKey(
             Wire.bytes(watch.range().firstKey().start()), !creations.usesRequestedIds()));
-    progress.watchCreated(watch.next());
     Revision at = header.revision();
     var revisions = new RevisionAssembler(watch, at, this::malformed);
     var known = new Created(placement, watch, id, at, progress.requests(), revisions);

@@ -81,7 +81,9 @@ final class BacklogEvent {
         cluster.runUntil(
             "the caches say so",
             () -> caches.stream().allMatch(cache -> cache.staleness().toMillis() < 1_000));
-    assertThat(took).as("the time until caches are known to be current").isLessThan(ofSeconds(3));
+    // Behind a balancer of requests, an expired token costs two heartbeats.
+    Duration limit = ofSeconds(process.front().kind() == Addressing.REQUESTS ? 5 : 3);
+    assertThat(took).as("the time until caches are known to be current").isLessThan(limit);
   }
 
   private void checkAtEachStep() {
