@@ -6,6 +6,7 @@
   </appender>
   <logger name="org.apache.ratis" level="off"/>
   <logger name="org.springframework.context.annotation" level="error"/>
+  <logger name="dev.rondo.etcd.coordination.Election" level="info"/>
   <root level="warn">
     <appender-ref ref="console"/>
   </root>

@@ -24,7 +24,11 @@ public final class CallSettings {
 
   private static final Duration LONGEST = Duration.ofDays(365);
 
+  /** What the application has called. */
+  private record WholeOperation(String name, Duration timeout) {}
+
   private final Duration timeout;
+  private final @Nullable WholeOperation whole; // null unless these calls are its steps
   private final boolean idempotent;
   private final boolean exactlyOnce;
   private final boolean batching;
@@ -36,6 +40,7 @@ public final class CallSettings {
 
   private CallSettings(Builder builder) {
     this.timeout = builder.timeout;
+    this.whole = builder.whole;
     this.idempotent = builder.idempotent;
     this.exactlyOnce = builder.exactlyOnce;
     this.batching = builder.batching;
@@ -56,6 +61,7 @@ public final class CallSettings {
     requireNonNull(changes, "changes");
     Builder builder = new Builder();
     builder.timeout = timeout;
+    builder.whole = whole;
     builder.idempotent = idempotent;
     builder.exactlyOnce = exactlyOnce;
     builder.batching = batching;
@@ -122,6 +128,28 @@ public final class CallSettings {
     return parent;
   }
 
+  /**
+   * Returns the operation that errors name: {@code own}, unless that is a step of another.
+   *
+   * @hidden
+   */
+  @Internal
+  @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
+  public String callersOperation(String own) {
+    return whole == null ? own : whole.name();
+  }
+
+  /**
+   * Returns the timeout that errors name, of which a step may have only a rest.
+   *
+   * @hidden
+   */
+  @Internal
+  @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
+  public Duration callersTimeout() {
+    return whole == null ? timeout : whole.timeout();
+  }
+
   /** Returns the executor for callbacks; empty for that of the connection. */
   public Optional<Executor> executor() {
     return Optional.ofNullable(executor);
@@ -144,6 +172,7 @@ public final class CallSettings {
   /** Builds settings. Not safe for use by many threads. */
   public static final class Builder {
     private Duration timeout = Duration.ofSeconds(10);
+    private @Nullable WholeOperation whole;
     private boolean idempotent;
     private boolean exactlyOnce;
     private boolean batching;
@@ -168,6 +197,7 @@ public final class CallSettings {
             "timeout must be between PT0.001S and " + LONGEST + ", was " + timeout);
       }
       this.timeout = timeout;
+      this.whole = null;
       return this;
     }
 
@@ -262,6 +292,22 @@ public final class CallSettings {
     @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
     public Builder parent(Object parent) {
       this.parent = parent;
+      return this;
+    }
+
+    /**
+     * Makes calls the steps of an operation that has the present timeout, and gives them the time
+     * that is left. Their errors name the outermost operation and its timeout, until {@link
+     * #timeout} sets another.
+     *
+     * @hidden
+     */
+    @Internal
+    @SuppressWarnings("InvalidBlockTag") // javadoc allows @hidden on methods
+    public Builder stepOf(String operation, Duration left) {
+      WholeOperation outermost = whole == null ? new WholeOperation(operation, timeout) : whole;
+      timeout(left);
+      whole = outermost;
       return this;
     }
 

@@ -216,7 +216,7 @@ class LoggedInCallsTest {
 
     EtcdException failure = failure(get(within(Calls.over(connection), Duration.ofSeconds(4))));
 
-    assertThat(failure.code()).isEqualTo(Code.INVALID_AUTH_TOKEN);
+    assertThat(failure.code()).isEqualTo(Code.UNAVAILABLE); // each login has succeeded
     assertThat(failure).isExactlyInstanceOf(EtcdException.class).hasMessageContaining(text);
     assertThat(servers.logins()).isBetween(1, 4);
   }

@@ -112,7 +112,10 @@ class ReconnectTest {
         bridge.refuse();
         await().until(() -> reason(connection).startsWith(SystemTexts.CONNECTION_REFUSED));
         bridge.heal();
-        await().until(() -> reason(connection).contains("it may expect https"));
+        await()
+            .until(
+                () ->
+                    reason(connection).contains("etcd may be down; otherwise it may expect https"));
       }
       bridge.retarget("127.0.0.1", foreign.port());
       await().until(() -> reason(connection).startsWith("the server is not etcd"));

@@ -4,6 +4,7 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.coordination.Election.LeaderTask;
 import java.time.temporal.ChronoUnit;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -128,7 +129,7 @@ public final class Campaign implements AutoCloseable {
       Recipes inSession = own == null ? recipes : recipes.with(recipes.sessions().with(own));
       serve(await(new Election(inSession, name).campaignInTasks(value)));
     } catch (CompletionException e) {
-      failed(e.getCause());
+      failed(Objects.requireNonNull(e.getCause()));
     }
   }
 
@@ -147,18 +148,18 @@ public final class Campaign implements AutoCloseable {
       Election.Loss loss = Election.<Exception>runTask(won, task::run, term);
       Election.warnIfFailed(loss);
       if (loss != null && !isStopped && !recipes.scheduler().isClosed()) {
-        log.info("this process has lost its leadership in {}, and stands again", name);
+        log.info(Election.LOST, name, loss.reason());
       }
       backoff.reset();
     } catch (InterruptedException e) {
       throw e;
     } catch (Exception | Error e) {
-      log.warn(Election.TASK_FAILED, e);
+      FailureLog.warn(log, Election.TASK_FAILED, e);
       backoff.led(recipes.scheduler().since(start));
     }
   }
 
-  private void failed(@Nullable Throwable failure) {
+  private void failed(Throwable failure) {
     Code code = failure instanceof EtcdException known ? known.code() : Code.UNKNOWN;
     Session given = recipes.sessions().given();
     if (recipes.scheduler().isClosed()) {
@@ -169,7 +170,7 @@ public final class Campaign implements AutoCloseable {
           "its session has ended; a campaign without a given session opens its own");
       isStopped = true;
     } else if (code != lastFailure && code != Code.CLOSED) {
-      log.warn(Election.CAMPAIGN_FAILED, failure);
+      FailureLog.warn(log, Election.CAMPAIGN_FAILED, failure);
     }
     lastFailure = code;
   }

@@ -10,6 +10,7 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Backoff;
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.kv.Compare;
@@ -87,7 +88,7 @@ final class Contender<H extends HeldLock> {
         contender.observed,
         recipes.scheduler(),
         role.operation(),
-        timer.timeout());
+        timer.callersTimeout());
   }
 
   private void run() {
@@ -112,8 +113,10 @@ final class Contender<H extends HeldLock> {
   }
 
   private AsyncKvClient kv() {
-    Duration timeout = timer.timeLeft();
-    return recipes.stepsOf(observed).with(settings -> settings.timeout(timeout));
+    Duration whole = Durations.max(timer.callersTimeout(), Duration.ofMillis(1));
+    return recipes
+        .stepsOf(observed)
+        .with(call -> call.timeout(whole).stepOf(role.operation(), timer.timeLeft()));
   }
 
   private void openSession() {
@@ -196,7 +199,7 @@ final class Contender<H extends HeldLock> {
       later(joinBackoff.next(), () -> join(own, onlyIfFree)); // finds the key if it was put
     } else {
       if (failure instanceof EtcdException known && known.code() == Code.LEASE_NOT_FOUND) {
-        own.session().end(); // earlier than its next renewal would
+        own.session().end(Session.LEASE_GONE); // earlier than its next renewal would
       } else if (failure instanceof EtcdException known
           && known.code().category() == Code.Category.RETRY_LATER) {
         own.mayExist(); // a proxy may have sent the request before the try that was refused

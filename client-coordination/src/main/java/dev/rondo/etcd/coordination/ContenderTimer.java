@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class ContenderTimer {
   private final TaskLoop tasks;
   private final Duration timeout;
+  private final Duration callersTimeout;
   private final @Nullable Duration wait; // null if the timeout covers it
   private final long start;
   private long deadline;
@@ -24,6 +25,7 @@ final class ContenderTimer {
   private ContenderTimer(Recipes recipes, Duration timeout, @Nullable Duration wait) {
     this.tasks = recipes.tasks();
     this.timeout = timeout;
+    this.callersTimeout = wait == null ? timeout : recipes.kv().settings().timeout();
     this.wait = wait;
     this.start = now();
     this.deadline = start + timeout.toNanos();
@@ -47,8 +49,9 @@ final class ContenderTimer {
     return time;
   }
 
-  Duration timeout() {
-    return timeout;
+  /** Returns the timeout for messages. A repeated attempt has only the rest of it. */
+  Duration callersTimeout() {
+    return callersTimeout;
   }
 
   /** Returns whether other holders can be the reason for a timeout. */

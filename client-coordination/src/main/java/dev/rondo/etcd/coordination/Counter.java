@@ -1,6 +1,7 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyValue;
@@ -69,7 +70,7 @@ public final class Counter {
 
   /** Returns the current number. */
   public long get() {
-    return recipes.kv().get(key).map(Counter::number).orElse(0L);
+    return recipes.kv().with(this::asStep).get(key).map(Counter::number).orElse(0L);
   }
 
   /**
@@ -130,6 +131,7 @@ public final class Counter {
     var unused =
         recipes
             .stepsOf(addition.observed())
+            .with(this::asStep)
             .txn(known.whenUnchanged(key).then(put).orElse(Op.get(key)))
             .whenComplete(
                 (result, failure) -> {
@@ -141,6 +143,10 @@ public final class Counter {
                     made(result, value, sum);
                   }
                 });
+  }
+
+  private void asStep(CallSettings.Builder call) {
+    call.stepOf(OPERATION, recipes.kv().settings().timeout());
   }
 
   private void made(TxnResult result, Bytes value, long sum) {

@@ -38,6 +38,7 @@ public final class Election {
   private static final String OPERATION = "election";
 
   static final String CAMPAIGN_FAILED = "the campaign has failed; this process stands again";
+  static final String LOST = "this process has lost its leadership in {}, and stands again: {}";
   static final String TASK_FAILED =
       "the leader's task has failed; this process has resigned and stands again";
 
@@ -102,7 +103,7 @@ public final class Election {
           Code.GUARD_FAILED,
           WriteOutcome.NOT_APPLIED,
           OPERATION,
-          "the leadership was lost before the task ended",
+          "the leadership was lost before the task ended: " + loss.reason(),
           loss.thrown());
     }
   }
@@ -129,7 +130,7 @@ public final class Election {
       }
     } catch (Exception e) {
       if (!isStop(e)) { // logged too, because on an executor nobody may ever see the exception
-        log.warn("this process no longer stands for election", e);
+        FailureLog.warn(log, "this process no longer stands for election", e);
       }
       throw e;
     }
@@ -174,12 +175,15 @@ public final class Election {
       if (!mayPass(e) || unwrapped(e) instanceof MisconfigurationException) {
         throw e;
       }
-      log.warn(TASK_FAILED, e);
+      FailureLog.warn(log, TASK_FAILED, e);
       backoff.led(recipes.scheduler().since(start));
       backoff.await();
       return false;
     }
     warnIfFailed(loss);
+    if (loss != null && !recipes.scheduler().isClosed()) {
+      log.info(LOST, name, loss.reason());
+    }
     return loss == null;
   }
 
@@ -187,7 +191,8 @@ public final class Election {
   static void warnIfFailed(@Nullable Loss loss) {
     Exception thrown = loss == null ? null : loss.thrown();
     if (thrown != null && !isStop(thrown) && !hasCode(thrown, Code.GUARD_FAILED)) {
-      log.warn("the leader's task has failed after a loss; this process stands again", thrown);
+      FailureLog.warn(
+          log, "the leader's task has failed after a loss; this process stands again", thrown);
     }
   }
 
@@ -196,7 +201,7 @@ public final class Election {
    *
    * @param thrown by the task; null if it has returned
    */
-  record Loss(@Nullable Exception thrown) {}
+  record Loss(String reason, @Nullable Exception thrown) {}
 
   /** Runs the task and resigns. Returns null if the leadership has outlived the task. */
   private static <E extends Exception> @Nullable Loss runTask(
@@ -217,13 +222,13 @@ public final class Election {
         if (!thread.end() && !isLoss(leadership, e)) {
           throw e;
         }
-        return new Loss(e);
+        return new Loss(leadership.lossReason(), e);
       } catch (Error e) {
         thread.end();
         throw e;
       }
       // The task may know before the interrupt.
-      return thread.end() || leadership.isLost() ? new Loss(null) : null;
+      return thread.end() || leadership.isLost() ? new Loss(leadership.lossReason(), null) : null;
     }
   }
 
@@ -277,7 +282,7 @@ public final class Election {
         return campaign(value, Contender.LONGEST);
       } catch (EtcdException e) {
         if (mayPass(e)) {
-          log.warn(CAMPAIGN_FAILED, e);
+          FailureLog.warn(log, CAMPAIGN_FAILED, e);
           backoff.await();
         } else if (e.code() != Code.LEASE_NOT_FOUND) { // else it takes a new session
           throw e;

@@ -50,10 +50,7 @@ public class HeldLock implements AutoCloseable {
     boolean isAlive = key.session().isAlive();
     String warning =
         "the %s at %s is lost, and others may hold it now: %s; stop the work in onLoss, and write through kv()"
-            .formatted(
-                key.role().operation(),
-                key.role().keys(),
-                isAlive ? "its key was deleted" : "its session has ended");
+            .formatted(key.role().operation(), key.role().keys(), lossReason());
     recipes.reportUnhandledEnd("lock", isAlive ? Code.GUARD_FAILED : Code.LEASE_NOT_FOUND, warning);
   }
 
@@ -87,6 +84,14 @@ public class HeldLock implements AutoCloseable {
       keyGone();
     }
     return isKeyGone || key.loss().isDone() || (!isClosed && !key.session().isAlive());
+  }
+
+  /** Returns why this lock is lost, given that it is. */
+  String lossReason() {
+    return key.session()
+        .endReason()
+        .map(reason -> "its session has ended, because " + reason)
+        .orElse("its key was deleted, or its lease revoked");
   }
 
   private void keyGone() {
@@ -145,7 +150,7 @@ public class HeldLock implements AutoCloseable {
         listener.run();
       }
     } catch (RuntimeException | Error e) {
-      log.warn("the listener of a lock has thrown an exception", e);
+      FailureLog.warn(log, "the listener of a lock has thrown an exception", e);
     }
   }
 

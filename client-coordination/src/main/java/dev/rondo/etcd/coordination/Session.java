@@ -11,13 +11,18 @@ import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.lease.KeptLease;
+import dev.rondo.etcd.lease.LeaseState;
+import dev.rondo.etcd.lease.LeaseStatus;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +44,7 @@ public final class Session implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Session.class);
 
   private static final long NUMBERS = 1_000_000_000_000L; // of one session
+  static final String LEASE_GONE = "etcd no longer has its lease";
 
   private final Connection connection;
   private final KeptLease lease;
@@ -51,7 +57,7 @@ public final class Session implements AutoCloseable {
   private final long firstNumber;
 
   private final Map<Long, QueueKey> queueKeys = new HashMap<>(); // by number; used by tasks only
-  private volatile boolean isOver;
+  private final AtomicReference<@Nullable String> endReason = new AtomicReference<>(); // the first
   private volatile boolean wasClosed; // by the application
 
   /**
@@ -74,8 +80,8 @@ public final class Session implements AutoCloseable {
     this.leftovers =
         new LeftoverKeys(connection, lease, tasks, this::unusedNumber, this::leaveToCopy);
     this.releaseWait = OutageWait.onTimers(this::isOutage, tasks::after);
-    lease.onNearExpiry(margin, this::end);
-    var unused = lease.whenLost().whenComplete((loss, closed) -> end());
+    lease.onNearExpiry(margin, this::leaseEnded);
+    var unused = lease.whenLost().whenComplete((loss, closed) -> leaseEnded());
   }
 
   /** Returns the lease of this session. */
@@ -88,10 +94,10 @@ public final class Session implements AutoCloseable {
    * out to be alive.
    */
   public boolean isAlive() {
-    if (!isOver && (!lease.isAlive() || lease.status().remaining().compareTo(margin) <= 0)) {
-      end();
+    if (!isOver() && (!lease.isAlive() || lease.status().remaining().compareTo(margin) <= 0)) {
+      leaseEnded();
     }
-    return !isOver;
+    return !isOver();
   }
 
   /**
@@ -101,14 +107,41 @@ public final class Session implements AutoCloseable {
   @Override
   public void close() {
     wasClosed = true;
-    isOver = true;
+    endReason.compareAndSet(null, "it was closed");
     lease.close();
-    end();
+    cleanUp();
   }
 
   /** Ends the session before its lease can expire, or because that no longer exists. */
-  void end() {
-    isOver = true;
+  private void leaseEnded() {
+    LeaseStatus status = lease.status();
+    if (status.state() == LeaseState.LOST) {
+      end(LEASE_GONE);
+      return;
+    }
+    String cause =
+        connection
+            .outageReason()
+            .or(() -> status.reason().map(EtcdException::reason))
+            .orElse("this process was paused, or etcd did not respond");
+    end("its lease was not renewed in time: " + cause);
+  }
+
+  void end(String reason) {
+    endReason.compareAndSet(null, reason);
+    cleanUp();
+  }
+
+  /** Returns why the session has ended; empty while it is alive. */
+  Optional<String> endReason() {
+    return isAlive() ? Optional.empty() : Optional.ofNullable(endReason.get());
+  }
+
+  private boolean isOver() {
+    return endReason.get() != null;
+  }
+
+  private void cleanUp() {
     tasks.execute(
         () -> {
           var unused = lease.closeAsync(); // else others would wait for keys that nobody holds
@@ -123,14 +156,14 @@ public final class Session implements AutoCloseable {
    * renewed it, the keys of one that dies would stay for as long as the other one lives.
    */
   private void leaveToCopy() {
-    if (!isOver) {
+    if (!isOver()) {
       log.warn("lease {} is also used by a copy of this process; ending its session here", lease());
       List<QueueKey> own = List.copyOf(queueKeys.values());
-      isOver = true;
+      endReason.compareAndSet(null, "a copy of this process uses its lease");
       lease.release();
       own.forEach(QueueKey::sessionEnded);
       own.forEach(QueueKey::remove);
-      end();
+      cleanUp();
     }
   }
 
@@ -144,10 +177,10 @@ public final class Session implements AutoCloseable {
    * may use it. It is revoked only if it may still have a key, for which others would wait.
    */
   void endIdle() {
-    if (!isOver && queueKeys.isEmpty()) {
+    if (!isOver() && queueKeys.isEmpty()) {
       lease.release();
     }
-    end();
+    end("it was idle");
   }
 
   boolean wasClosed() {
@@ -196,7 +229,7 @@ public final class Session implements AutoCloseable {
 
   /** Notifies {@code key} when this session ends. */
   void add(QueueKey key) {
-    if (isOver) {
+    if (isOver()) {
       key.sessionEnded();
     } else {
       queueKeys.put(key.number(), key);
@@ -230,8 +263,7 @@ public final class Session implements AutoCloseable {
         Code.LEASE_NOT_FOUND,
         WriteOutcome.NOT_APPLIED,
         operation,
-        "the session has ended meanwhile"
-            + connection.outageReason().map(reason -> ": " + reason).orElse(""),
+        "the session has ended meanwhile" + endReason().map(reason -> ": " + reason).orElse(""),
         null);
   }
 

@@ -85,7 +85,7 @@ public class AsyncLeaseClient {
     // The client chooses the id, because if the server did and its response was lost, a lease with
     // an unknown id would remain.
     LeaseId id = LeaseId.of(calls.scheduler().uniqueId());
-    SharedDeadline deadline = new SharedDeadline(calls);
+    SharedDeadline deadline = new SharedDeadline(calls, GRANT);
     CompletableFuture<LeaseGrant> granted = grant(ttl, id);
     OperationFuture<LeaseGrant> whole =
         Operations.chain(
@@ -273,10 +273,10 @@ public class AsyncLeaseClient {
     return observe(
         KEEP,
         steps -> {
-          SharedDeadline deadline = new SharedDeadline(calls);
+          SharedDeadline deadline = new SharedDeadline(steps.calls, KEEP);
           CompletableFuture<Started<H>> started =
               open(
-                  () -> steps.grant(ttl),
+                  () -> within(deadline).grant(ttl),
                   revoke,
                   lease -> new Started<>(start.apply(lease), lease.confirmation()),
                   Started::abandon);
@@ -406,8 +406,8 @@ public class AsyncLeaseClient {
     String detail = "no response within " + timeout;
     EtcdException last = lease.status().reason().orElse(null);
     return calls
-        .outage(KEEP_ALIVE, timeout)
-        .orElseGet(() -> calls.timedOut(KEEP_ALIVE, WriteOutcome.UNKNOWN, detail, last));
+        .outage(KEEP, timeout)
+        .orElseGet(() -> calls.timedOut(KEEP, WriteOutcome.UNKNOWN, detail, last));
   }
 
   /**

@@ -152,7 +152,9 @@ final class AttemptFailure extends RuntimeException {
 
   /** An error from the server has no cause. If there is one, the connection broke. */
   private static Code unknownCode(Status status, String description) {
-    if (status.getCause() instanceof IOException || FailureReason.isDisconnect(description)) {
+    if (status.getCause() instanceof IOException
+        || FailureReason.isDisconnect(description)
+        || FailureReason.isHttpOutage(description)) {
       return Code.UNAVAILABLE;
     }
     if (description.startsWith("HTTP status code 413")) {
@@ -183,6 +185,13 @@ final class AttemptFailure extends RuntimeException {
   /** Returns this refusal as that of a token which is still worth trying. */
   AttemptFailure asUnknownToken() {
     return new AttemptFailure(code, member, Stage.UNKNOWN_TOKEN, detail, getCause());
+  }
+
+  /**
+   * Whether etcd has denied a permission. A proxy's refusal has the same code, but another text.
+   */
+  boolean isDeniedByEtcd() {
+    return code == Code.PERMISSION_DENIED && detail.contains("etcdserver: permission denied");
   }
 
   boolean isUnknownToken() {

@@ -71,7 +71,8 @@ final class AttemptSender<Q, R> {
   void send(Set<MemberKey> avoided, @Nullable Token token, AttemptCallback<R> callback) {
     ObservedCall parent = calls.parent();
     if (parent.isOpen()) {
-      observed = new ObservedAttempt(parent, calls.scheduler(), /* isRetry= */ observed != null);
+      observed =
+          new ObservedAttempt(parent, calls.scheduler(), request, /* isRetry= */ observed != null);
       parent.runInContext(() -> sendRequest(avoided, token, callback));
     } else {
       sendRequest(avoided, token, callback);
@@ -306,7 +307,14 @@ final class AttemptSender<Q, R> {
 
   /** Returns what the caller is told if the call fails now. */
   CallFailure report() {
-    return new CallFailure(calls, rpc.operation(), examined(), attempts, failures, unknownAdvice());
+    AttemptFailure last = failures.last();
+    boolean isCutShort =
+        deadline.isExpired()
+            || (last != null && last.code() == Code.DEADLINE_EXCEEDED)
+            || calls.context().reachability().isOutage();
+    String operation = calls.settings().callersOperation(rpc.operation());
+    return new CallFailure(
+        calls, operation, examined(), attempts, failures, unknownAdvice(), isCutShort);
   }
 
   private Advice.UnknownOutcome unknownAdvice() {

@@ -1,7 +1,6 @@
 package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.api.Code;
-import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.MemberKey;
 import dev.rondo.etcd.balancer.internal.TokenRefusal;
@@ -100,17 +99,17 @@ final class AuthenticatedSender<R> {
 
   /** Returns the failure of a call that has waited for a token until its deadline. */
   private AttemptFailure timedOut() {
-    EtcdException login = tokens.refusal().orElse(null);
+    AttemptFailure login = calls.refusedLogin().orElse(null);
     if (login != null) {
-      return AttemptFailure.loginFailure(login);
+      return login;
     }
-    String late = "not logged in within " + calls.settings().timeout();
+    String late = "not logged in within " + calls.settings().callersTimeout();
     AttemptFailure before = sender.failures().last();
     return renewals.wasNewTokenRefused()
             && before != null
             && TokenRefusal.isTokenRefused(before.code())
         ? AttemptFailure.withoutToken(before.code(), late + ": " + before.detail())
-        : AttemptFailure.withoutToken(Code.DEADLINE_EXCEEDED, late);
+        : AttemptFailure.withoutToken(Code.DEADLINE_EXCEEDED, calls.withReason(late, null));
   }
 
   /** Ends the wait for a token, if there is one. */

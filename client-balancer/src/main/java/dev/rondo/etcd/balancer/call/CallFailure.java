@@ -10,6 +10,7 @@ import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.internal.Advice;
 import dev.rondo.etcd.balancer.internal.FailureCodes;
 import dev.rondo.etcd.balancer.internal.MemberKey;
+import dev.rondo.etcd.balancer.internal.TokenRefusal;
 import dev.rondo.etcd.balancer.transport.Pin;
 import java.time.Duration;
 import java.util.Objects;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The details of a failed call, from which the caller's exception is made.
  *
  * @param request null for a stream
+ * @param isCutShort whether the deadline or an outage has kept the call from another attempt
  */
 record CallFailure(
     GrpcCalls calls,
@@ -26,11 +28,12 @@ record CallFailure(
     @Nullable Object request,
     int attempts,
     FailedAttempts failures,
-    Advice.UnknownOutcome ifUnknown) {
+    Advice.UnknownOutcome ifUnknown,
+    boolean isCutShort) {
   /** Returns the failure of a stream, or of a wait for one, which has written nothing. */
   static CallFailure ofStream(GrpcCalls calls, String operation, int attempts) {
     return new CallFailure(
-        calls, operation, null, attempts, FailedAttempts.NONE, Advice.UnknownOutcome.NONE);
+        calls, operation, null, attempts, FailedAttempts.NONE, Advice.UnknownOutcome.NONE, false);
   }
 
   /** Returns the exception for a call that ended with {@code ended}. */
@@ -83,7 +86,7 @@ record CallFailure(
 
   /** The deadline expired during the last attempt. */
   private EtcdException timedOut(AttemptFailure ended) {
-    String timeout = " within " + calls.settings().timeout();
+    String timeout = " within " + calls.settings().callersTimeout();
     if (ended.isQueued()) {
       return exception(ended, ended.code(), ended.detail() + timeout);
     }
@@ -127,7 +130,7 @@ record CallFailure(
   /** Earlier attempts failed, which says more than the timeout of the last one. */
   private EtcdException timedOutAfterFailure() {
     AttemptFailure before = lastRetried();
-    String detail = before.detail() + ", given up after " + calls.settings().timeout();
+    String detail = before.detail() + ", given up after " + calls.settings().callersTimeout();
     return exception(before, before.code(), detail);
   }
 
@@ -142,7 +145,7 @@ record CallFailure(
 
   /** Endpoints are connected, but too late, or the policy has waited for a leader. */
   private EtcdException notSent() {
-    Duration timeout = calls.settings().timeout();
+    Duration timeout = calls.settings().callersTimeout();
     if (!calls.context().channel().awaitsLeader()) {
       String detail = calls.withReason("the request could not be sent within " + timeout, null);
       return exception(failures.last(), Code.DEADLINE_EXCEEDED, detail, null);
@@ -171,6 +174,13 @@ record CallFailure(
 
   /** Returns the exception for the failure of an attempt, with advice if it is a server's. */
   EtcdException exception(AttemptFailure ended, Code code, String detail) {
+    if (isCutShort && TokenRefusal.isTokenRefused(code) && calls.hasAcceptedPassword()) {
+      return exception(
+          ended,
+          Code.UNAVAILABLE,
+          "the login was not renewed in time: " + detail,
+          ended.getCause());
+    }
     return exception(
         ended, code, ended.member() == null ? detail : withAdvice(detail, code), ended.getCause());
   }

@@ -271,6 +271,11 @@ public record GrpcCalls(
   }
 
   @Override
+  public boolean hasAcceptedPassword() {
+    return tokens != null && tokens.user().isPresent() && refusedLogin().isEmpty();
+  }
+
+  @Override
   public RestoreDetector history() {
     return context.history();
   }
@@ -328,9 +333,12 @@ public record GrpcCalls(
     return context.reachability().isLeaderless();
   }
 
-  private Optional<AttemptFailure> refusedLogin() {
+  /** In an outage, nobody can tell whether etcd would still refuse the password. */
+  Optional<AttemptFailure> refusedLogin() {
+    boolean isOutage = context.reachability().isOutage() || isLeaderless();
     return Optional.ofNullable(tokens)
         .flatMap(TokenSource::refusal)
+        .filter(refusal -> !isOutage || refusal.code() != Code.AUTH_FAILED)
         .map(AttemptFailure::loginFailure);
   }
 

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.call;
 
 import dev.rondo.etcd.balancer.internal.MemberKey;
+import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.observer.AttemptEnd;
@@ -12,12 +13,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class ObservedAttempt {
   private final ObservedCall call;
   private final Scheduler scheduler;
+  private final Object message;
   private final boolean isRetry;
   private final AtomicBoolean isReported = new AtomicBoolean();
 
-  ObservedAttempt(ObservedCall call, Scheduler scheduler, boolean isRetry) {
+  ObservedAttempt(ObservedCall call, Scheduler scheduler, Object message, boolean isRetry) {
     this.call = call;
     this.scheduler = scheduler;
+    this.message = message;
     this.isRetry = isRetry;
   }
 
@@ -34,9 +37,14 @@ final class ObservedAttempt {
                 Optional.ofNullable(request.member()).map(MemberKey::endpoint),
                 isRetry,
                 scheduler.since(start),
-                Optional.ofNullable(failure).map(AttemptFailure::code)));
+                Optional.ofNullable(failure).filter(this::isFault).map(AttemptFailure::code)));
       }
       next.ended(response, failure);
     };
+  }
+
+  /** The empty read only asks for a quorum, which etcd confirms before it checks a permission. */
+  private boolean isFault(AttemptFailure failure) {
+    return !(failure.isDeniedByEtcd() && message.equals(Rpcs.Kv.EMPTY_READ));
   }
 }

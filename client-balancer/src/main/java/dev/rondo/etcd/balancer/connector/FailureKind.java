@@ -30,9 +30,6 @@ public enum FailureKind {
   /** Any other reason, against which nothing is known to help. */
   OTHER(false, "");
 
-  /** A proxy sends these while the members behind it start. */
-  private static final Pattern PROXY_ERROR = Pattern.compile("HTTP status code (5\\d\\d|429)");
-
   private static final Pattern PROXY_DENIAL = Pattern.compile("CONNECT failed with status 40[137]");
 
   private static final Pattern NAME_MISMATCH =
@@ -58,7 +55,7 @@ public enum FailureKind {
       return REFUSED;
     } else if (cause != null && HostLookup.isNoSuchName(cause)) {
       return UNKNOWN_HOST;
-    } else if (FailureReason.isForeign(failure) && !PROXY_ERROR.matcher(reason).find()) {
+    } else if (FailureReason.isForeign(failure) && !FailureReason.isHttpOutage(reason)) {
       return NOT_ETCD;
     } else if (has(CertificateExpiredException.class, cause)
         || has(CertificateNotYetValidException.class, cause)) {

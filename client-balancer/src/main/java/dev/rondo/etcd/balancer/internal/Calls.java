@@ -176,6 +176,14 @@ public interface Calls {
   }
 
   /**
+   * Returns whether the tokens come from logins with a password that etcd has not refused. A
+   * refused token is then no sign of wrong credentials: a restart is enough for that.
+   */
+  default boolean hasAcceptedPassword() {
+    return false;
+  }
+
+  /**
    * Returns the size of a response that the connection accepts, and of which several fit into
    * memory.
    */

@@ -21,7 +21,7 @@ public final class MemberChanges {
 
   private static <Q, R, T> CompletableFuture<T> readAndCall(
       Calls calls, Rpc<Q, R> rpc, Q request, Function<R, T> result) {
-    SharedDeadline deadline = new SharedDeadline(calls);
+    SharedDeadline deadline = new SharedDeadline(calls, rpc.operation());
     Duration timeout = calls.settings().timeout();
     var read = Rpcs.Kv.GET.named(rpc.operation());
     return Operations.chain(

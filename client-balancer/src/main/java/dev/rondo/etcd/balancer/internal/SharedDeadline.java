@@ -9,11 +9,13 @@ import java.util.concurrent.TimeUnit;
 /** The deadline of an operation, which all its calls share. Immutable. */
 public final class SharedDeadline {
   private final Calls calls;
+  private final String operation;
   private final long end;
 
   /** Starts the timeout of {@code calls}. */
-  public SharedDeadline(Calls calls) {
+  public SharedDeadline(Calls calls, String operation) {
     this.calls = calls;
+    this.operation = operation;
     this.end = calls.scheduler().nanoTime() + Timer.nanos(calls.settings().timeout());
   }
 
@@ -22,10 +24,14 @@ public final class SharedDeadline {
     return end - calls.scheduler().nanoTime();
   }
 
-  /** Returns calls with the time that is left, rounded up to what reads well in a message. */
+  /**
+   * Returns calls with the time that is left, whose errors name the whole operation and its
+   * timeout.
+   */
   public Calls calls() {
     Duration left = Duration.ofMillis(TimeUnit.NANOSECONDS.toMillis(nanosLeft()) + 1);
-    return calls.within(Durations.min(left, calls.settings().timeout()));
+    Duration limit = Durations.clamp(left, Duration.ofMillis(1), calls.settings().timeout());
+    return calls.with(calls.settings().with(call -> call.stepOf(operation, limit)));
   }
 
   /**

@@ -13,7 +13,8 @@ import java.util.Optional;
  *     also sent to a second member, the one that answered first
  * @param isRetry whether an earlier attempt with the same request has failed
  * @param duration how long it took, including the wait for an endpoint
- * @param failure why it failed; empty if the server has responded without an error
+ * @param failure why it failed; empty if the server has responded without an error, or has
+ *     confirmed the quorum for a health check
  */
 public record AttemptEnd(
     Optional<Endpoint> endpoint, boolean isRetry, Duration duration, Optional<Code> failure) {}

@@ -23,6 +23,8 @@ public final class FailureReason {
   /** The text that gRPC adds about Netty's handlers, which does not help users. */
   private static final Pattern PIPELINE = Pattern.compile("\nChannel Pipeline: \\[[^]]*]");
 
+  private static final Pattern HTTP_OUTAGE = Pattern.compile("HTTP status code (5\\d\\d|429)");
+
   private FailureReason() {}
 
   /** Returns the description of {@code status} in one line. */
@@ -91,6 +93,10 @@ public final class FailureReason {
   public static EndpointFailure failure(Endpoint endpoint, Status status) {
     String reason = of(status);
     Optional<Throwable> cause = Optional.ofNullable(status.getCause());
+    if (isHttpOutage(reason)) {
+      return new EndpointFailure(
+          Code.UNAVAILABLE, "a proxy answers in place of etcd: " + reason, cause);
+    }
     if (isForeign(status)) {
       return new EndpointFailure(
           Code.NOT_ETCD, "the server is not etcd, or does not use this scheme: " + reason, cause);
@@ -102,14 +108,18 @@ public final class FailureReason {
     return new EndpointFailure(
         code.text() == null ? Code.UNAVAILABLE : code,
         isClosedWithoutResponse(status)
-            ? reason + " (it may expect " + otherScheme(endpoint) + ")"
+            ? reason
+                + " (if this is a proxy, etcd may be down; otherwise it may expect "
+                + otherScheme(endpoint)
+                + ")"
             : reason,
         cause);
   }
 
   /**
    * Returns whether the server accepted the connection and closed it without a response. Servers do
-   * so if they expect TLS and the client uses plaintext, or the other way round.
+   * so if they expect TLS and the client uses plaintext, or the other way round. So does a TCP
+   * proxy that reaches no member.
    */
   public static boolean isClosedWithoutResponse(Status status) {
     String reason = of(status);
@@ -184,6 +194,11 @@ public final class FailureReason {
   /** Returns whether trailers with this status come from etcd. A proxy may report a timeout too. */
   static boolean isSignOfLife(Status status) {
     return !isProxyError(status) && status.getCode() != Status.Code.DEADLINE_EXCEEDED;
+  }
+
+  /** Returns whether this is an HTTP status of a proxy whose members are down or busy. */
+  public static boolean isHttpOutage(String description) {
+    return HTTP_OUTAGE.matcher(description).find();
   }
 
   /** Returns whether the server responded to a call with HTTP/2, but not with gRPC. */

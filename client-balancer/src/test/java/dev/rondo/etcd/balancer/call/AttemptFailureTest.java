@@ -40,6 +40,7 @@ class AttemptFailureTest {
         "RESOURCE_EXHAUSTED|gRPC message exceeds maximum size 4: 5|RESPONSE_TOO_LARGE",
         "RESOURCE_EXHAUSTED|Connection closed after GOAWAY. HTTP/2 error code: ENHANCE_YOUR_CALM|UNAVAILABLE",
         "UNIMPLEMENTED|HTTP status code 404|NOT_ETCD",
+        "UNKNOWN|HTTP status code 500; invalid content-type: text/html|UNAVAILABLE",
         "UNAVAILABLE|HTTP status code 502; invalid content-type: text/html|UNAVAILABLE",
         "UNKNOWN|HTTP status code 413; invalid content-type: text/html|REQUEST_TOO_LARGE",
         "INTERNAL|HTTP status code 200; invalid content-type: text/html|NOT_ETCD",

@@ -37,13 +37,13 @@ final class BatchedCall<T> extends OperationFuture<T> {
    */
   BatchedCall(WriteSender sender, KeyRequest<T> request, Runnable onEnd) {
     super(
-        request.operation(),
+        sender.calls().settings().callersOperation(request.operation()),
         WriteOutcome.NOT_APPLIED,
         sender.calls().scheduler(),
         sender.calls().completion());
     this.request = request;
     this.guards = sender.guards();
-    this.deadline = new SharedDeadline(sender.calls().followUp());
+    this.deadline = new SharedDeadline(sender.calls().followUp(), operation());
     this.onEnd = onEnd;
     this.parent = sender.calls().parent();
   }
@@ -72,7 +72,10 @@ final class BatchedCall<T> extends OperationFuture<T> {
       }
       batch = before;
     }
-    String detail = "the timeout expired while the call waited for a batch";
+    String detail =
+        "the timeout of "
+            + calls().settings().callersTimeout()
+            + " expired while the call waited for a batch";
     fail(
         EtcdException.of(
             Code.DEADLINE_EXCEEDED, WriteOutcome.NOT_APPLIED, operation(), detail, null));

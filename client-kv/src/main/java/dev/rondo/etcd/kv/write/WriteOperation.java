@@ -31,10 +31,14 @@ final class WriteOperation<T> extends OperationFuture<T> {
   private volatile @Nullable Future<?> write; // the step that may apply it; this while it starts
 
   WriteOperation(Calls calls, String operation, Function<TxnResponse, T> result) {
-    super(operation, WriteOutcome.UNKNOWN, calls.scheduler(), calls.completion());
+    super(
+        calls.settings().callersOperation(operation),
+        WriteOutcome.UNKNOWN,
+        calls.scheduler(),
+        calls.completion());
     this.calls = calls;
     this.result = result;
-    this.deadline = new SharedDeadline(calls.followUp());
+    this.deadline = new SharedDeadline(calls.followUp(), operation);
   }
 
   /** Returns false, and fails, if the connection accepts no more calls. */
@@ -118,7 +122,7 @@ final class WriteOperation<T> extends OperationFuture<T> {
             step.completeExceptionally(
                 notApplied(
                     Code.DEADLINE_EXCEEDED,
-                    calls.withReason(reason + " for " + calls.settings().timeout(), null)));
+                    calls.withReason(reason + " for " + calls.settings().callersTimeout(), null)));
     deadline.unlessDone(step, timeOut);
     return step(step);
   }

@@ -38,7 +38,7 @@ public final class SingleRenewal extends OperationFuture<LeaseKeepAliveResponse>
     super(OPERATION, WriteOutcome.UNKNOWN, calls.scheduler(), Runnable::run);
     this.calls = calls;
     this.request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
-    this.deadline = new SharedDeadline(calls);
+    this.deadline = new SharedDeadline(calls, OPERATION);
     this.backoff = new Backoff(calls.scheduler(), MAX_BACKOFF);
   }
 
@@ -141,7 +141,8 @@ public final class SingleRenewal extends OperationFuture<LeaseKeepAliveResponse>
         (none, failure) -> {
           if (deadline.nanosLeft() <= 0) {
             String detail =
-                "only members of an earlier term responded within " + calls.settings().timeout();
+                "only members of an earlier term responded within "
+                    + calls.settings().callersTimeout();
             throw calls.timedOut(OPERATION, WriteOutcome.NOT_APPLIED, detail, null);
           }
           return renew(deadline.calls());

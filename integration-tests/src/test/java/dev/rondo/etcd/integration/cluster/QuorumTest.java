@@ -1,11 +1,15 @@
 package dev.rondo.etcd.integration.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.balancer.Tls;
+import dev.rondo.etcd.balancer.observer.AttemptEnd;
+import dev.rondo.etcd.balancer.observer.CallEnd;
+import dev.rondo.etcd.balancer.observer.CallObservation;
 import dev.rondo.etcd.cluster.QuorumStatus;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.testing.CertificateFiles;
@@ -23,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +104,34 @@ class QuorumTest {
       assertThat(failure(anonymous)).contains(Code.USER_EMPTY);
       assertThat(failure(wrongPassword)).contains(Code.AUTH_FAILED);
       assertThat(failure(unknownToken)).contains(Code.INVALID_AUTH_TOKEN);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(ETCDS)
+  void observersSeeADeniedReadAsAFailedAttemptButNotACheck(EtcdBackend backend) {
+    List<Optional<Code>> attempts = new CopyOnWriteArrayList<>();
+    CallObservation recorder =
+        new CallObservation() {
+          @Override
+          public void onAttempt(AttemptEnd attempt) {
+            attempts.add(attempt.failure());
+          }
+
+          @Override
+          public void onEnd(CallEnd end) {}
+        };
+    try (Guarded guarded = Guarded.start(backend);
+        Etcd alice =
+            guarded
+                .client()
+                .user(Guarded.ALICE, Guarded.ALICE_PASSWORD)
+                .observer(call -> call.isBackground() ? end -> {} : recorder)
+                .build()) {
+      assertThat(failure(alice)).isEmpty();
+      assertThatThrownBy(() -> alice.kv().get("b/1")).isInstanceOf(EtcdException.class);
+
+      assertThat(attempts).containsExactly(Optional.empty(), Optional.of(Code.PERMISSION_DENIED));
     }
   }
 

@@ -204,6 +204,7 @@ class CampaignTest {
       network.heal();
 
       await().until(() -> terms.size() > 1);
+      assertThat(log.text()).doesNotContain("\tat ");
     }
   }
 

@@ -83,7 +83,8 @@ class RepeatedLeadershipTest {
     assertThat(terms).extracting(Leadership::token).hasSize(2).doesNotHaveDuplicates();
     assertThat(election.leader()).isEmpty();
     assertThat(log.text())
-        .contains("WARN", "stands again", OutcomeUnknownException.class.getName());
+        .contains("WARN", "stands again", OutcomeUnknownException.class.getName())
+        .doesNotContain("\tat ");
   }
 
   @Test
@@ -142,7 +143,7 @@ class RepeatedLeadershipTest {
         });
 
     assertThat(terms).hasSize(2);
-    assertThat(log.text()).contains("stands again", "of the task");
+    assertThat(log.text()).contains("stands again", "of the task", "\tat ");
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
@@ -23,6 +24,7 @@ import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.front.DnsName;
 import dev.rondo.etcd.testing.front.Front;
 import dev.rondo.etcd.testing.front.Haproxy;
+import dev.rondo.etcd.testing.front.Nginx;
 import dev.rondo.etcd.testing.front.Sidecars;
 import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.timing.Figure;
@@ -140,6 +142,24 @@ class AnsweringProxyTest {
     await().until(() -> hasValue(cache, "after"));
     Renewals.awaitConfirmed(lease);
     assertThat(lease.isAlive()).isTrue();
+  }
+
+  @Test
+  void aBalancerWithoutMembersIsAnOutageFromTheStart() {
+    Front balancer = Nginx.start(cluster);
+    fronts.add(balancer);
+    cluster.members().forEach(EtcdMember::kill);
+
+    Etcd etcd = connect(Fronts.builder(balancer).calls(call -> call.waitForReady(false)));
+
+    await()
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(() -> etcd.kv().get("key"))
+                    .hasMessageContaining("a proxy answers in place of etcd: HTTP status code 502")
+                    .isInstanceOfSatisfying(
+                        EtcdException.class,
+                        e -> assertThat(e.code()).isEqualTo(Code.UNAVAILABLE)));
   }
 
   @Test

@@ -49,7 +49,7 @@ final class TransactSteps {
     this.calls = calls.followUp().with(calls.settings().with(call -> call.idempotent(false)));
     long timeout = Timer.nanos(calls.settings().timeout());
     this.backoff = new Backoff(calls.scheduler(), MAX_BACKOFF);
-    this.deadline = new SharedDeadline(this.calls);
+    this.deadline = new SharedDeadline(this.calls, OPERATION);
     this.caller = newFuture(Runnable::run);
     this.commitTime = Math.min(timeout / 20, MAX_COMMIT_TIME.toNanos());
   }

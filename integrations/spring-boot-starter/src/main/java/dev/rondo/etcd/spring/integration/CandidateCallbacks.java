@@ -1,5 +1,7 @@
 package dev.rondo.etcd.spring.integration;
 
+import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.EtcdException;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,8 +57,22 @@ record CandidateCallbacks(Candidate candidate, ApplicationEventPublisher events,
 
   private static boolean runAndLog(String name, Runnable code) {
     Optional<RuntimeException> failure = run(name, code);
-    failure.ifPresent(thrown -> log.warn(thrown.getMessage(), thrown.getCause()));
+    failure.ifPresent(CandidateCallbacks::warn);
     return failure.isEmpty();
+  }
+
+  /** A term often ends by an outage or a loss, so calls that fail by these need no stack trace. */
+  private static void warn(RuntimeException failure) {
+    Throwable thrown = failure.getCause();
+    Throwable cause =
+        thrown == null || thrown instanceof EtcdException ? thrown : thrown.getCause();
+    if (cause instanceof EtcdException known
+        && (known.code() == Code.GUARD_FAILED
+            || known.code().category() == Code.Category.RETRY_LATER)) {
+      log.warn("{}: {}", failure.getMessage(), known.toString());
+    } else {
+      log.warn(failure.getMessage(), thrown);
+    }
   }
 
   private static Optional<RuntimeException> run(String name, Runnable code) {

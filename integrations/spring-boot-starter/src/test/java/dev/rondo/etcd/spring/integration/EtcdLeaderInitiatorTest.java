@@ -160,7 +160,28 @@ class EtcdLeaderInitiatorTest {
         });
 
     awaitCalls("a granted", "a revoked", "a granted");
-    assertThat(log).contains("Candidate.onGranted has thrown", "not ready");
+    assertThat(log).contains("Candidate.onGranted has thrown", "not ready", "\tat ");
+  }
+
+  @Test
+  void aLossIsLoggedWithItsReasonAndWithoutStackTraces(CapturedOutput log) {
+    start(
+        new RecordingCandidate("a", calls) {
+          @Override
+          public void onRevoked(Context context) {
+            super.onRevoked(context);
+            ((LeaderTerm) context).kv().put("farewell", "too late");
+          }
+        });
+    awaitCalls("a granted");
+
+    store.operator.kv().delete(store.leader().key());
+
+    awaitCalls("a granted", "a revoked", "a granted");
+    assertThat(log)
+        .contains(
+            "Candidate.onRevoked has thrown", "no longer held", "stands again: its key was deleted")
+        .doesNotContain("\tat ");
   }
 
   @Test
