@@ -1,7 +1,5 @@
 package dev.rondo.etcd.seeds;
 
-import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.simulation.ApplicationThread;
 import dev.rondo.etcd.simulation.loop.EventLoop;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -46,13 +44,8 @@ final class LogInTrace extends PrintStream {
     EventLoop loop = RUNNING.get();
     if (loop == null) {
       super.println(line);
-    } else if (line instanceof Throwable logged && !isFailureToStand(logged)) {
+    } else if (line instanceof Throwable logged) {
       loop.fail(logged);
     }
-  }
-
-  /** A campaign logs why it has to stand again. */
-  private static boolean isFailureToStand(Throwable logged) {
-    return logged instanceof EtcdException && Thread.currentThread() instanceof ApplicationThread;
   }
 }

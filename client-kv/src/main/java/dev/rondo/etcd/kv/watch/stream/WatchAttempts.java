@@ -59,7 +59,7 @@ final class WatchAttempts {
     String operation = Rpcs.Watch.STREAM.operation();
     String detail = "the watch was not created within " + limit;
     EtcdException late = calls.timedOut(operation, WriteOutcome.NOT_APPLIED, detail, lastFailure);
-    if (lastFailure != null && tokenRenewals.wasNewTokenRefused()) {
+    if (lastFailure != null && tokenRenewals.wasNewTokenRefused() && !calls.hasAcceptedPassword()) {
       late =
           EtcdException.of(
               lastFailure.code(), late.outcome(), operation, late.reason(), lastFailure);

@@ -211,12 +211,7 @@ public final class Application {
                   name,
                   took,
                   timeout);
-              ended(
-                  name,
-                  failure,
-                  /* mayHaveTimedOut= */ timeout == null
-                      ? !progress.isCalmSince(start)
-                      : took.compareTo(timeout) >= 0);
+              ended(name, failure);
               try {
                 then.accept(new Ending<>(start, result, failure));
               } catch (RuntimeException e) { // which the future would swallow
@@ -233,12 +228,11 @@ public final class Application {
     }
   }
 
-  private void ended(String name, @Nullable Throwable failure, boolean mayHaveTimedOut) {
+  private void ended(String name, @Nullable Throwable failure) {
     if (failure instanceof EtcdException known) {
       loop.note(name, "fails:", known.code(), known.outcome(), known.getMessage());
       run.reach(known.code() + " " + known.outcome());
-      run.check(
-          isClosed || isExplained(known.code(), mayHaveTimedOut), "no fault explains %s", known);
+      run.check(isClosed || isExplained(known.code()), "no fault explains %s", known);
     } else if (failure == null) {
       loop.note(name, "succeeds");
     } else if (failure instanceof GivenUp || failure instanceof CancellationException) {
@@ -248,12 +242,11 @@ public final class Application {
     }
   }
 
-  private boolean isExplained(Code code, boolean mayHaveTimedOut) {
+  private boolean isExplained(Code code) {
     return switch (code) {
       case COMPACTED -> run.faults.hasAny(FaultEffect.COMPACTED);
       case FUTURE_REVISION -> run.history.wasRestoredSince(0);
       case CLUSTER_ID_MISMATCH -> run.hasNewClusterId();
-      case INVALID_AUTH_TOKEN -> mayHaveTimedOut; // before the next login
       default -> code.category() == Code.Category.RETRY_LATER || EXPLAINED.contains(code);
     };
   }
