@@ -14,6 +14,7 @@ import dev.rondo.etcd.kv.range.RangeReader;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -53,6 +54,7 @@ final class WatchManager implements AutoCloseable {
 
   private final StreamReopener reopener; // a created watch counts as a success
   private boolean isStaleLogged;
+  private OptionalLong staleLoggedAt = OptionalLong.empty();
   private boolean isLoginLogged; // since a watch was last created
 
   WatchManager(Calls calls) {
@@ -249,17 +251,25 @@ final class WatchManager implements AutoCloseable {
     oversizedMessages.clear(half);
   }
 
-  /** Logs one line when the first stream becomes stale, and one when none is any more. */
+  /**
+   * Logs one line when the first stream becomes stale, and one when none is any more. On a slow
+   * line that keeps happening, so warnings are five minutes apart.
+   */
   void staleChanged(WatchStream changed) {
     boolean isAnyStale = streams.stream().anyMatch(WatchStream::isStale);
-    if (isAnyStale && !isStaleLogged) {
+    boolean isRecent =
+        staleLoggedAt.isPresent()
+            && calls.scheduler().since(staleLoggedAt.getAsLong()).toMinutes() < 5;
+    if (isAnyStale && !isStaleLogged && !isRecent) {
+      isStaleLogged = true;
+      staleLoggedAt = OptionalLong.of(now());
       log.warn(
-          "watches and caches may be out of date: {} does not confirm that it is current, and no other member does better",
+          "watches and caches may be out of date: no member confirms in time that it is current; they stay at {}",
           changed.where());
     } else if (!isAnyStale && isStaleLogged) {
+      isStaleLogged = false;
       log.info("watches and caches are served by {}, which is not stale", changed.where());
     }
-    isStaleLogged = isAnyStale;
   }
 
   RestoreCheck restoreCheck() {

@@ -11,6 +11,8 @@ import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.KnownMember;
 import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.kv.cache.CacheState;
+import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
@@ -248,6 +250,22 @@ class MemberLogTest {
           .extracting(KnownMember::verdict)
           .containsExactly(MemberVerdict.HEALTHY);
     }
+  }
+
+  @Test
+  void watchesThatKeepBecomingStaleHaveOneWarning() {
+    KvClient kv = KvClient.over(connect(Addressing.ENDPOINTS));
+    KeyCache cache = kv.cache(KeyRange.all());
+
+    for (int i = 0; i < 5; i++) {
+      cluster.members().forEach(member -> member.lag(ofSeconds(10)));
+      var unused = kv.async().put("key", "value");
+      cluster.runUntil("the cache is stale", () -> cache.state() == CacheState.STALE);
+      cluster.members().forEach(SimulatedMember::heal);
+      cluster.advance(ofSeconds(15));
+    }
+
+    assertThat(log.text()).containsOnlyOnce("watches and caches may be out of date");
   }
 
   @Test
