@@ -97,7 +97,8 @@ public final class MemberHealth {
               + slowBy().orElse(Duration.ZERO).toMillis()
               + " ms later than the quickest member";
       case DEFRAGMENTING -> "this client has asked it to defragment its store";
-      case STALE -> "it does not confirm heartbeats in time, and no other member does better";
+      case STALE ->
+          "heartbeats are late, and no other member does better, so the network may be at fault";
       case NO_QUORUM -> noQuorum;
       case BEHIND ->
           "it has not confirmed that it is current, while another member has done so twice";

@@ -116,7 +116,7 @@ public final class MemberSearch {
   public boolean missesVoterAt(SearchedEndpoint endpoint) {
     return isNeeded()
         && candidates().contains(endpoint)
-        && (hasMajority() || isStranded() || endpoint.hasFailedTry() || !pace.isExhausted());
+        && (hasMajority() || isStranded() || endpoint.hasFailedTry() || !pace.isSlowest());
   }
 
   /** Returns the voters whose absence behind this endpoint is hardly bad luck. */

@@ -74,6 +74,15 @@ final class SearchPace {
     return tries >= SearchLimits.QUICK_TRIES * members;
   }
 
+  /** Returns whether the pauses have stopped growing, which takes about a minute. */
+  boolean isSlowest() {
+    return slowPause() >= Limits.IDLE;
+  }
+
+  private long slowPause() {
+    return Limits.doubled(SearchLimits.FIRST_SLOW_PAUSE, tries - quickTries());
+  }
+
   /** Returns whether the tries are used up that an endpoint gets if it shows only one member. */
   boolean isExhausted() {
     return tries >= SearchLimits.MAX_TRIES;
@@ -90,8 +99,8 @@ final class SearchPace {
 
   /** Returns the time until the next try, if that is a slow one. */
   long untilSlowTry(long maxPause) {
-    long doubled = Limits.doubled(SearchLimits.FIRST_SLOW_PAUSE, tries - quickTries());
-    return until((long) (Math.min(doubled, maxPause) * jitter));
+
+    return until((long) (Math.min(slowPause(), maxPause) * jitter));
   }
 
   private long until(long pause) {

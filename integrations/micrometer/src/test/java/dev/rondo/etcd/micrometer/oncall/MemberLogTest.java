@@ -269,6 +269,20 @@ class MemberLogTest {
   }
 
   @Test
+  void lostMembersStayListedAlthoughAllQuickTriesLeadToTheThird() {
+    SimulatedProcess process = cluster.newProcess(Addressing.CONNECTIONS);
+    process.front().goRound();
+    Connection connection = cluster.connect(process, Connection.builder());
+    cluster.advance(ofSeconds(5));
+
+    process.front().offer(List.of(cluster.leader()));
+    cluster.followers().forEach(member -> restart(member, ofSeconds(5), ofSeconds(25)));
+
+    assertThat(connection.members()).hasSize(3);
+    assertThat(lines()).hasSize(2).allMatch(line -> line.contains("NOT_CONNECTED"));
+  }
+
+  @Test
   void aRemovedMemberLeavesTheList() {
     Connection connection = connect(Addressing.NAME);
 

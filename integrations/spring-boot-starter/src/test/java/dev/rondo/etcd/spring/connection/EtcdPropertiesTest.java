@@ -64,6 +64,7 @@ class EtcdPropertiesTest {
           "drop-in",
           "calls.drop-in",
           "calls.parent",
+          "calls.step-of",
           "calls.background",
           "environment");
 
