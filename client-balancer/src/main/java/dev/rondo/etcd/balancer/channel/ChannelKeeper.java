@@ -144,7 +144,8 @@ final class ChannelKeeper {
     } finally {
       lock.unlock();
     }
-    log.warn("gRPC gave up its channel after a failure; connecting again");
+    log.warn(
+        "gRPC gave up its channel, or is stuck; connecting to all members again, and forgetting their verdicts");
     context.listener().onEvent(new ConnectionEvent.ChannelReplaced());
     next.start();
     gone.shutDown();

@@ -34,6 +34,7 @@ public final class Confirmations {
   private volatile int confirmedTick = -1;
   private int refusedTick = -1;
   private volatile @Nullable Long leaderlessAt; // when the member last said that it sees none
+  private long leaderlessSince; // when it first said so, without a sign of a leader since
   private volatile boolean mayRenewWhenDeposed = true; // unless the version is known
 
   Confirmations(TickClock clock) {
@@ -107,6 +108,7 @@ public final class Confirmations {
   }
 
   void setLeaderless(boolean isLeaderless) {
+    leaderlessSince = isLastWordLeaderless() ? leaderlessSince : clock.nanoTime();
     leaderlessAt = isLeaderless ? clock.nanoTime() : null;
   }
 
@@ -137,6 +139,24 @@ public final class Confirmations {
     return seenAt != null
         && clock.nanoTime() - seenAt < Limits.MAX_EVIDENCE_AGE
         && !isCurrentAt(seenAt);
+  }
+
+  /**
+   * Returns whether the member has shown no leader since it said that it sees none, however long
+   * ago.
+   */
+  boolean isLastWordLeaderless() {
+    Long seenAt = leaderlessAt;
+    return seenAt != null && !isCurrentAt(seenAt);
+  }
+
+  /** Returns whether it has just said so, or has said so for longer than an election takes. */
+  boolean staysLeaderless() {
+    Long seenAt = leaderlessAt;
+    long election = 2 * Limits.ELECTION_TIMEOUT;
+    return seenAt != null
+        && !isCurrentAt(seenAt)
+        && (clock.nanoTime() - seenAt < election || seenAt - leaderlessSince > election);
   }
 
   boolean isCurrentAt(long moment) {

@@ -87,9 +87,29 @@ public final class MemberHealth {
         : MemberVerdict.HEALTHY;
   }
 
+  /**
+   * Returns the verdict for operators. Routing soon tries a member again that has seen no leader,
+   * but that is no sign of its recovery. A defragmentation that this client has asked for is no
+   * fault.
+   */
+  public MemberVerdict reportedVerdict() {
+    MemberVerdict now = verdict();
+    MemberVerdict byLeader =
+        confirmations.staysLeaderless() ? MemberVerdict.NO_QUORUM : MemberVerdict.HEALTHY;
+    return switch (now) {
+      case HEALTHY, DEFRAGMENTING -> byLeader;
+      case SLOW -> byLeader == MemberVerdict.HEALTHY ? now : byLeader;
+      case NO_QUORUM -> confirmations.isLastWordLeaderless() ? byLeader : now;
+      default -> now;
+    };
+  }
+
   /** Returns the evidence for a verdict that this member has, for people. */
   public String reason(MemberVerdict verdict) {
-    String noQuorum = isLeaderless() ? "it sees no leader" : "it lets a write and a probe wait";
+    String noQuorum =
+        confirmations.isLastWordLeaderless()
+            ? "it sees no leader"
+            : "it lets a write and a probe wait";
     return switch (verdict) {
       case HEALTHY, NOT_CONNECTED -> "nothing speaks against it";
       case SLOW ->
@@ -97,11 +117,9 @@ public final class MemberHealth {
               + slowBy().orElse(Duration.ZERO).toMillis()
               + " ms later than the quickest member";
       case DEFRAGMENTING -> "this client has asked it to defragment its store";
-      case STALE ->
-          "heartbeats are late, and no other member does better, so the network may be at fault";
+      case STALE -> "its heartbeats are late, which may be due to this client's network";
       case NO_QUORUM -> noQuorum;
-      case BEHIND ->
-          "it has not confirmed that it is current, while another member has done so twice";
+      case BEHIND -> "it lets reads wait that others answer, as with a slow disk or network";
       case ISOLATED -> noQuorum + ", while another member has a quorum";
       case SILENT -> "it does not respond to a probe, while another member does" + silenceHint();
     };

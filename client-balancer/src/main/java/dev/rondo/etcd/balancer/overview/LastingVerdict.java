@@ -1,5 +1,6 @@
 package dev.rondo.etcd.balancer.overview;
 
+import dev.rondo.etcd.balancer.endpoint.MemberVerdict;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -68,8 +69,14 @@ final class LastingVerdict {
     return sameInARow >= samples;
   }
 
-  /** Returns whether further samples of the present verdict would change nothing. */
+  /**
+   * Returns whether no further samples are needed. Any call may end {@code NO_QUORUM} without
+   * notice.
+   */
   boolean isSettled() {
-    return lasting != null && latest.hasCauseOf(lasting) && doubt == 0;
+    return lasting != null
+        && latest.hasCauseOf(lasting)
+        && doubt == 0
+        && latest.verdict() != MemberVerdict.NO_QUORUM;
   }
 }

@@ -79,7 +79,7 @@ final class MemberLog {
     boolean isSummary = unloggedFaults > (now.isSound() ? 0 : 1);
     String summary =
         isSummary
-            ? ". Its verdict keeps changing; faults in the last %d s: %d"
+            ? ". Faults since its last line, %d s ago: %d"
                 .formatted(scheduler.since(loggedAt).toSeconds(), unloggedFaults)
             : "";
     if (!now.isSound()) {
@@ -111,6 +111,10 @@ final class MemberLog {
       }
     }
     return isSlow != isSlowLogged;
+  }
+
+  boolean hasOpenWarning() {
+    return loggedFault != null;
   }
 
   /** Handles a member that has left the overview. */

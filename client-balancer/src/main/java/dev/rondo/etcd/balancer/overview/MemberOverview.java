@@ -7,11 +7,13 @@ import dev.rondo.etcd.balancer.health.ContextTimers;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import dev.rondo.etcd.balancer.overview.MemberLog.Others;
 import dev.rondo.etcd.balancer.search.MemberSearch;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -23,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * context.
  */
 public final class MemberOverview {
-  private record TrackedMember(LastingVerdict verdict, MemberLog log) {}
 
   private final ContextTimers timers;
   private final Supplier<Collection<EndpointConnector>> connectors;
@@ -106,22 +107,25 @@ public final class MemberOverview {
 
   private void refresh() {
     Map<String, MemberSample> samples =
-        MemberSampler.sample(connectors.get(), search, verdicts().toList());
-    Map<String, TrackedMember> before = new LinkedHashMap<>(members);
+        MemberSampler.sample(connectors.get(), search, List.copyOf(members.values()));
+    Map<String, TrackedMember> before = members;
+    List<TrackedMember> gone = new ArrayList<>(before.values());
+    gone.removeIf(member -> samples.containsKey(member.latest().key()));
     members = new LinkedHashMap<>();
     for (MemberSample sample : samples.values()) {
-      TrackedMember member = before.remove(sample.key());
-      if (member == null) { // the endpoint may have stood for it
-        member = before.remove(sample.endpoint().toString());
-      }
-      if (member == null) {
-        var verdict = new LastingVerdict(sample);
-        member = new TrackedMember(verdict, new MemberLog(verdict, timers.scheduler()));
-      }
+      TrackedMember member =
+          Optional.ofNullable(before.get(sample.key()))
+              .or(
+                  () ->
+                      gone.stream()
+                          .filter(former -> sample.mayContinue(former.latest()))
+                          .findFirst())
+              .orElseGet(() -> TrackedMember.of(sample, timers.scheduler()));
+      gone.remove(member);
       member.verdict().update(sample);
       members.put(sample.key(), member);
     }
-    before.values().forEach(gone -> gone.log().removed());
+    gone.forEach(member -> member.log().removed());
   }
 
   private void publish() {

@@ -23,6 +23,11 @@ record MemberSample(KnownMember member, Endpoint endpoint, boolean failsHandshak
     return member.id().map(MemberId::toString).orElseGet(endpoint::toString);
   }
 
+  /** Returns whether one of the two is an endpoint that has stood for the other. */
+  boolean mayContinue(MemberSample earlier) {
+    return endpoint.equals(earlier.endpoint) && (id() == 0 || earlier.id() == 0);
+  }
+
   MemberVerdict verdict() {
     return member.verdict();
   }

@@ -30,10 +30,10 @@ final class MemberSampler {
   private static final Pattern NO_PLAIN_TEXT = Pattern.compile("[^\\p{L}\\p{N}.:/\\[\\]-]");
 
   private final MemberSearch search;
-  private final List<LastingVerdict> known;
+  private final List<TrackedMember> known;
   private final Map<String, MemberSample> samples = new LinkedHashMap<>();
 
-  private MemberSampler(MemberSearch search, List<LastingVerdict> known) {
+  private MemberSampler(MemberSearch search, List<TrackedMember> known) {
     this.search = search;
     this.known = known;
   }
@@ -44,7 +44,7 @@ final class MemberSampler {
    * @param known the members of the last call, in its order
    */
   static Map<String, MemberSample> sample(
-      Collection<EndpointConnector> connectors, MemberSearch search, List<LastingVerdict> known) {
+      Collection<EndpointConnector> connectors, MemberSearch search, List<TrackedMember> known) {
     var sampler = new MemberSampler(search, known);
     connectors.forEach(connector -> sampler.addConnected(connector.pool()));
     connectors.stream()
@@ -60,9 +60,7 @@ final class MemberSampler {
   private void addConnected(EndpointPool pool) {
     for (ConnectedMember member : pool.members()) {
       MemberHealth health = member.connection().health();
-      MemberVerdict judged = health.verdict();
-      MemberVerdict verdict =
-          judged == MemberVerdict.DEFRAGMENTING ? MemberVerdict.HEALTHY : judged;
+      MemberVerdict verdict = health.reportedVerdict();
       long id = member.report() == null ? 0 : member.report().memberId();
       add(
           new MemberSample(
@@ -82,13 +80,16 @@ final class MemberSampler {
 
   /**
    * Behind a shared address, it is luck which members are found. So a member counts as missing only
-   * if it was lost while others stayed, or if bad luck no longer explains its absence.
+   * if it was lost while others stayed, if it was at fault before, or if bad luck no longer
+   * explains its absence.
    */
   private void addMissing(EndpointPool pool) {
     Optional<ConnectFailure> failure = pool.searchFailure();
     Stream<Long> lost =
         absentAt(pool)
-            .filter(member -> member.isFaulty() || pool.lossOf(member.latest().id()).isPresent())
+            .filter(
+                member ->
+                    member.log().hasOpenWarning() || pool.lossOf(member.latest().id()).isPresent())
             .map(member -> member.latest().id());
     String tries =
         "it is not found behind "
@@ -106,7 +107,7 @@ final class MemberSampler {
     }
   }
 
-  private Stream<LastingVerdict> absentAt(EndpointPool pool) {
+  private Stream<TrackedMember> absentAt(EndpointPool pool) {
     return known.stream()
         .filter(member -> member.latest().endpoint().equals(pool.endpoint()))
         .filter(member -> member.latest().id() != 0 && !samples.containsKey(member.latest().key()));

@@ -95,7 +95,10 @@ public final class FailureReason {
     Optional<Throwable> cause = Optional.ofNullable(status.getCause());
     if (isHttpOutage(reason)) {
       return new EndpointFailure(
-          Code.UNAVAILABLE, "a proxy answers in place of etcd: " + reason, cause);
+          Code.UNAVAILABLE,
+          "a proxy answers in place of etcd: "
+              + reason.replaceFirst("; invalid content-type.*", ""), // without its HTML page
+          cause);
     }
     if (isForeign(status)) {
       return new EndpointFailure(

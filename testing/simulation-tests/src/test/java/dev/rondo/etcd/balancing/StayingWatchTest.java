@@ -51,7 +51,7 @@ class StayingWatchTest {
   @CsvSource({
     "FROZEN, NOT_CONNECTED, no response",
     "ISOLATED, ISOLATED, 'it sees no leader, while another member has a quorum'",
-    "TWO_SECONDS_BEHIND, BEHIND, it has not confirmed that it is current"
+    "TWO_SECONDS_BEHIND, BEHIND, it lets reads wait that others answer"
   })
   void theStatusNamesTheVerdictAndItsReasonUntilTheMemberRecovers(
       FollowerFault fault, MemberVerdict verdict, String reason) {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on simulated time what the log and {@code Connection.members()} say about faults. */
 class MemberLogTest {
@@ -174,7 +175,7 @@ class MemberLogTest {
         .hasSize(10)
         .last()
         .asString()
-        .containsPattern("keeps changing; faults in the last \\d+ s: 20");
+        .containsPattern("Faults since its last line, \\d+ s ago: 20");
 
     restart(follower, ofMinutes(1), ofMinutes(1));
 
@@ -280,6 +281,59 @@ class MemberLogTest {
 
     assertThat(connection.members()).hasSize(3);
     assertThat(lines()).hasSize(2).allMatch(line -> line.contains("NOT_CONNECTED"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {10, 30, 600})
+  void anIsolatedMemberIsNotBackBetweenRareCalls(int secondsBetweenCalls) {
+    KvClient kv = KvClient.over(connect(Addressing.ENDPOINTS));
+
+    follower.isolate();
+    for (int second = 0; second < 600; second += secondsBetweenCalls) {
+      cluster.advance(ofSeconds(secondsBetweenCalls));
+      kv.get("key");
+    }
+
+    assertThat(lines())
+        .singleElement()
+        .asString()
+        .startsWith("WARN " + who())
+        .contains("it sees no leader");
+
+    follower.heal();
+    cluster.advance(ofSeconds(70));
+
+    assertThat(lines()).hasSize(2).endsWith("INFO " + who() + " is back");
+  }
+
+  @Test
+  void membersThatAreNotYetFoundAfterAnOutageAreNotBlamed() {
+    SimulatedProcess process = cluster.newProcess(Addressing.CONNECTIONS);
+    process.front().goRound();
+    cluster.connect(process, Connection.builder());
+    cluster.advance(ofSeconds(5));
+    process.front().offer(cluster.followers());
+
+    cluster.members().forEach(SimulatedMember::kill);
+    cluster.advance(ofSeconds(6));
+    cluster.members().forEach(SimulatedMember::heal);
+    cluster.advance(ofSeconds(20));
+
+    assertThat(lines()).hasSize(2).allMatch(line -> line.contains("endpoint can be reached"));
+  }
+
+  @Test
+  void aMemberThatABalancerHasNeverOfferedIsNamedAfterSomeMinutes() {
+    SimulatedProcess process = cluster.newProcess(Addressing.CONNECTIONS);
+    process.front().offer(cluster.members().stream().filter(member -> member != follower).toList());
+    cluster.connect(process, Connection.builder());
+
+    cluster.advance(ofMinutes(7));
+
+    assertThat(lines())
+        .singleElement()
+        .asString()
+        .contains(follower.endpoint() + " is NOT_CONNECTED");
   }
 
   @Test
