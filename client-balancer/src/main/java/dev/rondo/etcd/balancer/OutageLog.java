@@ -15,7 +15,10 @@ import org.slf4j.LoggerFactory;
 final class OutageLog {
   private static final Logger log = LoggerFactory.getLogger(Connection.class);
 
-  /** Attempts at silent endpoints take longer, so they seldom have all failed at one moment. */
+  /**
+   * So long without a connection is an outage too. At silent endpoints, some attempt is always
+   * under way.
+   */
   private static final Duration MAX_WAIT = Duration.ofMillis(2_500);
 
   private final Reachability reachability;

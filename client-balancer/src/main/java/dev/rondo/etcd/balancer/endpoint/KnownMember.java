@@ -8,8 +8,9 @@ import java.util.Optional;
  * An endpoint whose member is not known stands for that member.
  *
  * @param id empty if the member was never reached, and for a balancer of requests
- * @param name known only behind a shared address, if the user may list the members. It is cut after
- *     63 characters, and has {@code _} in place of all but letters, digits and {@code -.:/[]}
+ * @param name known only with fewer than three endpoints or behind a shared address, if the user
+ *     may list the members. It is cut after 63 characters, and has {@code _} in place of all but
+ *     letters, digits and {@code -.:/[]}
  * @param address the endpoint; behind a shared address, the URL that the member advertises, if that
  *     is known
  * @param verdict never {@link MemberVerdict#DEFRAGMENTING}, which this client has asked for

@@ -110,8 +110,8 @@ public final class MemberSearch {
   }
 
   /**
-   * Returns whether a voter should be found behind this endpoint. If all tries lead to a sound
-   * minority, the others must be alive, and the balancer only keeps this client from them.
+   * Returns whether a voter should be found behind this endpoint. If all tries for a minute lead to
+   * a sound minority, the balancer keeps this client from members that are alive.
    */
   public boolean missesVoterAt(SearchedEndpoint endpoint) {
     return isNeeded()
