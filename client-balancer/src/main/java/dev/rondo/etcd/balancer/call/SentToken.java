@@ -47,6 +47,6 @@ final class SentToken {
 
   private boolean hasOtherMember() {
     return calls.pinned() == null
-        && calls.context().reachability().isConnectedBeyond(token.avoided());
+        && calls.context().channel().hasUsableMemberBeyond(token.avoided());
   }
 }

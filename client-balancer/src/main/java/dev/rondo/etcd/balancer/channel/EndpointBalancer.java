@@ -27,6 +27,7 @@ import dev.rondo.etcd.balancer.monitor.MonitoredBalancer;
 import dev.rondo.etcd.balancer.overview.MemberOverview;
 import dev.rondo.etcd.balancer.probe.ProbeChannel;
 import dev.rondo.etcd.balancer.routing.PickTargets;
+import dev.rondo.etcd.balancer.routing.RoutingRules;
 import dev.rondo.etcd.balancer.search.MemberSearch;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import io.grpc.LoadBalancer;
@@ -39,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
@@ -334,6 +336,18 @@ final class EndpointBalancer extends LoadBalancer {
   /** Returns the members that are connected. Called on any thread. */
   List<MemberKey> memberKeys() {
     return members().map(ConnectedMember::key).toList();
+  }
+
+  /**
+   * Returns whether a member besides these is connected that no other has overtaken. Called on any
+   * thread.
+   */
+  boolean hasUsableMemberBeyond(Set<MemberKey> avoided) {
+    return members()
+        .anyMatch(
+            member ->
+                !avoided.contains(member.key())
+                    && !RoutingRules.isOvertaken(member.connection().health().verdict()));
   }
 
   /** Returns whether no connected member sees a leader. Called on any thread. */

@@ -18,6 +18,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -122,6 +123,11 @@ public final class EndpointChannel {
   /** Returns the members that are connected. */
   public List<MemberKey> members() {
     return keeper.current().read(EndpointBalancer::memberKeys, List.of());
+  }
+
+  /** Returns whether calls could go to another member than these. */
+  public boolean hasUsableMemberBeyond(Set<MemberKey> avoided) {
+    return keeper.current().read(balancer -> balancer.hasUsableMemberBeyond(avoided), false);
   }
 
   /** Returns whether a read may find a second member for its copy. */

@@ -23,6 +23,7 @@ public final class StreamFreshness {
   private OptionalLong busyUntil = OptionalLong.empty();
   private OptionalLong backlogUntil = OptionalLong.empty();
   private OptionalLong revisionWantedFor = OptionalLong.empty();
+  private boolean hasWaitedForLine; // since currentAt last advanced
   private long latestEvents; // the revision at which they became due
 
   /** Records that no change before this time has a higher revision. */
@@ -47,6 +48,17 @@ public final class StreamFreshness {
   }
 
   /**
+   * Records that a large response is arriving. Events may wait behind it, so a confirmation counts
+   * a little later.
+   */
+  public synchronized void lineIsBusy(OptionalLong confirmedAt, long now) {
+    if (!hasWaitedForLine && isAfter(confirmedAt, currentAt)) {
+      hasWaitedForLine = true;
+      busyUntil = OptionalLong.of(now + Limits.BACKLOG_PAUSE);
+    }
+  }
+
+  /**
    * Counts a tick, and returns whether the stream is quiet.
    *
    * @param confirmedAt when the member of the stream was last known to be current
@@ -60,6 +72,7 @@ public final class StreamFreshness {
     OptionalLong reached = isQuiet ? confirmedAt : timeline.before(latestEvents);
     if (isAfter(reached, currentAt) && isAfter(reached, backlogUntil)) {
       currentAt = reached;
+      hasWaitedForLine = false;
       timeline.add(reached.getAsLong(), latest); // in case the confirmation had no revision
     }
     return isQuiet;

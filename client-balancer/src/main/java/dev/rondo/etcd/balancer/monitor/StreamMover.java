@@ -161,6 +161,9 @@ final class StreamMover {
       freshness.eventsReceived(/* revision= */ 0, now);
     }
     OptionalLong confirmedAt = stream.confirmedAt(health);
+    if (member.connection().isReceivingFor(0)) {
+      freshness.lineIsBusy(confirmedAt, now);
+    }
     if (!freshness.tick(confirmedAt, latest, now)) {
       health.clock().start(); // a later tick may find the stream quiet
     }

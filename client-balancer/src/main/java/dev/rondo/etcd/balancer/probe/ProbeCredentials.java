@@ -89,9 +89,10 @@ public final class ProbeCredentials {
   }
 
   /** Handles a refusal. If the token has ended, the next call logs in without trying it. */
-  void refused(Token token, MemberKey member) {
+  void refused(Token token, MemberKey member, boolean isBalancer) {
     TokenSource source = Objects.requireNonNull(tokens.get());
-    boolean mayBeValidElsewhere = token.refusedBy(member);
+    boolean mayBeValidElsewhere = token.refusedBy(member) && !isBalancer; // which stands for all
+
     if (token.isYoung()) {
       return;
     }

@@ -179,7 +179,7 @@ public final class ProbeSender {
 
   private void reportToken(Token token, ProbeResponse<?> response) {
     if (TokenRefusal.isTokenRefused(response.code())) {
-      credentials.refused(token, connection.member());
+      credentials.refused(token, connection.member(), connection.health().isBalancer());
     } else if (response.result() == ProbeResult.ANSWERED) {
       token.acceptedBy(connection.member());
     } else if (response.result() == ProbeResult.TIMED_OUT) {

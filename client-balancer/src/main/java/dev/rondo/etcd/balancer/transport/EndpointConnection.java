@@ -311,7 +311,8 @@ public final class EndpointConnection {
     return isReceivingFor(Limits.PROMPT);
   }
 
-  private boolean isReceivingFor(long time) {
+  /** Returns whether a message has been arriving for this long. */
+  public boolean isReceivingFor(long time) {
     return inbound.isReceivingFor(time) || has(attempt -> attempt.isReceivingFor(time));
   }
 

@@ -5,6 +5,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the whole client under faults that are drawn from seeds. {@code -Drondo.seed=7} replays one
@@ -48,5 +50,17 @@ class SeedsTest {
               run.run();
               run.runRoutine();
             });
+  }
+
+  /**
+   * A JWT that a balancer of requests refuses at once; a token that only an isolated member may
+   * know; and events that wait behind large responses after a stall.
+   */
+  @ParameterizedTest
+  @ValueSource(longs = {930_857, 931_540, 931_901})
+  void rareSeedsPass(long seed) {
+    SeededRun run = new SeededRun(seed);
+    run.run();
+    run.runRoutine();
   }
 }
