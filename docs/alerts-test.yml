@@ -5,8 +5,7 @@ tests:
   - name: a healthy client raises no alert
     interval: 30s
     input_series:
-      - { series: 'etcd_client_calls_seconds_count{operation="get", status="OK", category="none"}', values: 1+9x60 }
-      - { series: 'etcd_client_calls_seconds_count{operation="lock", status="DEADLINE_EXCEEDED", category="RETRY_LATER"}', values: 1+1x60 }
+      - { series: 'etcd_client_failures_total{operation="lock", status="DEADLINE_EXCEEDED", category="RETRY_LATER"}', values: 1+1x60 }
       - { series: 'etcd_client_watches_staleness_seconds', values: 1+0x60 }
       - { series: 'etcd_client_caches_staleness_seconds', values: NaN NaN NaN NaN }
       - { series: 'etcd_client_leases{state="ACTIVE"}', values: 2+0x60 }
@@ -24,7 +23,7 @@ tests:
   - name: a short failover raises no alert
     interval: 30s
     input_series:
-      - { series: 'etcd_client_calls_seconds_count{operation="get", status="NO_LEADER", category="RETRY_LATER"}', values: 1 1 5+0x58 }
+      - { series: 'etcd_client_failures_total{operation="get", status="NO_LEADER", category="RETRY_LATER"}', values: 1 1 5+0x58 }
       - { series: 'etcd_client_watches_staleness_seconds', values: 1 1 4 1+0x57 }
       - { series: 'etcd_client_leases{state="AT_RISK"}', values: 0 0 1 0+0x57 }
       - { series: 'etcd_client_endpoints{state="DISCONNECTED"}', values: 0 0 1 1 1 0+0x55 }
@@ -36,7 +35,7 @@ tests:
   - name: the health check keeps failing
     interval: 30s
     input_series:
-      - { series: 'etcd_client_calls_seconds_count{operation="check quorum", status="NO_LEADER", category="RETRY_LATER"}', values: 1+3x10 31+0x10 }
+      - { series: 'etcd_client_failures_total{operation="check quorum", status="NO_LEADER", category="RETRY_LATER"}', values: 1+3x10 31+0x10 }
     alert_rule_test:
       - alertname: RondoCallsFail
         eval_time: 4m
@@ -48,7 +47,7 @@ tests:
   - name: the first failure counts, and so does a later one
     interval: 30s
     input_series:
-      - { series: 'etcd_client_calls_seconds_count{operation="put", status="NO_SPACE", category="NEEDS_OPERATOR"}', values: _ _ 1+0x20 2+0x10 }
+      - { series: 'etcd_client_failures_total{operation="put", status="NO_SPACE", category="NEEDS_OPERATOR"}', values: _ _ 1+0x20 2+0x10 }
     alert_rule_test:
       - alertname: RondoNeedsOperator
         eval_time: 1m
@@ -65,7 +64,7 @@ tests:
   - name: the first refusal counts, and so does a later one
     interval: 30s
     input_series:
-      - { series: 'etcd_client_calls_seconds_count{operation="get", status="PERMISSION_DENIED", category="ACCESS_DENIED"}', values: _ _ 1+0x20 2+0x10 }
+      - { series: 'etcd_client_failures_total{operation="get", status="PERMISSION_DENIED", category="ACCESS_DENIED"}', values: _ _ 1+0x20 2+0x10 }
     alert_rule_test:
       - alertname: RondoAccessDenied
         eval_time: 1m

@@ -6,8 +6,8 @@ groups:
       # Locks and elections also time out while others hold them.
       - alert: RondoCallsFail
         expr: |
-          sum without (operation, status, category, error) (
-            rate(etcd_client_calls_seconds_count{category="RETRY_LATER", operation!~"lock|read lock|semaphore|election"}[1m])
+          sum without (operation, status, category) (
+            rate(etcd_client_failures_total{category="RETRY_LATER", operation!~"lock|read lock|semaphore|election"}[1m])
           ) > 0
         for: 2m
         labels:
@@ -18,11 +18,11 @@ groups:
       # The series of a status begins with its first failure, which increase() misses. "unless" finds such a new series.
       - alert: RondoNeedsOperator
         expr: |
-          sum without (operation, category, error) (
-            increase(etcd_client_calls_seconds_count{category="NEEDS_OPERATOR"}[5m]) > 0
+          sum without (operation, category) (
+            increase(etcd_client_failures_total{category="NEEDS_OPERATOR"}[5m]) > 0
             or
-            etcd_client_calls_seconds_count{category="NEEDS_OPERATOR"}
-              unless last_over_time(etcd_client_calls_seconds_count[1h] offset 5m)
+            etcd_client_failures_total{category="NEEDS_OPERATOR"}
+              unless last_over_time(etcd_client_failures_total[1h] offset 5m)
           ) > 0
         labels:
           severity: critical
@@ -31,11 +31,11 @@ groups:
 
       - alert: RondoAccessDenied
         expr: |
-          sum without (operation, category, error) (
-            increase(etcd_client_calls_seconds_count{category="ACCESS_DENIED"}[5m]) > 0
+          sum without (operation, category) (
+            increase(etcd_client_failures_total{category="ACCESS_DENIED"}[5m]) > 0
             or
-            etcd_client_calls_seconds_count{category="ACCESS_DENIED"}
-              unless last_over_time(etcd_client_calls_seconds_count[1h] offset 5m)
+            etcd_client_failures_total{category="ACCESS_DENIED"}
+              unless last_over_time(etcd_client_failures_total[1h] offset 5m)
           ) > 0
         labels:
           severity: critical

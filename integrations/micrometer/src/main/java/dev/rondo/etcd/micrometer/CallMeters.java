@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Counts and times the attempts of all calls, and the calls in the background. */
+/** Times the attempts of all calls and the calls in the background, and counts failures. */
 final class CallMeters implements CallObserver {
   private record AttemptKind(Optional<Endpoint> endpoint, Optional<Code> failure) {}
 
@@ -57,11 +57,26 @@ final class CallMeters implements CallObserver {
           meters
               .timer("background.calls", "Calls that no request waited for", tags)
               .record(end.duration());
-        } else if (end.isOutcomeUnknown()) {
+          return;
+        }
+        end.code().ifPresent(code -> failures(call, code).increment());
+        if (end.isOutcomeUnknown()) {
           unknownOutcomes.increment();
         }
       }
     };
+  }
+
+  private Counter failures(CallStart call, Code code) {
+    return meters.counter(
+        "failures",
+        "Calls of the application that failed",
+        CallTags.OPERATION,
+        call.operation(),
+        CallTags.STATUS,
+        code.name(),
+        "category",
+        code.category().name());
   }
 
   private Timer timerOf(AttemptEnd attempt) {

@@ -9,7 +9,6 @@ import dev.rondo.etcd.balancer.observer.CallEnd;
 final class CallTags {
   static final String OPERATION = "operation";
   static final String STATUS = "status";
-  static final String CATEGORY = "category";
 
   private static final String OK = "OK";
 
@@ -17,10 +16,6 @@ final class CallTags {
 
   static String status(CallEnd end) {
     return end.failure().isEmpty() ? OK : end.code().map(Code::name).orElse("APPLICATION_ERROR");
-  }
-
-  static String category(CallEnd end) {
-    return end.code().map(code -> code.category().name()).orElse("none");
   }
 
   static String status(AttemptEnd attempt) {

@@ -43,7 +43,6 @@ final class MicrometerCall implements CallObservation {
   public void onEnd(CallEnd end) {
     String status = CallTags.status(end);
     observation.lowCardinalityKeyValue(CallTags.STATUS, status);
-    observation.lowCardinalityKeyValue(CallTags.CATEGORY, CallTags.category(end));
     observation.highCardinalityKeyValue("etcd.attempts", Integer.toString(attempts));
     if (lastAttempt != null) {
       observation.highCardinalityKeyValue("etcd.endpoint", CallTags.endpoint(lastAttempt));

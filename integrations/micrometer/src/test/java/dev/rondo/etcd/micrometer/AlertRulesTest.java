@@ -10,8 +10,6 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.member.SimulatedMember;
 import dev.rondo.etcd.testing.ManualPage;
-import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
-import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.file.Path;
@@ -21,6 +19,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,17 +39,13 @@ class AlertRulesTest {
   @BeforeAll
   static void scrapeAClient() {
     var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    ObservationRegistry observations = ObservationRegistry.create();
-    observations
-        .observationConfig()
-        .observationHandler(new DefaultMeterObservationHandler(registry));
+
     try (SimulatedCluster cluster = new SimulatedCluster(1);
         Etcd etcd = cluster.newProcess().connect(Etcd.builder());
         EtcdMetrics metrics = new EtcdMetrics(etcd.connection())) {
-      etcd.connection().addObserver(new EtcdObservations(observations));
       metrics.bindTo(registry);
 
-      acquireEachKindOfLock(etcd);
+      waitForEachKindOfLockInVain(etcd);
       Stream.of(Code.values()).forEach(code -> failWith(code, etcd));
       checkTheQuorumDuringOutages(cluster, etcd);
 
@@ -58,11 +53,16 @@ class AlertRulesTest {
     }
   }
 
-  private static void acquireEachKindOfLock(Etcd etcd) {
-    etcd.coordination().lock("a").acquire(TIMEOUT).close();
-    etcd.coordination().readLock("b").acquire(TIMEOUT).close();
-    etcd.coordination().semaphore("c", 2).acquire(TIMEOUT).close();
-    etcd.coordination().election("d").campaign("me", TIMEOUT).close();
+  private static void waitForEachKindOfLockInVain(Etcd etcd) {
+    etcd.coordination().lock("a").acquire(TIMEOUT);
+    etcd.coordination().semaphore("b", 1).acquire(TIMEOUT);
+    etcd.coordination().election("c").campaign("another", TIMEOUT);
+    Stream.<ThrowingCallable>of(
+            () -> etcd.coordination().lock("a").acquire(TIMEOUT),
+            () -> etcd.coordination().readLock("a").acquire(TIMEOUT),
+            () -> etcd.coordination().semaphore("b", 1).acquire(TIMEOUT),
+            () -> etcd.coordination().election("c").campaign("me", TIMEOUT))
+        .forEach(wait -> assertThatThrownBy(wait).isInstanceOf(EtcdException.class));
   }
 
   /** No server can cause all codes, but a transaction fails with whatever its code throws. */
@@ -120,10 +120,9 @@ class AlertRulesTest {
 
   @Test
   void aFailedHealthCheckCountsAsAFailedCall() {
-
     List<String> checks =
         samples.stream()
-            .filter(line -> line.matches("etcd_client_calls_seconds_count.*\"check quorum\".*"))
+            .filter(line -> line.matches("etcd_client_failures_total.*\"check quorum\".*"))
             .toList();
 
     assertThat(values("category", checks)).containsOnly("RETRY_LATER");

@@ -140,6 +140,7 @@ class EtcdMetricsTest {
         registry.get("etcd.client.attempts").timers().stream().mapToLong(Timer::count).sum();
     assertThat(value("retries")).isPositive().isEqualTo(attempts - 2.0);
     assertThat(value("unknown.outcomes")).isEqualTo(1);
+    assertThat(value("failures", "operation", "put")).isEqualTo(1);
   }
 
   @Test
