@@ -14,8 +14,9 @@ record DocumentedExample(String name, String code) {
    */
   private static final Pattern OWN_SETUP =
       Pattern.compile(
-          "https://|Tls|httpProxy|MemberSync|GrpcTuning|ClusterClient|cluster\\.|addLearner"
-              + "|AuthClient|\\.auth\\(\\)|\\.user\\(|Companion|\\bSnapshot\\b");
+          "https://|Tls|httpProxy|MemberSync(?!\\.DEFAULT)|GrpcTuning"
+              + "|ClusterClient|cluster\\.|addLearner|AuthClient|\\.auth\\(\\)"
+              + "|\\.user\\(|Companion|\\bSnapshot\\b");
 
   private static final Pattern METHOD = Pattern.compile("^[A-Z]\\S* \\w+\\(.*\\) \\{$");
   private static final Pattern STRING_OR_COMMENT = Pattern.compile("\"(\\\\.|[^\"\\\\])*\"|//.*");
