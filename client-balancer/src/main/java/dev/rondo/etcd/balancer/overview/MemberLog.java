@@ -67,9 +67,7 @@ final class MemberLog {
     }
     boolean isNews = unloggedFaults > 0 || verdict.isFaulty() != (loggedFault != null);
     boolean isOutdated = loggedFault == null ? verdict.isFaulty() : !now.hasCauseOf(loggedFault);
-    if (isNews && lines.trySpend()) {
-      logVerdict(now, others);
-    } else if (isOutdated && verdict.hasLasted(STAYS)) {
+    if ((isNews && lines.trySpend()) || (isOutdated && verdict.hasLasted(STAYS))) {
       logVerdict(now, others);
     }
     return isNews || isOutdated || (now.isSound() && updateSlow(now));
