@@ -37,6 +37,7 @@ public final class LeaderMonitor {
   private final HealthMonitor health;
   private final Consumer<ConnectionEvent> events;
   private final Runnable onChange;
+  private long ledTerm; // the latest term that is known to have had a leader; 0 if none is
   private long lostAt; // when the leader was last disconnected
   private boolean isUrgent; // writes would wait for a leader
   private long urgentSince;
@@ -76,6 +77,9 @@ public final class LeaderMonitor {
   /** Handles a report of a member. */
   public void reportReceived(MemberReport report) {
     boolean wasTermKnown = tracker.term() != 0;
+    if (!wasTermKnown || !report.hasLeaderInfo()) {
+      checkTermsOfResponses();
+    }
     if (!tracker.reportReceived(report)) {
       return;
     }
@@ -84,9 +88,24 @@ public final class LeaderMonitor {
       probeAll(); // each member reports itself whether it leads; at the start, all do so anyway
     }
     if (report.leaderId() != 0) {
+      ledTerm = Math.max(ledTerm, report.term());
       events.accept(new ConnectionEvent.LeaderSeen(MemberId.of(report.leaderId()), report.term()));
     }
     onChange.run();
+  }
+
+  /**
+   * Notices an election that no member reports, because that needs a valid token or an
+   * administrator. A response has the term of the last entry that its member has applied, so that
+   * term has had a leader.
+   */
+  private void checkTermsOfResponses() {
+    long before = ledTerm;
+    ledTerm =
+        members.get().mapToLong(member -> member.connection().term()).reduce(before, Math::max);
+    if (before != 0 && ledTerm > before) {
+      health.leaderChanged(/* hasLeader= */ true);
+    }
   }
 
   /**
@@ -106,6 +125,9 @@ public final class LeaderMonitor {
       lostAt = timers.scheduler().nanoTime();
     }
     tracker.memberDisconnected(member);
+    if (members.get().findAny().isEmpty()) {
+      ledTerm = 0; // a restore may lower it
+    }
     if (reports().noneMatch(report -> report.term() >= tracker.term())) {
       tracker.termUnconfirmed();
     }
@@ -137,6 +159,7 @@ public final class LeaderMonitor {
   }
 
   public void clusterChanged(ConnectionEvent.ClusterChanged change) {
+    ledTerm = 0;
     tracker.reset();
     events.accept(change);
   }

@@ -133,7 +133,8 @@ public final class EndpointConnection {
     }
   }
 
-  long term() {
+  /** Returns the highest Raft term in the headers of its responses. */
+  public long term() {
     return term;
   }
 

@@ -54,10 +54,11 @@ class SeedsTest {
 
   /**
    * A JWT that a balancer of requests refuses at once; a token that only an isolated member may
-   * know; and events that wait behind large responses after a stall.
+   * know; events that wait behind large responses after a stall; and an election while a token is
+   * replaced.
    */
   @ParameterizedTest
-  @ValueSource(longs = {930_857, 931_540, 931_901})
+  @ValueSource(longs = {930_857, 931_540, 931_901, 935_141})
   void rareSeedsPass(long seed) {
     SeededRun run = new SeededRun(seed);
     run.run();

@@ -1,0 +1,49 @@
+package dev.rondo.etcd.balancing;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.simulation.SimulatedCluster;
+import dev.rondo.etcd.simulation.loop.EventLoop;
+import dev.rondo.etcd.simulation.member.ClusterSetup;
+import dev.rondo.etcd.simulation.member.LoginSetup;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests on simulated time an election at members that name their leader only for a valid token. */
+class ElectionAtTokenExpiryTest {
+  private static final Duration TOKEN_TTL = ofSeconds(20);
+  private static final LoginSetup LOGINS =
+      new LoginSetup(TOKEN_TTL, /* isJwt= */ true, /* isStrict= */ true);
+
+  @AutoClose
+  private final SimulatedCluster cluster =
+      new SimulatedCluster(
+          new EventLoop(1), new ClusterSetup("3.7.4", 3, Integer.MAX_VALUE, Optional.of(LOGINS)));
+
+  private final KvClient kv =
+      KvClient.over(
+              cluster
+                  .newProcess()
+                  .connect(Connection.builder().user("shop", "password".toCharArray())))
+          .with(call -> call.timeout(ofMinutes(1)).idempotent(true));
+
+  @ParameterizedTest
+  @ValueSource(ints = {-500, 100, 500, 1_000, 1_500, 2_000, 5_000})
+  void itEndsTheWaitOfALargeWriteAtAFrozenLeader(int millisBeforeExpiry) {
+    kv.put("key", "small");
+    cluster.advance(TOKEN_TTL.minusMillis(millisBeforeExpiry));
+
+    cluster.leader().freeze();
+
+    assertThat(cluster.time(() -> kv.put("key", "x".repeat(1_000_000))))
+        .isLessThan(ofMillis(2_500));
+  }
+}
