@@ -198,10 +198,13 @@ public final class EndpointChannel {
     keeper.current().run(EndpointBalancer::tokenChanged);
   }
 
-  /** Handles a refusal that shows a learner, a member without a leader, or one that may be gone. */
+  /**
+   * Handles a refusal that may show a learner, a change of the leader, or a member that is gone.
+   */
   public void refused(MemberKey member, Code code) {
     if (code == Code.NOT_SUPPORTED_FOR_LEARNER
         || code == Code.NO_LEADER
+        || code == Code.NOT_LEADER
         || code == Code.UNAVAILABLE) {
       keeper.current().run(balancer -> balancer.refused(member, code));
     }

@@ -220,6 +220,8 @@ public final class ConnectedMember
     return switch (code) {
       case NOT_SUPPORTED_FOR_LEARNER -> latest != null && !latest.isLearner();
       case NO_LEADER -> latest != null && latest.leaderId() != 0;
+      case NOT_LEADER ->
+          latest != null && latest.hasLeaderInfo() && latest.leaderId() == latest.memberId();
       case UNAVAILABLE -> true;
       default -> false;
     };

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.cluster;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
@@ -153,6 +154,20 @@ class ClusterMaintenanceTest {
 
     assertThat(status.header().memberId()).isEqualTo(target);
     assertThat(toNobody).isEqualTo(Code.BAD_LEADER_TRANSFEREE);
+  }
+
+  /** etcd's response has no header, so only the next refusal shows that the leader has changed. */
+  @Test
+  void theLeadershipMovesSeveralTimesWithoutOtherCalls() {
+    start(3);
+
+    for (int i = 0; i < 3; i++) {
+      EtcdMember target = etcd.followers().get(0);
+      maintenance.moveLeader(MemberId.of(target.id()));
+      etcd.awaitHealthy(PATIENCE);
+
+      assertThat(etcd.leader()).isEqualTo(target);
+    }
   }
 
   @Test
