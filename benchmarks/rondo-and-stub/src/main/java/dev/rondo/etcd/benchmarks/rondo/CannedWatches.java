@@ -48,7 +48,9 @@ final class CannedWatches implements StreamObserver<WatchRequest> {
     CannedWatch watch =
         new CannedWatch(this, id, request.getKey(), start == 0 ? REVISION + 1 : start);
     watches.put(id, watch);
-    send(message(id).setCreated(true).build());
+    // With an older revision, a client that resumes would suspect a restore, and hold events back.
+    var header = CannedWatch.header(Math.max(REVISION, start - 1));
+    send(message(id).setHeader(header).setCreated(true).build());
     paced.forEach(each -> each.offer(watch));
     if (watch.key().startsWith(FLOOD)) {
       flooded = watch;
