@@ -1,6 +1,7 @@
 package dev.rondo.etcd.balancer.channel;
 
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.balancer.cluster.ConnectedMember;
 import dev.rondo.etcd.balancer.cluster.KnownCluster;
 import dev.rondo.etcd.balancer.connector.ChannelContext;
 import dev.rondo.etcd.balancer.connector.ConnectionSettings;
@@ -47,7 +48,13 @@ public final class EndpointChannel {
 
   /** Starts to connect all endpoints. */
   public void start() {
+    cluster.store().onReplaced(this::storeReplaced);
     keeper.start();
+  }
+
+  private void storeReplaced() {
+    long term = cluster.store().latest().newTerm();
+    keeper.current().run(balancer -> balancer.leaders().storeReplaced(term));
   }
 
   /**
@@ -202,10 +209,7 @@ public final class EndpointChannel {
    * Handles a refusal that may show a learner, a change of the leader, or a member that is gone.
    */
   public void refused(MemberKey member, Code code) {
-    if (code == Code.NOT_SUPPORTED_FOR_LEARNER
-        || code == Code.NO_LEADER
-        || code == Code.NOT_LEADER
-        || code == Code.UNAVAILABLE) {
+    if (ConnectedMember.mayShowChange(code)) {
       keeper.current().run(balancer -> balancer.refused(member, code));
     }
   }

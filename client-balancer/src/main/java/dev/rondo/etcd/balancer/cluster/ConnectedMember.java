@@ -14,8 +14,10 @@ import dev.rondo.etcd.balancer.probe.QuorumProber;
 import dev.rondo.etcd.balancer.transport.EndpointConnection;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConnectedMember
     implements MemberProber.StatusListener, QuorumProber.QuorumListener {
+  /** For each code, the latest reports that a refusal with it contradicts. */
+  private static final Map<Code, Predicate<@Nullable MemberReport>> CONTRADICTIONS =
+      Map.of(
+          Code.NOT_SUPPORTED_FOR_LEARNER, latest -> latest != null && !latest.isLearner(),
+          Code.NO_LEADER, latest -> latest != null && latest.leaderId() != 0,
+          Code.NOT_LEADER,
+              latest ->
+                  latest != null
+                      && latest.hasLeaderInfo()
+                      && latest.leaderId() == latest.memberId(),
+          Code.UNAVAILABLE, latest -> true);
+
   /** The interval at which a learner is probed, to detect its promotion to a voter. */
   private static final Duration LEARNER_PROBE_INTERVAL = Duration.ofSeconds(1);
 
@@ -211,19 +225,14 @@ public final class ConnectedMember
     if (code == Code.NO_LEADER) {
       connection.health().setLeaderless(true);
     }
-    if (!connection.health().isBalancer() && contradicts(code, report)) {
+    if (!connection.health().isBalancer()
+        && CONTRADICTIONS.getOrDefault(code, any -> false).test(report)) {
       prober.status();
     }
   }
 
-  private static boolean contradicts(Code code, @Nullable MemberReport latest) {
-    return switch (code) {
-      case NOT_SUPPORTED_FOR_LEARNER -> latest != null && !latest.isLearner();
-      case NO_LEADER -> latest != null && latest.leaderId() != 0;
-      case NOT_LEADER ->
-          latest != null && latest.hasLeaderInfo() && latest.leaderId() == latest.memberId();
-      case UNAVAILABLE -> true;
-      default -> false;
-    };
+  /** Returns whether a refusal with this code can show that a member has changed. */
+  public static boolean mayShowChange(Code code) {
+    return CONTRADICTIONS.containsKey(code);
   }
 }

@@ -158,6 +158,12 @@ public final class LeaderMonitor {
     }
   }
 
+  /** Handles a restore, which may have lowered the term to this one; 0 if that is unknown. */
+  public void storeReplaced(long term) {
+    ledTerm = term;
+    members.get().forEach(member -> member.connection().resetTerm(term));
+  }
+
   public void clusterChanged(ConnectionEvent.ClusterChanged change) {
     ledTerm = 0;
     tracker.reset();

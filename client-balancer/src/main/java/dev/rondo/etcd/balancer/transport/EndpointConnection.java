@@ -138,6 +138,11 @@ public final class EndpointConnection {
     return term;
   }
 
+  /** Forgets the terms from before a restore, through which a proxy has kept this connection. */
+  public void resetTerm(long restored) {
+    term = restored;
+  }
+
   /** Records that the requests of this connection go to several members. */
   public void becomeBalancer() {
     member = MemberKey.unidentified(endpoint());
