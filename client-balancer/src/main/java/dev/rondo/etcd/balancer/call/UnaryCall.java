@@ -154,6 +154,11 @@ final class UnaryCall<Q, R, T> extends OperationFuture<T> implements AttemptCall
   }
 
   @Override
+  public boolean mayBeRepeated() {
+    return sender.failures().outcome() == WriteOutcome.UNKNOWN;
+  }
+
+  @Override
   public boolean cancelIfUnsent() {
     return sender.withdrawIfUnsent() && cancel(false);
   }

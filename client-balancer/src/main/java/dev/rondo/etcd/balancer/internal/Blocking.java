@@ -117,6 +117,13 @@ public final class Blocking {
       return true;
     }
 
+    /**
+     * Returns whether a failed attempt may still be applied, although a later one has succeeded.
+     */
+    default boolean mayBeRepeated() {
+      return false;
+    }
+
     /** Cancels this future if no request has left this process, and returns whether it did. */
     default boolean cancelIfUnsent() {
       return false;

@@ -2,6 +2,7 @@ package dev.rondo.etcd.kv.write;
 
 import static dev.rondo.etcd.balancer.internal.FailureCodes.hasCode;
 
+import com.google.protobuf.ByteString;
 import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
@@ -17,13 +18,16 @@ import dev.rondo.etcd.wire.RequestOp;
 import dev.rondo.etcd.wire.ResponseOp;
 import dev.rondo.etcd.wire.TxnRequest;
 import dev.rondo.etcd.wire.TxnResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
  * A write of keys with a time to live. It grants their leases, sends the write, and revokes the
- * leases that got no key. A lease that cannot be revoked expires by itself.
+ * leases that got no key, or that the keys had from an earlier such write. A lease that cannot be
+ * revoked expires by itself.
  */
 public final class ExpiringWrite {
   private final WriteSender sender;
@@ -128,8 +132,30 @@ public final class ExpiringWrite {
   }
 
   private void applied(TxnResponse response) {
-    grants.stream().filter(grant -> !hasRun(txn, response, grant.getID())).forEach(this::release);
+    for (LeaseGrantRequest grant : grants) {
+      List<ByteString> keys = keysPut(txn, response, grant.getID());
+      if (keys.isEmpty()) {
+        release(grant);
+      } else {
+        releaseFormer(keys, grant, response.getHeader().getRevision());
+      }
+    }
     caller.succeed(() -> response);
+  }
+
+  private void releaseFormer(List<ByteString> keys, LeaseGrantRequest grant, long revision) {
+    Calls calls = sender.calls();
+    var written =
+        new LatestLeases.WrittenLease(
+            grant.getID(),
+            calls.history().latest().epoch(),
+            revision,
+            calls.scheduler().deadline(TimeUnit.SECONDS.toNanos(grant.getTTL())),
+            caller.mayBeRepeated());
+    calls
+        .shared(LatestLeases.class, LatestLeases::new)
+        .replace(keys, written)
+        .ifPresent(former -> release(former.id()));
   }
 
   private void failed(Throwable failure) {
@@ -143,25 +169,30 @@ public final class ExpiringWrite {
     return failure instanceof EtcdException known && known.outcome() == WriteOutcome.NOT_APPLIED;
   }
 
-  /** Returns whether a put with this lease is in the branches that have run. */
-  private static boolean hasRun(TxnRequest txn, TxnResponse response, long lease) {
+  /** Returns the keys of the puts with this lease in the branches that have run. */
+  private static List<ByteString> keysPut(TxnRequest txn, TxnResponse response, long lease) {
+    List<ByteString> keys = new ArrayList<>();
     List<RequestOp> branch = response.getSucceeded() ? txn.getSuccessList() : txn.getFailureList();
     for (int i = 0; i < Math.min(branch.size(), response.getResponsesCount()); i++) {
       RequestOp op = branch.get(i);
-      if (op.getRequestPut().getLease() == lease
-          || hasRun(op.getRequestTxn(), response.getResponses(i).getResponseTxn(), lease)) {
-        return true;
+      if (op.getRequestPut().getLease() == lease) {
+        keys.add(op.getRequestPut().getKey());
       }
+      keys.addAll(keysPut(op.getRequestTxn(), response.getResponses(i).getResponseTxn(), lease));
     }
-    return false;
+    return keys;
+  }
+
+  private void release(LeaseGrantRequest grant) {
+    release(grant.getID());
   }
 
   /**
    * Revokes a lease unless it has a key after all: if a retry or a proxy has repeated a
-   * transaction, the response is that of the second run. The caller does not wait for this, but a
-   * graceful close does.
+   * transaction, the response is that of the second run. The application may also have given it
+   * another key. The caller does not wait for this, but a graceful close does.
    */
-  private void release(LeaseGrantRequest grant) {
+  private void release(long id) {
     CallSettings settings = sender.calls().settings().with(call -> call.background(true));
     Calls calls = sender.calls().with(settings).followUp();
     Runnable onEnd;
@@ -170,7 +201,7 @@ public final class ExpiringWrite {
     } catch (EtcdException closed) {
       return;
     }
-    var unused = revokeIfEmpty(calls, grant.getID()).whenComplete((done, failure) -> onEnd.run());
+    var unused = revokeIfEmpty(calls, id).whenComplete((done, failure) -> onEnd.run());
   }
 
   private static CompletableFuture<Boolean> revokeIfEmpty(Calls calls, long id) {

@@ -81,6 +81,11 @@ final class WriteOperation<T> extends OperationFuture<T> {
   }
 
   @Override
+  public boolean mayBeRepeated() {
+    return write instanceof Blocking.Awaited call && call != this && call.mayBeRepeated();
+  }
+
+  @Override
   public boolean cancelIfUnsent() {
     Future<?> step = write;
     if (step == null) {

@@ -8,7 +8,8 @@
  *       docs/decisions/writes.md}.
  *   <li>How is it applied exactly once? {@code ExactlyOnceWrite}, {@code WriteSlot} and {@code
  *       SlotHistory}; see {@code docs/decisions/writes.md}.
- *   <li>How does a key get a time to live? {@code ExpiringWrite} and {@code TtlLeases}.
+ *   <li>How does a key get a time to live? {@code ExpiringWrite} and {@code TtlLeases}. {@code
+ *       LatestLeases} finds the lease that it had before.
  * </ul>
  */
 @NullMarked

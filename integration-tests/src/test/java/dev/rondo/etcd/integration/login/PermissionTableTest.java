@@ -93,7 +93,7 @@ class PermissionTableTest {
     switch (feature) {
       case "health check, `followMembers`, leases without keys" -> useNoKeys(user);
       case "get, scan, watch or cache of `orders/`" -> read(user.kv(), root);
-      case "put or delete, also with a `ttl`" -> write(user.kv());
+      case "put or delete, also with a `ttl`" -> writeAgain(user, root);
       case "`compareAndSet`, `transact`, bound keys" -> readAndWrite(user, root);
       case "put with `exactlyOnce()`" -> write(user.kv().with(call -> call.exactlyOnce(true)));
       case "lock, semaphore, election or group `jobs`" -> coordinate(user.coordination(), root);
@@ -129,6 +129,13 @@ class PermissionTableTest {
     kv.put("orders/2", "new");
     kv.put("orders/2", "paid", put -> put.ttl(TTL));
     kv.delete("orders/2");
+  }
+
+  private static void writeAgain(Etcd user, KvClient root) {
+    user.kv().put("orders/2", "open", put -> put.ttl(TTL.multipliedBy(10)));
+    var former = root.get("orders/2").orElseThrow().lease();
+    write(user.kv());
+    await().until(() -> user.leases().timeToLive(former).isEmpty());
   }
 
   private static void readAndWrite(Etcd user, KvClient root) {

@@ -32,7 +32,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -213,6 +215,60 @@ class ExpiringKeyTest {
     assertThat(leasesAfterClose())
         .containsExactly(stored(key + "/a").lease(), stored(key + "/c").lease());
     assertThat(requests.messages()).filteredOn(LeaseTimeToLiveRequest.class::isInstance).hasSize(1);
+  }
+
+  @Test
+  void manyPutsOfOneKeyLeaveOneLease() {
+    for (int round = 0; round < 50; round++) {
+      List<CompletableFuture<PutResult>> puts =
+          Stream.generate(() -> kv.async().put(key, "1", this::expiring)).limit(10).toList();
+      puts.forEach(CompletableFuture::join);
+    }
+
+    assertThat(leasesAfterClose()).containsExactly(stored(key).lease());
+  }
+
+  @Test
+  void repeatedTransactionsLeaveOneLease() {
+    Op first = Op.put(key + "/a", "", this::expiring);
+    Op second = Op.put(key + "/b", "", this::expiring);
+
+    kv.txn(Txn.of(first, second));
+    kv.txn(Txn.of(second, first));
+
+    assertThat(leasesAfterClose()).containsExactly(stored(key + "/a").lease());
+  }
+
+  @Test
+  void aFormerLeaseStaysIfItHasAnotherKey() {
+    kv.put(key, "1", this::expiring);
+    LeaseId former = stored(key).lease();
+    member.kv().put(key + "/other", "1", put -> put.lease(former));
+
+    kv.put(key, "2", this::expiring);
+
+    assertThat(leasesAfterClose()).containsExactly(former, stored(key).lease());
+  }
+
+  @Test
+  void aFormerLeaseStaysIfALateAttemptMayGiveItTheKeyAgain() {
+    losesNextResponse.add("Put");
+    kv.with(call -> call.idempotent(true)).put(key, "1", this::expiring);
+    LeaseId former = stored(key).lease();
+
+    kv.put(key, "2", this::expiring);
+
+    assertThat(leasesAfterClose()).containsExactly(former, stored(key).lease());
+  }
+
+  @Test
+  void revokingTheLeaseOfOneKeyLeavesTheOthers() {
+    kv.put(key, "1", this::expiring);
+    kv.put(key + "/other", "1", this::expiring);
+
+    member.leases().revoke(stored(key).lease());
+
+    assertThat(ttlOf(key + "/other")).isEqualTo(TTL);
   }
 
   @Test
