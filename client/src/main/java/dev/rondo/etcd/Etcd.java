@@ -120,8 +120,9 @@ public final class Etcd implements AutoCloseable {
   }
 
   /**
-   * Closes the connection immediately. Calls in flight fail. Leases and locks that are still open
-   * expire after their time to live, so close them first. Closing it again has no effect.
+   * Closes the connection, as {@link Connection#close()} describes. Calls in flight fail. Leases
+   * and locks that are still open expire after their time to live, so close them first. Closing it
+   * again has no effect.
    */
   @Override
   public void close() {

@@ -150,9 +150,10 @@ public sealed interface Connection extends AutoCloseable permits GrpcConnection 
   Executor executor();
 
   /**
-   * Closes the connection. Calls in flight fail. Waits only for the end of its threads for I/O, if
-   * no other connection uses them, which takes milliseconds. After exactly-once writes, it first
-   * deletes their slots, for two seconds at most. Closing twice has no effect.
+   * Closes the connection. Calls in flight fail. While a member is connected, it first waits up to
+   * two seconds for locks and leases that are being released, and as long for the deletion of the
+   * slots of exactly-once writes. Its threads for I/O have ended when it returns, unless another
+   * connection uses them. Closing twice has no effect.
    */
   @Override
   void close();

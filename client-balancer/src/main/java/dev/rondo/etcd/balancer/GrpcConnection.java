@@ -32,6 +32,7 @@ import dev.rondo.etcd.balancer.internal.RestoreDetector;
 import dev.rondo.etcd.balancer.internal.Wire;
 import dev.rondo.etcd.balancer.internal.observed.CallObservers;
 import dev.rondo.etcd.balancer.internal.observed.LatestValue;
+import dev.rondo.etcd.balancer.internal.time.CloseWait;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.login.TokenSource;
 import dev.rondo.etcd.balancer.login.UserCredentials;
@@ -296,7 +297,9 @@ final class GrpcConnection
     requireNonNull(timeout, "timeout");
     boolean isInTime =
         await(
-            timeout, () -> inFlight.isClosing() || reachability.isConnected() || isIncompatible());
+            scheduler.nanoTime(),
+            timeout,
+            () -> inFlight.isClosing() || reachability.isConnected() || isIncompatible());
     if (!isInTime || isIncompatible()) {
       throw calls.unreachable("awaitReady", isInTime ? "" : " within " + timeout);
     }
@@ -313,8 +316,7 @@ final class GrpcConnection
     return !reachability.isConnected() && reachability.code() == Code.INCOMPATIBLE_LIBRARY;
   }
 
-  private boolean await(Duration timeout, Supplier<Boolean> condition) {
-    long start = scheduler.nanoTime();
+  private boolean await(long start, Duration timeout, Supplier<Boolean> condition) {
     try {
       while (true) {
         Future<?> change = Objects.requireNonNull(changed.get()); // first, so that none is missed
@@ -339,6 +341,7 @@ final class GrpcConnection
 
   @Override
   public void close() {
+    awaitReleases(CloseWait.AT_CLIENT_CLOSE);
     inFlight.startClosing();
     for (Object each : sharedObjects()) {
       if (each instanceof BeforeClose last && !inFlight.isClosed() && reachability.isConnected()) {
@@ -363,6 +366,13 @@ final class GrpcConnection
     scheduler.close(); // callers are still notified of calls that end now
   }
 
+  /** Comes first, because a release may still have to start a call. */
+  private void awaitReleases(Duration timeout) {
+    if (!inFlight.isClosing() && reachability.isConnected()) {
+      scheduler.closeWait().awaitTracked(timeout);
+    }
+  }
+
   /** Returns the shared objects, always in the same order. */
   private List<Object> sharedObjects() {
     return shared.values().stream()
@@ -383,12 +393,14 @@ final class GrpcConnection
   @Override
   public boolean close(Duration timeout) {
     requireNonNull(timeout, "timeout");
+    long start = scheduler.nanoTime();
+    awaitReleases(timeout);
     inFlight.startClosing();
     discovery.stop();
     sharedObjects().forEach(GrpcConnection::close);
     inFlight.cancelStreams();
     try {
-      return await(timeout, () -> inFlight.isClosed() || inFlight.isIdle());
+      return await(start, timeout, () -> inFlight.isClosed() || inFlight.isIdle());
     } finally {
       close(); // also when the caller was interrupted
     }

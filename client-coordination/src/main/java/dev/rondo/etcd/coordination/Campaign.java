@@ -3,7 +3,7 @@ package dev.rondo.etcd.coordination;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.coordination.Election.LeaderTask;
-import java.time.temporal.ChronoUnit;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -70,24 +70,46 @@ public final class Campaign implements AutoCloseable {
 
   /**
    * Withdraws the candidate. If it leads, this interrupts the task, waits for its end, and only
-   * then resigns. It waits for etcd as {@link Session#close} does. An interrupt ends the wait only,
-   * and the task itself does not wait. Closing again has no effect.
+   * then resigns. It waits for etcd as {@link Session#close} does. Called by the task itself, it
+   * does not wait. Closing again only waits again.
+   *
+   * <p>A task that has called {@code System.exit} counts as ended. If a task still runs after one
+   * time to live, a warning shows its stack. The wait goes on then, unless the calling thread was
+   * interrupted before this call. An interrupt during the wait ends it within half a second. The
+   * thread stays interrupted.
    */
   @Override
   public void close() {
-    CompletableFuture<Void> closed = closeAsync();
-    try {
-      if (!Thread.currentThread().equals(owner.get())) {
-        recipes.scheduler().await(closed, ChronoUnit.FOREVER.getDuration());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    var unused = closeWithin(Thread.currentThread().isInterrupted() ? ttl() : Contender.LONGEST);
+  }
+
+  /**
+   * Closes as {@link #close} does, but waits no longer than {@code timeout}. If the task still runs
+   * then, this process leads until the task ends or the connection is closed.
+   *
+   * @return whether the campaign has ended
+   */
+  public boolean closeWithin(Duration timeout) {
+    Objects.requireNonNull(timeout, "timeout");
+    var unused = closeAsync();
+    if (!isOwnThread()) {
+      recipes.scheduler().closeWait().await(ended, timeout);
     }
+    return ended.isDone();
+  }
+
+  private boolean isOwnThread() {
+    return Thread.currentThread().equals(owner.get());
+  }
+
+  private Duration ttl() {
+    Session given = recipes.sessions().given();
+    return given == null ? recipes.sessions().ttl() : given.ttl();
   }
 
   /**
    * Closes as {@link #close} does, without blocking. The future completes on the campaign's thread,
-   * and never fails.
+   * unless that has called {@code System.exit}, and never fails.
    */
   public CompletableFuture<Void> closeAsync() {
     isStopped = true;
@@ -95,7 +117,7 @@ public final class Campaign implements AutoCloseable {
     if (owner.compareAndSet(null, Thread.currentThread())) {
       ended.complete(null);
     }
-    return ended.copy();
+    return (isOwnThread() ? ended : recipes.scheduler().closeWait().track(ended)).copy();
   }
 
   void run() {
@@ -145,7 +167,12 @@ public final class Campaign implements AutoCloseable {
     leadership = won;
     CompletableFuture<Void> term = begin(new CompletableFuture<>());
     try {
-      Election.Loss loss = Election.<Exception>runTask(won, task::run, term);
+      Election.Loss loss =
+          Election.<Exception>runTask(
+              won,
+              task::run,
+              term,
+              () -> recipes.scheduler().executeBlocking(() -> endAfterExit(won)));
       Election.warnIfFailed(loss);
       if (loss != null && !isStopped && !recipes.scheduler().isClosed()) {
         log.info(Election.LOST, name, loss.reason());
@@ -157,6 +184,17 @@ public final class Campaign implements AutoCloseable {
       FailureLog.warn(log, Election.TASK_FAILED, e);
       backoff.led(recipes.scheduler().since(start));
     }
+  }
+
+  /** Does what the campaign's thread cannot, because it never returns from {@code System.exit}. */
+  private void endAfterExit(Leadership won) {
+    isStopped = true;
+    if (recipes.sessions().given() == null) {
+      won.key().session().close();
+    } else {
+      won.close();
+    }
+    ended.complete(null);
   }
 
   private void failed(Throwable failure) {

@@ -58,6 +58,7 @@ final class Contender<H extends HeldLock> {
   private final CompletableFuture<Optional<H>> outcome = new CompletableFuture<>();
 
   private final KeyWatches watches = new KeyWatches();
+  private final CompletableFuture<Void> left = new CompletableFuture<>(); // no key is to be removed
   private @Nullable QueueKey key; // from when there is a session until giveUp()
   private CompletableFuture<?> call = CompletableFuture.completedFuture(null); // the last one
   private CompletableFuture<?> joined = call; // when the last put of the key has been handled
@@ -82,6 +83,8 @@ final class Contender<H extends HeldLock> {
   static <H extends HeldLock> Acquisition<H> start(
       Recipes recipes, QueueRole role, ContenderTimer timer, Function<QueueKey, H> hold) {
     Contender<H> contender = new Contender<>(recipes, role, timer, hold);
+    var unused =
+        contender.outcome.whenComplete((holding, failure) -> contender.trackLeaving(failure));
     recipes.tasks().execute(contender::run);
     return new Acquisition<>(
         contender.outcome,
@@ -89,6 +92,13 @@ final class Contender<H extends HeldLock> {
         recipes.scheduler(),
         role.operation(),
         timer.callersTimeout());
+  }
+
+  /** Runs on the thread that ends the attempt, which may close the connection next. */
+  private void trackLeaving(@Nullable Throwable failure) {
+    if (failure != null) {
+      var unused = recipes.scheduler().closeWait().track(left);
+    }
   }
 
   private void run() {
@@ -346,6 +356,8 @@ final class Contender<H extends HeldLock> {
     watches.close();
     if (!isHolding && key != null) {
       leave(key);
+    } else {
+      left.complete(null);
     }
   }
 
@@ -360,7 +372,7 @@ final class Contender<H extends HeldLock> {
             (result, failure) -> {
               limit.cancel();
               call.cancel(true);
-              own.remove();
+              own.remove(left);
             });
   }
 }

@@ -206,14 +206,19 @@ public final class Election {
   /** Runs the task and resigns. Returns null if the leadership has outlived the task. */
   private static <E extends Exception> @Nullable Loss runTask(
       Leadership leadership, LeaderTask<E> task) throws E {
-    return runTask(leadership, task, new CompletableFuture<>());
+    return runTask(leadership, task, new CompletableFuture<>(), () -> {});
   }
 
-  /** Does the same, and treats any end of {@code term} as a loss. */
+  /**
+   * Does the same, and treats any end of {@code term} as a loss.
+   *
+   * @param onExit runs if the task should end, but has called {@code System.exit}; must not block
+   */
   static <E extends Exception> @Nullable Loss runTask(
-      Leadership leadership, LeaderTask<E> task, CompletableFuture<Void> term) throws E {
+      Leadership leadership, LeaderTask<E> task, CompletableFuture<Void> term, Runnable onExit)
+      throws E {
     try (leadership) {
-      LeaderThread thread = new LeaderThread();
+      LeaderThread thread = new LeaderThread(leadership, onExit);
       var unused = leadership.loss().thenRun(thread::interrupt);
       unused = term.whenComplete((none, cancelled) -> thread.interrupt());
       try {
@@ -338,13 +343,24 @@ public final class Election {
   /** Interrupts the thread of a task, but not after the task has ended. */
   private static final class LeaderThread {
     private final Thread thread = Thread.currentThread();
+    private final Leadership leadership;
+    private final Runnable onExit;
     private boolean isInterrupted;
-    private boolean hasEnded;
+    private volatile boolean hasEnded;
+
+    LeaderThread(Leadership leadership, Runnable onExit) {
+      this.leadership = leadership;
+      this.onExit = onExit;
+    }
 
     synchronized void interrupt() {
-      if (!hasEnded) {
+      if (hasEnded) {
+        return;
+      }
+      thread.interrupt();
+      if (!isInterrupted) {
         isInterrupted = true;
-        thread.interrupt();
+        var unused = leadership.monitor(thread).follow(() -> !hasEnded).thenRun(onExit);
       }
     }
 

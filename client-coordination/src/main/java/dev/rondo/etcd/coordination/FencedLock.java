@@ -140,7 +140,7 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
   public void unlock() {
     HeldLock held = owned();
     boolean wasHeld = held.isHeld();
-    boolean wasInterrupted = Thread.interrupted(); // else the next tryLock could find the old key
+
     try {
       if (local.getHoldCount() == 1) {
         ownership.remove();
@@ -148,9 +148,6 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
       }
     } finally {
       local.unlock();
-      if (wasInterrupted) {
-        Thread.currentThread().interrupt();
-      }
     }
     if (!wasHeld) {
       throw HeldLock.noLongerHeld();

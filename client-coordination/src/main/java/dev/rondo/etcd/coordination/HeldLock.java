@@ -10,7 +10,6 @@ import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -167,18 +166,13 @@ public class HeldLock implements AutoCloseable {
   /**
    * Releases the lock. Waits until etcd has confirmed that, but no longer than a call of the client
    * may take, and continues in the background if necessary. While no endpoint can be reached, it
-   * waits two seconds, once for all locks of a session. An interrupt ends the wait only. Throws
-   * nothing, and closing again has no effect.
+   * waits two seconds, once for all locks of a session. It treats interrupts as {@link
+   * dev.rondo.etcd.lease.LeaseHandle#close()} does. Throws nothing, and closing again has no
+   * effect.
    */
   @Override
   public void close() {
-    try {
-      recipes.scheduler().get(release(startUnlock()));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException(e); // the future does not fail
-    }
+    recipes.scheduler().closeWait().await(release(startUnlock()), Contender.LONGEST);
   }
 
   /** Releases the lock as {@link #close} does, without blocking. The future never fails. */
@@ -192,7 +186,8 @@ public class HeldLock implements AutoCloseable {
   }
 
   private CompletableFuture<Void> release(ObservedCall observed) {
-    CompletableFuture<Void> released = new CompletableFuture<>();
+    CompletableFuture<Void> released =
+        recipes.scheduler().closeWait().track(new CompletableFuture<>());
     if (isHeld()) {
       recipes.tasks().execute(() -> key.remove(observed, released));
     } else {

@@ -134,9 +134,16 @@ final class QueueKey {
    * waits. Others may wait for the key, so a caller's short timeout must not cut this off.
    */
   void remove() {
+    remove(new CompletableFuture<>());
+  }
+
+  /** Does the same, and completes {@code attempted} when the first attempt has ended. */
+  void remove(CompletableFuture<Void> attempted) {
     Duration timeout =
         Durations.max(recipes.kv().settings().timeout(), CallSettings.DEFAULT.timeout());
-    var unused = delete(recipes.background().with(settings -> settings.timeout(timeout)));
+    var unused =
+        delete(recipes.background().with(settings -> settings.timeout(timeout)))
+            .handle((deleted, failure) -> attempted.complete(null));
   }
 
   private CompletableFuture<?> delete(AsyncKvClient kv) {

@@ -183,6 +183,10 @@ public final class Session implements AutoCloseable {
     end("it was idle");
   }
 
+  Duration ttl() {
+    return lease.ttl();
+  }
+
   boolean wasClosed() {
     return wasClosed;
   }

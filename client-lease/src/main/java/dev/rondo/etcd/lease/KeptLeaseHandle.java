@@ -212,9 +212,11 @@ final class KeptLeaseHandle implements KeptLease {
   }
 
   private PendingRevocation end() {
-    return closeByUser(false) && lease.known().state() != LeaseState.LOST
-        ? new PendingRevocation(renewer.tasks().scheduler(), id(), revoke.get())
-        : PendingRevocation.none(renewer.tasks().scheduler(), id());
+    return PendingRevocation.start(
+        renewer.tasks().scheduler(),
+        id(),
+        () -> closeByUser(false) && lease.known().state() != LeaseState.LOST,
+        revoke);
   }
 
   /** Closes this handle, or all on the lease. Returns whether none is open any more. */

@@ -63,8 +63,10 @@ public interface LeaseHandle extends AutoCloseable {
   /**
    * Stops renewing the lease and revokes it, which deletes its keys. Waits for the revocation, but
    * no longer than a call of the client may take or than the lease lives. If the revocation fails,
-   * the lease expires by itself, and nothing is thrown. An interrupt ends the wait but not the
-   * revocation. Closing again has no effect.
+   * the lease expires by itself, and nothing is thrown. Closing again has no effect.
+   *
+   * <p>An earlier interrupt does not shorten the wait. One during the wait ends it within half a
+   * second, but not the revocation. The thread stays interrupted.
    *
    * <p>While no endpoint can be reached, this waits for two seconds only, and handles that are
    * closed right afterwards do not wait again. The revocation continues until its call times out or

@@ -2,11 +2,12 @@ package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.OutageWait;
-import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,22 +18,32 @@ import org.slf4j.LoggerFactory;
 final class PendingRevocation {
   private static final Logger log = LoggerFactory.getLogger(PendingRevocation.class);
 
-  /** How much longer an interrupted thread waits, because the process may be about to exit. */
-  private static final Duration AFTER_INTERRUPT = Duration.ofMillis(500);
-
   private final Scheduler scheduler;
   private final LeaseId id;
   private final CompletableFuture<?> call;
 
-  PendingRevocation(Scheduler scheduler, LeaseId id, CompletableFuture<?> call) {
+  private PendingRevocation(Scheduler scheduler, LeaseId id, CompletableFuture<?> call) {
     this.scheduler = scheduler;
     this.id = id;
     this.call = call;
   }
 
-  /** Returns a completed revocation, for a lease that must not be revoked. */
-  static PendingRevocation none(Scheduler scheduler, LeaseId id) {
-    return new PendingRevocation(scheduler, id, CompletableFuture.completedFuture(null));
+  /**
+   * Closes a handle. Another thread that finds it closed may close the connection next, so the
+   * revocation is announced first.
+   *
+   * @param close returns whether the lease is to be revoked
+   */
+  static PendingRevocation start(
+      Scheduler scheduler,
+      LeaseId id,
+      BooleanSupplier close,
+      Supplier<? extends CompletableFuture<?>> revoke) {
+    CompletableFuture<Void> over = scheduler.closeWait().track(new CompletableFuture<>());
+    CompletableFuture<?> call =
+        close.getAsBoolean() ? revoke.get() : CompletableFuture.completedFuture(null);
+    var unused = call.handle((revoked, failure) -> over.complete(null));
+    return new PendingRevocation(scheduler, id, call);
   }
 
   /**
@@ -56,26 +67,12 @@ final class PendingRevocation {
 
   /** Waits for the revocation, but no longer than {@code timeout}. Preserves an interrupt. */
   void await(Duration timeout) {
-    long start = scheduler.nanoTime();
-    try {
-      scheduler.await(call, timeout);
-    } catch (InterruptedException e) {
-      awaitInterrupted(timeout.minus(scheduler.since(start)));
-    }
+    scheduler.closeWait().await(call, timeout);
     if (call.isDone()) {
       var unused = whenOver(Runnable::run);
     } else {
       log.debug("lease {} is still being revoked; no longer waiting", id);
     }
-  }
-
-  private void awaitInterrupted(Duration left) {
-    try {
-      scheduler.await(call, Durations.min(left, AFTER_INTERRUPT));
-    } catch (InterruptedException again) {
-      // ends the wait
-    }
-    Thread.currentThread().interrupt();
   }
 
   private void log(Throwable failure) {

@@ -303,9 +303,8 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
   }
 
   private PendingRevocation revocation() {
-    return closeByUser()
-        ? new PendingRevocation(calls.scheduler(), id(), leases.revokeClosed(id(), ttl()))
-        : PendingRevocation.none(calls.scheduler(), id());
+    return PendingRevocation.start(
+        calls.scheduler(), id(), this::closeByUser, () -> leases.revokeClosed(id(), ttl()));
   }
 
   /** Stops renewing the lease. Returns whether it was renewed before. */

@@ -21,7 +21,7 @@ public record SingleMember(EtcdBackend backend, EtcdCluster cluster, Etcd client
     return EtcdBackend.all().stream().map(SingleMember::start);
   }
 
-  private static SingleMember start(EtcdBackend backend) {
+  public static SingleMember start(EtcdBackend backend) {
     EtcdCluster cluster = backend.cluster().start();
     Etcd client = Etcd.builder().endpoints(cluster.endpoints()).build();
     return new SingleMember(backend, cluster, client);

@@ -46,8 +46,9 @@ public interface ServiceRegistration<T> extends AutoCloseable {
 
   /**
    * Does the same as {@link #leave}, and waits for etcd's confirmation for as long as a call may
-   * take. Throws nothing: {@link #status} says whether the instance has left, and a warning is
-   * logged if it has not.
+   * take. It treats interrupts as {@link dev.rondo.etcd.lease.LeaseHandle#close()} does. Throws
+   * nothing: {@link #status} says whether the instance has left, and a warning is logged if it has
+   * not.
    */
   @Override
   void close();

@@ -5,6 +5,7 @@ import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.balancer.internal.BeforeClose;
 import dev.rondo.etcd.balancer.internal.Calls;
 import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.balancer.internal.time.CloseWait;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,7 +36,6 @@ final class SlotPool implements BeforeClose {
   private static final int MAX_SLOTS_PER_LEASE = 128;
 
   private static final Duration RENEWAL_INTERVAL = SlotLease.TTL.dividedBy(4);
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final Calls calls;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
@@ -226,19 +226,12 @@ final class SlotPool implements BeforeClose {
   @Override
   public void beforeClose() {
     isClosed = true;
-    boolean wasInterrupted = Thread.interrupted();
+
     CompletableFuture<?> revoked = calls.scheduler().callOnOwnThread(this::revokeAll);
-    try {
-      calls.scheduler().await(revoked, CLOSE_TIMEOUT);
-    } catch (InterruptedException e) {
-      wasInterrupted = true;
-    }
+    calls.scheduler().closeWait().await(revoked, CloseWait.AT_CLIENT_CLOSE);
     if (!revoked.isDone() || revoked.isCompletedExceptionally()) {
       Throwable failure = revoked.handle((done, why) -> why).getNow(null);
       log.debug("the slots stay until their lease expires", failure);
-    }
-    if (wasInterrupted) {
-      Thread.currentThread().interrupt();
     }
   }
 

@@ -1,8 +1,11 @@
 package dev.rondo.etcd.integration.coordination;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
@@ -11,6 +14,7 @@ import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.coordination.Campaign;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.Election;
+import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Leadership;
 import dev.rondo.etcd.coordination.Session;
 import dev.rondo.etcd.integration.SingleMember;
@@ -102,6 +106,66 @@ class CampaignTest {
     assertThat(campaign.leadership()).isEmpty();
     assertThat(campaign.isRunning()).isFalse();
     assertThat(log.text()).doesNotContain("WARN");
+  }
+
+  @Test
+  void anEarlierInterruptDoesNotSkipTheRelease() {
+    Campaign campaign = election.startCampaign("me", this::leadUntilInterrupted);
+    awaitTerms(1);
+    HeldLock lock = coordination.lock(name + "/lock").acquire(PATIENCE);
+    network.delay(ofMillis(100));
+
+    Thread.currentThread().interrupt();
+    campaign.close();
+    lock.close();
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(queue()).isEmpty();
+  }
+
+  @Test
+  void aTaskThatIgnoresTheInterruptLeadsOnAndIsReportedOnce() {
+    var end = new CompletableFuture<Void>();
+    Campaign campaign =
+        coordination
+            .withTtl(ofSeconds(5))
+            .election(name)
+            .startCampaign("me", leadership -> ignoreInterrupts(leadership, end));
+    awaitTerms(1);
+
+    assertThat(campaign.closeWithin(ofMillis(10))).isFalse();
+    Thread.currentThread().interrupt();
+    campaign.close(); // gives up after the time to live
+
+    assertThat(Thread.interrupted()).isTrue();
+    await().until(() -> log.text().contains("CampaignTest.ignoreInterrupts"));
+    assertThat(terms.get(0).confirm()).isTrue();
+    end.complete(null);
+    assertThat(campaign.closeWithin(PATIENCE)).isTrue();
+    assertThat(queue()).isEmpty();
+    assertThat(log.text())
+        .containsOnlyOnce("was asked to end PT5S ago, and still runs. Nobody else can lead");
+  }
+
+  @Test
+  void aTaskThatOutlivesItsClientIsReportedAndCannotWrite() {
+    var end = new CompletableFuture<Void>();
+    coordination
+        .withTtl(ofSeconds(3))
+        .election(name)
+        .startCampaign("me", leadership -> ignoreInterrupts(leadership, end));
+    awaitTerms(1);
+
+    etcd.close();
+
+    await().until(() -> log.text().contains("still runs. It no longer leads"));
+    assertThatThrownBy(terms.get(0)::kv).hasMessageContaining("no longer held");
+    end.complete(null);
+  }
+
+  private void ignoreInterrupts(Leadership leadership, CompletableFuture<Void> end) {
+    terms.add(leadership);
+    end.join();
   }
 
   @Test

@@ -38,7 +38,7 @@ public final class RegisteredServer implements AutoCloseable {
   /**
    * Leaves the registry, goes on serving for the drain time, and then shuts the server down. If
    * etcd does not confirm the leave within the timeout of a call, the server stops all the same. An
-   * interrupt stops it at once.
+   * interrupt stops it right after the leave.
    *
    * @param timeout how long calls may take that are still in flight after the drain time; then they
    *     are cancelled

@@ -116,7 +116,7 @@ final class BridgedLease implements Lease {
                       LeaseRevokeResponse::new);
           return Operations.chain(
               REVOKE.operation(),
-              sent,
+              calls.direct().scheduler().closeWait().track(sent),
               (response, failure) ->
                   wasRevokedByLostAttempt(failure) ? revokedWithoutHeader() : sent);
         });

@@ -9,6 +9,7 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.internal.Operations;
 import dev.rondo.etcd.balancer.internal.Wire;
+import dev.rondo.etcd.balancer.internal.time.CloseWait;
 import dev.rondo.etcd.balancer.internal.time.SerialExecutor;
 import dev.rondo.etcd.jetcd.call.JetcdCalls;
 import dev.rondo.etcd.kv.AsyncKvClient;
@@ -26,10 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +42,6 @@ import org.jspecify.annotations.Nullable;
 public final class Queues {
   /** What etcd's services grant to a caller without a lease. */
   private static final Duration DEFAULT_TTL = Duration.ofMinutes(1);
-
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final QueueContext context;
   private final AsyncLeaseClient leases;
@@ -170,14 +166,12 @@ public final class Queues {
    * them until their leases end.
    */
   public void close() {
-    CompletableFuture<?> left = inTask(this::giveUp);
-    try {
-      left.get(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException e) {
-      // The keys are deleted with their leases.
-    }
+    context
+        .calls()
+        .direct()
+        .scheduler()
+        .closeWait()
+        .await(inTask(this::giveUp), CloseWait.AT_CLIENT_CLOSE);
   }
 
   private CompletableFuture<Void> giveUp() {

@@ -36,6 +36,7 @@ public abstract class Scheduler implements Executor {
   private final Deadline.Ticker clock;
   private final ScheduledExecutorService timers;
   private final PauseDetector pauses = new PauseDetector();
+  private final CloseWait closeWait = new CloseWait(this);
   private final Set<Timer> dueAtClose = Collections.synchronizedSet(new LinkedHashSet<>());
 
   Scheduler(Deadline.Ticker clock, ScheduledExecutorService timers) {
@@ -155,6 +156,10 @@ public abstract class Scheduler implements Executor {
 
   public final PauseDetector pauses() {
     return pauses;
+  }
+
+  public final CloseWait closeWait() {
+    return closeWait;
   }
 
   /** Runs {@code task} after this time, unless {@code awaited} ends before. */

@@ -68,6 +68,8 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
    */
   private final LatestValue<Object> events = new LatestValue<>();
 
+  private final CompletableFuture<Void> left = new CompletableFuture<>(); // or the client closed
+
   // Written by tasks, read by all.
   private final LastFailure failure = new LastFailure(OPERATION);
   private volatile @Nullable SelfHealingLease lease;
@@ -108,6 +110,7 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
 
   @Override
   public void leave() {
+    var unused = context.scheduler().closeWait().track(left);
     if (!goal.getAndSet(Goal.LEAVE).equals(Goal.LEAVE)) {
       tasks.execute(this::startLeaving);
     }
@@ -204,6 +207,9 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
   private void publish() {
     statuses.set(status());
     events.set(new Object());
+    if (isIn(State.LEFT, State.CLOSED)) {
+      left.complete(null);
+    }
   }
 
   @Override
@@ -268,7 +274,7 @@ public final class LeasedRegistration<T> implements ServiceRegistration<T> {
   @Override
   public void close() {
     leave();
-    context.await(events, () -> !isIn(State.LEAVING), context.kv().settings().timeout());
+    context.scheduler().closeWait().await(left, context.kv().settings().timeout());
     RegistrationStatus status = status();
     if (status.state() != State.LEFT) {
       log.warn(

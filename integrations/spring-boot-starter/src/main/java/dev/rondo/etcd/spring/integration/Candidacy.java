@@ -5,7 +5,6 @@ import dev.rondo.etcd.coordination.Election;
 import dev.rondo.etcd.coordination.Leadership;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,17 +12,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class Candidacy {
   private final CandidateCallbacks callbacks;
+  private final @Nullable ClassLoader loader;
   private final CompletableFuture<Campaign> campaign = new CompletableFuture<>();
   private volatile boolean isStopped;
   private volatile @Nullable LeaderTerm term; // the last one
 
-  Candidacy(CandidateCallbacks callbacks) {
+  Candidacy(CandidateCallbacks callbacks, @Nullable ClassLoader loader) {
     this.callbacks = callbacks;
+    this.loader = loader;
   }
 
   void start(Election election) {
     campaign.complete(
-        election.startCampaign(callbacks.candidate().getId(), this::lead, CandidateThread::launch));
+        election.startCampaign(
+            callbacks.candidate().getId(),
+            this::lead,
+            task -> new CandidateThread(task, loader).start()));
   }
 
   /** Returns a future that completes when the term is revoked and the candidate has left. */
@@ -47,21 +51,21 @@ final class Candidacy {
   }
 
   /** The callbacks have another thread, because the end of a term interrupts only onGranted. */
-  private void lead(Leadership leadership) throws ExecutionException {
+  private void lead(Leadership leadership) {
     LeaderTerm next = new LeaderTerm(leadership, callbacks.candidate().getRole());
     term = next;
     if (isStopped || !next.isLeader()) {
       next.yield();
       return;
     }
-    var served =
-        CompletableFuture.supplyAsync(() -> callbacks.serve(next), CandidateThread::launch);
-    try {
-      served.get();
-    } catch (InterruptedException e) {
-      next.yield();
+    var served = new CompletableFuture<Optional<RuntimeException>>();
+    Thread thread = new CandidateThread(() -> served.complete(callbacks.serve(next)), loader);
+    thread.start();
+    next.awaitEnd();
+    if (!leadership.join(thread)) {
+      callbacks.stopEndpoints(next.getRole()); // System.exit has skipped the revocation
     }
-    Optional<RuntimeException> failure = served.join();
+    Optional<RuntimeException> failure = served.getNow(Optional.empty());
     if (failure.isPresent()) {
       throw failure.get(); // the campaign logs it, and pauses for longer
     }
@@ -69,13 +73,11 @@ final class Candidacy {
 
   /** Keeps an application without a server alive, as the thread of Spring's initiator does. */
   private static final class CandidateThread extends Thread {
-    private CandidateThread(Runnable task) {
-      super(task, "rondo-candidate");
+    CandidateThread(Runnable task, @Nullable ClassLoader loader) {
+      super(null, task, "rondo-candidate", 0, /* inheritThreadLocals= */ false);
+      setContextClassLoader(loader);
+      setPriority(NORM_PRIORITY);
       setDaemon(false);
-    }
-
-    static void launch(Runnable task) {
-      new CandidateThread(task).start();
     }
   }
 }

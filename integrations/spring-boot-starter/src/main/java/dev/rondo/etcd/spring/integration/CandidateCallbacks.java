@@ -47,7 +47,7 @@ record CandidateCallbacks(Candidate candidate, ApplicationEventPublisher events,
   }
 
   /** Spring skips the listeners after one that throws, and its own may be among them. */
-  private void stopEndpoints(String role) {
+  void stopEndpoints(String role) {
     if (events instanceof BeanFactory beans) {
       beans
           .getBeanProvider(SmartLifecycleRoleController.class)

@@ -30,6 +30,7 @@ import org.springframework.integration.leader.Context;
 public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEventPublisherAware {
   private final Election election;
   private final Candidate candidate;
+  private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
   private volatile ApplicationEventPublisher events = event -> {};
   private volatile boolean isAutoStartup = true;
   private volatile int phase = Integer.MAX_VALUE - 1000;
@@ -81,7 +82,7 @@ public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEve
   @Override
   public synchronized void start() {
     if (!isRunning()) {
-      var next = new Candidacy(new CandidateCallbacks(candidate, events, this));
+      var next = new Candidacy(new CandidateCallbacks(candidate, events, this), loader);
       CompletableFuture<Void> previous = withdraw(); // its callbacks may still run
       candidacy = next;
       var unused = previous.thenRun(() -> next.start(election));
@@ -90,7 +91,8 @@ public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEve
 
   /**
    * Leaves the election, and waits until the term has been revoked and the candidate has resigned.
-   * Called by a candidate or a listener on the thread of an initiator, it does not wait.
+   * Called by a candidate or a listener on the thread of an initiator, it does not wait. It treats
+   * callbacks that do not return as {@link dev.rondo.etcd.coordination.Leadership#join} does.
    */
   @Override
   public void stop() {

@@ -4,6 +4,7 @@ import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Leadership;
 import dev.rondo.etcd.kv.KvClient;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.integration.leader.Candidate;
 import org.springframework.integration.leader.Context;
@@ -81,6 +82,15 @@ public final class LeaderTerm implements Context {
         working = null;
         end.complete(null);
       }
+    }
+  }
+
+  /** Waits for the end of this term. An interrupt ends the term. */
+  void awaitEnd() {
+    try {
+      end.get();
+    } catch (InterruptedException | ExecutionException e) {
+      this.yield();
     }
   }
 

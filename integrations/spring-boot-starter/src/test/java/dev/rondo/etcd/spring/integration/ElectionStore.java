@@ -25,7 +25,7 @@ final class ElectionStore implements AutoCloseable {
   static final String ROLE = "reports";
 
   private final List<Runnable> closings = new ArrayList<>(); // the newest first
-  private final String endpoint;
+  final String endpoint;
   final Etcd operator;
 
   private ElectionStore(List<String> endpoints, Runnable stop) {

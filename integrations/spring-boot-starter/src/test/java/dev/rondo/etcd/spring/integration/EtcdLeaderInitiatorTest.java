@@ -1,5 +1,6 @@
 package dev.rondo.etcd.spring.integration;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -98,6 +99,74 @@ class EtcdLeaderInitiatorTest {
         .isEqualTo(lastWrite + 1);
     network.heal();
     store.awaitCandidates(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aCandidateThatIgnoresTheEndOfItsTermIsReportedOnceAndKeepsItsKey(
+      boolean isYield, CapturedOutput log) {
+    var end = new CompletableFuture<Void>();
+    var stubborn =
+        new RecordingCandidate("a", calls) {
+          @Override
+          public void onGranted(Context context) throws InterruptedException {
+            super.onGranted(context);
+            end.join();
+          }
+        };
+    var initiator =
+        store.start(
+            new EtcdLeaderInitiator(
+                store.connect().coordination(), stubborn, Duration.ofSeconds(4)));
+    awaitCalls("a granted");
+
+    if (isYield) {
+      initiator.getContext().yield();
+    } else {
+      initiator.stop(() -> {});
+    }
+
+    try {
+      await().until(() -> log.getAll().contains(stubborn.getClass().getName() + ".onGranted"));
+      assertThat(store.leader().value().utf8()).isEqualTo("a");
+    } finally {
+      end.complete(null);
+    }
+    initiator.stop();
+    assertThat(log.getAll()).containsOnlyOnce("was asked to end");
+  }
+
+  @Test
+  void theCandidatesThreadTakesNothingFromTheCallerOfStart() throws InterruptedException {
+    var request = new InheritableThreadLocal<String>();
+    var seen = new CompletableFuture<List<?>>();
+    var candidate =
+        new RecordingCandidate("a", calls) {
+          @Override
+          public void onGranted(Context context) {
+            Thread thread = Thread.currentThread();
+            seen.complete(
+                List.of(
+                    request.get() != null, thread.getPriority(), thread.getContextClassLoader()));
+          }
+        };
+    var initiator = new EtcdLeaderInitiator(store.connect().coordination(), candidate);
+    Thread caller =
+        new Thread(
+            () -> {
+              request.set("one request");
+              store.start(initiator);
+            });
+    caller.setPriority(Thread.MIN_PRIORITY);
+    caller.setContextClassLoader(ClassLoader.getPlatformClassLoader());
+
+    caller.start();
+    caller.join();
+
+    assertThat(seen)
+        .succeedsWithin(PATIENCE)
+        .isEqualTo(
+            List.of(false, Thread.NORM_PRIORITY, Thread.currentThread().getContextClassLoader()));
   }
 
   @Test
