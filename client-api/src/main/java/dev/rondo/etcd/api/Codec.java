@@ -80,6 +80,7 @@ public interface Codec<T> {
 
   /**
    * Returns the codec for 64-bit integers as decimal digits, which other tools can read and write.
+   * It ignores a byte order mark of UTF-8, and white space and line ends around the number.
    */
   static Codec<Long> int64() {
     return StandardCodec.INT64;

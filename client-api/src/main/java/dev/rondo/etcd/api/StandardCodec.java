@@ -8,8 +8,13 @@ record StandardCodec<T>(Function<? super T, Bytes> encoder, Function<Bytes, ? ex
     implements Codec<T> {
   static final Codec<String> UTF8 = new StandardCodec<>(Bytes::utf8, Bytes::utf8);
   static final Codec<Long> INT64 =
-      new StandardCodec<>(
-          number -> Bytes.utf8(Long.toString(number)), bytes -> Long.valueOf(bytes.utf8()));
+      new StandardCodec<>(number -> Bytes.utf8(Long.toString(number)), StandardCodec::number);
+
+  private static Long number(Bytes bytes) {
+    String text = bytes.utf8();
+    boolean hasByteOrderMark = text.startsWith("\uFEFF");
+    return Long.valueOf(text.substring(hasByteOrderMark ? 1 : 0).strip());
+  }
 
   @Override
   public Bytes encode(T value) {

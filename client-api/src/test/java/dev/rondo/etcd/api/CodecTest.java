@@ -11,6 +11,8 @@ import java.util.concurrent.Callable;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CodecTest {
   private static final String SECRET = "not a number";
@@ -68,11 +70,28 @@ class CodecTest {
         .hasMessageNotContaining(SECRET);
   }
 
-  @Test
-  void refusesWhatIsNoNumber() {
-    assertThatThrownBy(() -> Codec.int64().decode(Bytes.utf8("seven")))
-        .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> Codec.int64().decode(Bytes.EMPTY))
+  @ParameterizedTest
+  @ValueSource(strings = {"250\n", "250\r\n", "250 \r\n", "\uFEFF250", "\uFEFF\t 250 \r\n\r\n"})
+  void readsANumberAsShellsAndEditorsWriteIt(String text) {
+    assertThat(kv("limit", text).value(Codec.int64())).isEqualTo(250);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "seven",
+        "",
+        "\n",
+        "\uFEFF",
+        "1,000",
+        "1 000",
+        "2.5",
+        "1\n2\n",
+        "1\uFEFF2",
+        "9223372036854775808\n"
+      })
+  void refusesWhatIsNoNumber(String text) {
+    assertThatThrownBy(() -> Codec.int64().decode(Bytes.utf8(text)))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

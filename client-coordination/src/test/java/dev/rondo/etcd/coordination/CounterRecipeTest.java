@@ -8,6 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on simulated time that a counter counts each addition once. */
 class CounterRecipeTest extends TwoProcesses {
@@ -39,5 +41,18 @@ class CounterRecipeTest extends TwoProcesses {
             .toList();
 
     assertThat(numbers).doesNotHaveDuplicates();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"250\n", "\uFEFF 250 \r\n"})
+  void goesOnFromANumberThatAToolHasWritten(String text) {
+    Counter counter = first.counter("a");
+    counter.next();
+
+    kv.put("a", text);
+
+    assertThat(counter.get()).isEqualTo(250);
+    assertThat(counter.next()).isEqualTo(251);
+    assertThat(kv.get("a").orElseThrow().value().utf8()).isEqualTo("251");
   }
 }

@@ -31,6 +31,11 @@ class ServiceAddressTest {
   }
 
   @Test
+  void readsAnEntryAsAnEditorSavesIt() {
+    assertThat(decode("\uFEFF {'Addr':'host:80'} \r\n")).isEqualTo(new ServiceAddress("host", 80));
+  }
+
+  @Test
   void readsNamesInAnyCaseAndAnyMetadata() {
     assertThat(decode("{'addr':'my_host:80','more':1,'metadata':{'weight':10,'tags':['a']}}"))
         .isEqualTo(new ServiceAddress("my_host", 80, Map.of("weight", "10", "tags", "[\"a\"]")));

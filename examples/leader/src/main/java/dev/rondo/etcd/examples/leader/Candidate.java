@@ -1,6 +1,7 @@
 package dev.rondo.etcd.examples.leader;
 
 import dev.rondo.etcd.Etcd;
+import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.coordination.Leadership;
 import dev.rondo.etcd.kv.KvClient;
 import java.time.Duration;
@@ -30,10 +31,10 @@ public final class Candidate {
 
   private static void work(Leadership leadership) throws InterruptedException {
     KvClient kv = leadership.kv(); // refuses the writes of a former leader
-    long steps = kv.get(WORK).map(found -> Long.parseLong(found.value().utf8())).orElse(0L);
+    long steps = kv.get(WORK).map(found -> found.value(Codec.int64())).orElse(0L);
     while (true) {
       steps++;
-      kv.put(WORK, Long.toString(steps));
+      kv.put(WORK, steps, Codec.int64());
       Thread.sleep(100);
     }
   }
