@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A group of processes that see each other. For services and their callers, use a {@link
@@ -27,13 +30,18 @@ import java.util.function.Consumer;
  * }</pre>
  *
  * <p>A member that ends without leaving disappears after its time to live. The key of a member is
- * {@code group/name}, and its value is the member's.
+ * {@code group/name}, and its value is the member's. A key without a lease or a name is no member,
+ * and causes a warning. Names may have slashes, so the members of {@code workers/eu} are also
+ * members of {@code workers}.
  */
 public final class Group implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(Group.class);
+
   private final LeaseClient leases;
   private final Bytes prefix;
   private final Duration ttl;
   private final KeyCache members;
+  private final AtomicBoolean hasWarned = new AtomicBoolean(); // until the other keys are gone
 
   /** Creates a group over a cache of its {@link #keys}. */
   Group(KeyCache members, LeaseClient leases, Duration ttl) {
@@ -73,8 +81,20 @@ public final class Group implements AutoCloseable {
 
   private Map<String, String> members(CacheSnapshot snapshot) {
     Map<String, String> found = new TreeMap<>();
+    boolean hasOtherKeys = false;
     for (KeyValue kv : snapshot.map().values()) {
-      found.put(kv.key().from(prefix.size()).utf8(), kv.value().utf8());
+      if (kv.lease().isNone() || kv.key().equals(prefix)) {
+        hasOtherKeys = true;
+      } else {
+        found.put(kv.key().from(prefix.size()).utf8(), kv.value().utf8());
+      }
+    }
+    if (!hasWarned.getAndSet(hasOtherKeys) && hasOtherKeys) {
+      log.warn(
+          "the group with the keys {} ignores a key without a lease or a name. Delete that key;"
+              + " a running member of its name then returns. To edit a member's value,"
+              + " use etcdctl put --ignore-lease",
+          members.range());
     }
     return found;
   }

@@ -5,15 +5,19 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.simulation.network.NetworkLink;
+import dev.rondo.etcd.testing.CapturedLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests on simulated time when members are in a group. */
 class GroupRecipeTest extends TwoProcesses {
+  @RegisterExtension final CapturedLog log = new CapturedLog();
+
   private final Group seen = second.group("a");
   private final GroupMember member = first.group("a", TTL).join("first", "here");
 
@@ -52,5 +56,62 @@ class GroupRecipeTest extends TwoProcesses {
     cluster.advance(ofMinutes(1));
 
     assertThat(told).containsExactly(Map.of("first", "here"));
+  }
+
+  @Test
+  void aMemberWhoseKeyWasEditedIsGoneAfterItLeaves() {
+    List<Map<String, String>> told = new ArrayList<>();
+    seen.onChange(told::add);
+
+    kv.put("a/first", "edited");
+    member.close();
+    cluster.advance(MOMENT);
+
+    assertThat(seen.members()).isEmpty();
+    assertThat(told).containsExactly(Map.of("first", "here"), Map.of());
+  }
+
+  @Test
+  void aMemberWhoseKeyWasEditedReturnsWhenThatIsDeleted() {
+    kv.put("a/first", "edited");
+    cluster.advance(MOMENT);
+    assertThat(seen.members()).isEmpty();
+    assertThat(member.isRegistered()).isFalse();
+
+    kv.delete("a/first");
+    cluster.advance(TTL);
+
+    assertThat(seen.members()).isEqualTo(Map.of("first", "here"));
+  }
+
+  @Test
+  void aKeyWithoutANameIsNoMemberButANameMayHaveSlashes() {
+    kv.put("a/", "", put -> put.ttl(FOREVER));
+    seen.join("http://eu/second/", "there");
+    cluster.advance(MOMENT);
+
+    assertThat(seen.members()).containsOnlyKeys("first", "http://eu/second/");
+  }
+
+  @Test
+  void warnsOnceOfAKeyThatIsNoMemberAndAgainAfterItWasGone() {
+    seen.onChange(members -> {});
+
+    for (int warnings = 1; warnings <= 2; warnings++) {
+      kv.put("a/secret-name", "secret-value");
+      member.update("busy");
+      cluster.advance(MOMENT);
+      assertThat(seen.members()).isEqualTo(Map.of("first", "busy"));
+      kv.delete("a/secret-name");
+      cluster.advance(MOMENT);
+
+      assertThat(log.text().lines().filter(line -> line.contains("WARN")))
+          .hasSize(warnings)
+          .allSatisfy(
+              line ->
+                  assertThat(line)
+                      .contains("a/", "without a lease or a name")
+                      .doesNotContain("secret"));
+    }
   }
 }

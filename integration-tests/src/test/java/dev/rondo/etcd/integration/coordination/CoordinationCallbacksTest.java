@@ -76,11 +76,12 @@ class CoordinationCallbacksTest {
   @Test
   void opensSessionsAndGroupsWithoutBlocking() throws InterruptedException {
     var async = etcd.coordination().async().with(call -> call.executor(callbacks::add));
-    etcd.kv().put("known/a", "idle");
+    var ofMember = etcd.leases().grant(Duration.ofHours(1)).id();
+    etcd.kv().put("known/a", "idle", put -> put.lease(ofMember));
 
     try (Session session = completedByCallbacks(async.session(LONG));
         Group group = completedByCallbacks(async.group("known"))) {
-      assertThat(etcd.leases().list()).containsExactly(session.lease());
+      assertThat(etcd.leases().list()).containsExactlyInAnyOrder(ofMember, session.lease());
       assertThat(group.members()).isEqualTo(Map.of("a", "idle"));
     }
   }
