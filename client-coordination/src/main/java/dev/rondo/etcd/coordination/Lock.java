@@ -48,7 +48,11 @@ public final class Lock {
     return attempt(timeout).future(Optional::orElseThrow, recipes.callbacks());
   }
 
-  /** Acquires the lock if it is free: {@link #tryAcquire(Duration)} with a wait of zero. */
+  /**
+   * Acquires the lock if it is free: {@link #tryAcquire(Duration)} with a wait of zero. Each try is
+   * a write in etcd's log, even if it fails. So do not poll with it: give it a wait, or ask {@link
+   * #holders} first.
+   */
   public Optional<HeldLock> tryAcquire() {
     return tryAcquire(Duration.ZERO);
   }
