@@ -8,6 +8,7 @@ import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.Group;
 import dev.rondo.etcd.coordination.GroupMember;
 import dev.rondo.etcd.coordination.HeldLock;
+import dev.rondo.etcd.coordination.Lock;
 import dev.rondo.etcd.kv.KvClient;
 import java.util.Comparator;
 import java.util.List;
@@ -95,13 +96,15 @@ public final class Shards implements AutoCloseable {
     Comparator<String> byLot =
         Comparator.comparing(
             member -> UUID.nameUUIDFromBytes((member + "/" + shard).getBytes(UTF_8)));
-    return group.members().keySet().stream().max(byLot).equals(Optional.of(name));
+    // The group is empty if its keys were overwritten by hand. Then the locks alone decide.
+    return group.members().keySet().stream().max(byLot).orElse(name).equals(name);
   }
 
   /** Members learn of a change at different times, so only the lock makes one the owner. */
   private void workOn(int shard) {
-    if (!owned.containsKey(shard)) {
-      coordination.lock(OWNERS + shard).tryAcquire().ifPresent(held -> take(shard, held));
+    Lock lock = coordination.lock(OWNERS + shard);
+    if (!owned.containsKey(shard) && lock.holders().isEmpty()) { // even a failed try would write
+      lock.tryAcquire().ifPresent(held -> take(shard, held));
     }
     HeldLock held = owned.get(shard);
     if (held != null) {

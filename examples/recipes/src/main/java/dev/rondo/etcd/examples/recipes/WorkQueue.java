@@ -3,15 +3,16 @@ package dev.rondo.etcd.examples.recipes;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.HeldLock;
+import dev.rondo.etcd.coordination.Lock;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
-import dev.rondo.etcd.kv.PutOptions;
 import dev.rondo.etcd.kv.SortOrder;
 import dev.rondo.etcd.kv.SortTarget;
 import dev.rondo.etcd.kv.Txn;
@@ -24,6 +25,7 @@ public final class WorkQueue {
   public static final String WAITING = "jobs/waiting/";
   public static final String FAILED = "jobs/failed/";
   public static final String CLAIMS = "jobs/claims/";
+  public static final String ATTEMPTS = "jobs/attempts/";
   public static final int MAX_ATTEMPTS = 5;
 
   /** Does a job. It may get the same job again, even after it has returned. */
@@ -46,8 +48,8 @@ public final class WorkQueue {
   public static void main(String[] arguments) throws InterruptedException {
     Handler square =
         (id, job) -> {
-          long number = Integer.parseInt(job.utf8());
-          System.out.println("job " + id + " gives " + number * number);
+          long number = job.as(Codec.int64());
+          System.out.println("job " + id + " gives " + Math.multiplyExact(number, number));
         };
     try (Etcd etcd = Etcd.builder().endpoints(arguments[0]).build()) {
       WorkQueue worker = new WorkQueue(etcd, arguments[1], square);
@@ -59,14 +61,12 @@ public final class WorkQueue {
     }
   }
 
-  /** Attempts the job that has waited longest. Returns false unless that has finished a job. */
+  /** Attempts the job that has waited longest. Returns whether a job has left the queue. */
   public boolean doNextJob() throws InterruptedException {
     try {
       for (KeyValue job : oldestJobs()) {
         try (HeldLock claim = claim(job).orElse(null)) {
-          if (claim != null && job.version() > MAX_ATTEMPTS) {
-            setAside(job, claim.kv());
-          } else if (claim != null) {
+          if (claim != null) {
             return attempt(job, claim.kv());
           }
         } catch (EtcdException e) {
@@ -94,18 +94,35 @@ public final class WorkQueue {
 
   /** Returns empty if another worker has the job. Only the claim ends with a worker that dies. */
   private Optional<HeldLock> claim(KeyValue job) {
-    return coordination.lock(CLAIMS + id(job).utf8()).tryAcquire();
+    Lock lock = coordination.lock(CLAIMS + id(job).utf8());
+    // Reads first, because even a failed try would write.
+    return lock.holders().isEmpty() ? lock.tryAcquire() : Optional.empty();
   }
 
   /** Counts the attempt before the work, because the job may be one that crashes its worker. */
   private boolean attempt(KeyValue listed, KvClient claimed) throws InterruptedException {
-    // The put keeps the value, raises the version, and moves the job to the end of the queue.
-    Op count = Op.put(listed.key(), Bytes.EMPTY, PutOptions::ignoreValue);
-    TxnResult begun = claimed.txn(ifUnchanged(listed).then(count, Op.get(listed.key())));
-    if (!begun.succeeded()) {
+    TxnResult read =
+        kv.txn(ifUnchanged(listed).then(Op.get(listed.key()), Op.get(counter(listed))));
+    if (!read.succeeded()) {
       return false; // another worker was faster
     }
-    KeyValue job = begun.get(1).kvs().get(0);
+    KeyValue job = read.get(0).kvs().get(0);
+    // A count is written together with its job. So a job that was put again starts at zero.
+    long attempts =
+        read.get(1).kvs().stream()
+            .filter(count -> count.modRevision().equals(job.modRevision()))
+            .mapToLong(count -> count.value(Codec.int64()))
+            .sum();
+    if (attempts >= MAX_ATTEMPTS) {
+      return setAside(job, claimed);
+    }
+    Op count = Op.put(counter(job), attempts + 1, Codec.int64(), put -> put.lease(job.lease()));
+    Op moveToEnd = Op.put(job.key(), Bytes.EMPTY, put -> put.ignoreValue().ignoreLease());
+    TxnResult begun = claimed.txn(ifUnchanged(job).then(count, moveToEnd, Op.get(job.key())));
+    return begun.succeeded() && run(begun.get(2).kvs().get(0));
+  }
+
+  private boolean run(KeyValue job) throws InterruptedException {
     try {
       handler.handle(id(job).utf8(), job.value());
     } catch (InterruptedException e) {
@@ -114,19 +131,28 @@ public final class WorkQueue {
       System.out.println("job " + id(job).utf8() + " has failed: " + e);
       return false;
     }
-    return kv.txn(ifUnchanged(job).then(Op.delete(job.key()))).succeeded();
+    return kv.txn(removal(job)).succeeded();
   }
 
-  private void setAside(KeyValue listed, KvClient claimed) {
-    Bytes job = kv.get(listed.key()).map(KeyValue::value).orElse(Bytes.EMPTY);
-    Op keep = Op.put(Bytes.utf8(FAILED).append(id(listed)), job);
-    if (claimed.txn(ifUnchanged(listed).then(keep, Op.delete(listed.key()))).succeeded()) {
-      System.out.println("job " + id(listed).utf8() + " is set aside");
+  private boolean setAside(KeyValue job, KvClient claimed) {
+    Op keep = Op.put(Bytes.utf8(FAILED).append(id(job)), job.value());
+    boolean isMoved = claimed.txn(removal(job).then(keep)).succeeded();
+    if (isMoved) {
+      System.out.println("job " + id(job).utf8() + " is set aside");
     }
+    return isMoved;
+  }
+
+  private static Txn removal(KeyValue job) {
+    return ifUnchanged(job).then(Op.delete(job.key()), Op.delete(counter(job)));
   }
 
   private static Txn ifUnchanged(KeyValue job) {
     return Txn.when(Compare.modRevision(job.key()).isEqualTo(job.modRevision()));
+  }
+
+  private static Bytes counter(KeyValue job) {
+    return Bytes.utf8(ATTEMPTS).append(id(job));
   }
 
   private static Bytes id(KeyValue job) {

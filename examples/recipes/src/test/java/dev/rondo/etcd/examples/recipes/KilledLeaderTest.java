@@ -114,7 +114,7 @@ class KilledLeaderTest {
   @Test
   void theWorkQueueSetsABadJobAsideAndGoesOn() throws IOException {
     kv.put("jobs/waiting/bad", "many");
-    kv.put("jobs/waiting/first", "3");
+    kv.put("jobs/waiting/first", "3\n");
     try (var program = new RecipeProcess(WorkQueue.class, endpoints, "a")) {
       program.awaitOutput("job first gives 9");
 

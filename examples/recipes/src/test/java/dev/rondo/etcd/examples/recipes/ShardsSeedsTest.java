@@ -66,6 +66,20 @@ class ShardsSeedsTest {
     }
   }
 
+  @Test
+  void eachShardHasAnOwnerAfterTheKeysOfMembersWereEdited() {
+    try (SimulatedCluster cluster = new SimulatedCluster(1);
+        Etcd etcd = cluster.newProcess().connect(Etcd.builder());
+        Shards shards = new Shards(etcd, "a", (shard, kv, token) -> {})) {
+      for (String name : List.of("b", "", "a")) {
+        etcd.kv().put(Shards.MEMBERS + "/" + name, "edited");
+        cluster.advance(ofSeconds(1));
+
+        assertThat(shards.doRound()).hasSize(Shards.COUNT);
+      }
+    }
+  }
+
   private static void run(long seed, boolean isGuarded) {
     try (SimulatedWorkers workers = new SimulatedWorkers(seed)) {
       Map<String, List<Integer>> owned = new HashMap<>();

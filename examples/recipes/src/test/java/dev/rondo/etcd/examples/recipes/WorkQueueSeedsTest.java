@@ -77,6 +77,7 @@ class WorkQueueSeedsTest {
       Set<String> failed = new HashSet<>();
       workers.store().range(FAILED).forEach(job -> failed.add(text(job, FAILED)));
       assertThat(submitted).allMatch(job -> done.contains(job) || failed.contains(job));
+      assertThat(workers.store().range(WorkQueue.ATTEMPTS)).isEmpty();
       assertThat(failed).contains("0=" + THROWS, "1=" + CRASHES);
     }
   }
