@@ -38,6 +38,7 @@ final class ChannelBuilders {
   private final ChannelContext context;
   private final Supplier<List<Endpoint>> endpoints;
   private final @Nullable SharedEventLoops sharedLoops; // only for TCP
+  private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
   ChannelBuilders(ChannelContext context, Supplier<List<Endpoint>> endpoints) {
     this.context = context;
@@ -63,7 +64,7 @@ final class ChannelBuilders {
     MessageMemory.configure(builder);
     EventLoopGroup ownLoops = null;
     if (sharedLoops == null) {
-      ownLoops = EventLoops.one("rondo-socket-file");
+      ownLoops = EventLoops.one("rondo-socket-file", loader);
       builder
           .eventLoopGroup(ownLoops)
           .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
@@ -74,7 +75,7 @@ final class ChannelBuilders {
     }
     context.settings().tuning().channel().accept(builder);
     if (needsOwnLoops && ownLoops == null) {
-      ownLoops = EventLoops.one("rondo-loop");
+      ownLoops = EventLoops.one("rondo-loop", loader);
       builder.eventLoopGroup(ownLoops).channelType(NioSocketChannel.class, InetSocketAddress.class);
     }
     return new ChannelSetup(builder, ownLoops);

@@ -58,6 +58,7 @@ public final class DnsClient implements AutoCloseable {
   private final DnsServers servers;
   private final FailedLookups failedLookups = new FailedLookups();
   private final LongSupplier nanoTime;
+  private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
   private @Nullable EventLoopGroup loops; // guarded by this
   private @Nullable DnsCache cache; // guarded by this
   private @Nullable DnsNameResolver resolver; // guarded by this
@@ -230,7 +231,7 @@ public final class DnsClient implements AutoCloseable {
       throw new DnsException(CLOSED);
     }
     if (loops == null) {
-      loops = EventLoops.one("rondo-dns");
+      loops = EventLoops.one("rondo-dns", loader);
     }
     Future<T> answer = question.apply(recentResolver(loops));
     pendingQueries.add(answer);

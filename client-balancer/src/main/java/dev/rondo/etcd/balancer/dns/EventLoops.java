@@ -1,9 +1,12 @@
 package dev.rondo.etcd.balancer.dns;
 
+import dev.rondo.etcd.balancer.internal.time.DaemonThreads;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -13,8 +16,28 @@ public final class EventLoops {
 
   /** Returns an event loop with one daemon thread, which is started when it is needed. */
   @SuppressWarnings("deprecation") // the replacement in Netty 4.2 is missing in 4.1
-  public static EventLoopGroup one(String name) {
-    return new NioEventLoopGroup(1, new DefaultThreadFactory(name, true));
+  public static EventLoopGroup one(String name, @Nullable ClassLoader loader) {
+    return new NioEventLoopGroup(1, threads(name, loader));
+  }
+
+  /**
+   * Returns what starts the threads of event loops, with this context class loader.
+   *
+   * <p>Netty is faster on its own class of threads, which always inherits from its creator. So a
+   * thread that has nothing to pass on creates each of them.
+   */
+  public static Executor threads(String name, @Nullable ClassLoader loader) {
+    ThreadFactory creators = new DaemonThreads(name, loader);
+    ThreadFactory netty = new DefaultThreadFactory(name, true, Thread.NORM_PRIORITY, null);
+    return loop -> creators.newThread(() -> start(netty, loop)).start();
+  }
+
+  private static void start(ThreadFactory threads, Runnable loop) {
+    try {
+      threads.newThread(loop).start();
+    } catch (OutOfMemoryError e) { // no thread can be made, and Netty counts the loop as started
+      loop.run();
+    }
   }
 
   /** Ends the event loops. Close their channels first: a loop that is busy leaves them open. */

@@ -4,11 +4,12 @@ import io.grpc.ManagedChannel;
 import java.util.function.Supplier;
 
 /**
- * Keeps the context class loaders of applications out of the threads that connections share.
+ * Keeps the context class loaders of applications out of the shared threads that Rondo does not
+ * make: those of gRPC, and event loops that the user gives it.
  *
- * <p>Netty starts these threads on first use, and they inherit the context class loader of the
- * thread that starts them. If a server has one Rondo for several web applications, the classes of
- * an undeployed one could not be unloaded as long as others have connections.
+ * <p>These threads start on first use, and they inherit the context class loader of the thread that
+ * starts them. If a server has one Rondo for several web applications, the classes of an undeployed
+ * one could not be unloaded as long as others have connections.
  */
 public final class ContextClassLoaderGuard {
   private ContextClassLoaderGuard() {}

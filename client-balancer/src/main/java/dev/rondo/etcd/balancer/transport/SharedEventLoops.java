@@ -11,10 +11,9 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.NettyRuntime;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import java.net.InetSocketAddress;
-import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.Executor;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +40,7 @@ public final class SharedEventLoops implements AutoCloseable {
         System.getProperty("io.netty.eventLoopThreads") == null
             ? NettyRuntime.availableProcessors()
             : 0;
-    ThreadFactory threads = new DefaultThreadFactory("rondo-io", true);
+    Executor threads = EventLoops.threads("rondo-io", SharedEventLoops.class.getClassLoader());
     if (isEpollAvailable()) {
       loops = new EpollEventLoopGroup(size, threads);
       channelType = EpollSocketChannel.class;

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -32,6 +33,8 @@ import org.springframework.validation.Validator;
 @Slow
 @ExtendWith(OutputCaptureExtension.class)
 class LiveRecordTest {
+  private static final ThreadLocal<String> USER = new InheritableThreadLocal<>();
+
   @RegisterExtension static final SharedStore store = new SharedStore();
 
   @Test
@@ -84,6 +87,30 @@ class LiveRecordTest {
       store.put("shop/limits.max", 5);
 
       shop.awaitMax(5);
+    }
+  }
+
+  @Test
+  void aListenerTakesNothingFromTheThreadThatStartedTheApplication() throws Exception {
+    var start =
+        new FutureTask<>(
+            () -> {
+              USER.set("ada");
+              return Shop.start(store.shop());
+            });
+    ThreadGroup group = new ThreadGroup("low");
+    group.setMaxPriority(Thread.MIN_PRIORITY);
+    new Thread(group, start).start();
+    try (Shop shop = start.get()) {
+      var seen = new CompletableFuture<String>();
+      shop.live()
+          .onChange(
+              limits -> seen.complete(USER.get() + " " + Thread.currentThread().getPriority()));
+
+      store.put("shop/limits.max", 5);
+
+      await().until(seen::isDone);
+      assertThat(seen).isCompletedWithValue("null " + Thread.NORM_PRIORITY);
     }
   }
 

@@ -39,7 +39,7 @@ final class SystemScheduler extends Scheduler {
   private final ElasticExecutor shared;
   private final Queue<Runnable> unstarted = new ConcurrentLinkedQueue<>(); // for lack of a thread
 
-  /** Creates the threads of a connection, which have its number in their names. */
+  /** Creates the threads of a connection, with its number and the caller's context class loader. */
   static SystemScheduler create() {
     String name = "rondo-" + CONNECTIONS.incrementAndGet();
     var timers = new ScheduledThreadPoolExecutor(1);
@@ -85,12 +85,7 @@ final class SystemScheduler extends Scheduler {
   }
 
   private static ThreadFactory daemons(String name) {
-    AtomicInteger number = new AtomicInteger();
-    return task -> {
-      Thread thread = new Thread(task, name + "-" + number.incrementAndGet());
-      thread.setDaemon(true);
-      return thread;
-    };
+    return new DaemonThreads(name, Thread.currentThread().getContextClassLoader());
   }
 
   @Override

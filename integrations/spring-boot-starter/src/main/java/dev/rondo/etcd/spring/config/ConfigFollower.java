@@ -33,7 +33,7 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
   private final WatchedFolders folders;
   private final BeanRefresh refresh;
   private final EnvironmentUpdater updater;
-  private final Thread thread = new Thread(this::follow, "rondo-config");
+  private final Thread thread = newThread(this::follow);
   private volatile boolean isClosed; // a listener may swallow the interrupt
 
   private volatile @Nullable Code outage; // why the last read failed
@@ -54,7 +54,20 @@ public final class ConfigFollower implements ApplicationListener<ApplicationCont
     this.folders = imported.folders();
     this.refresh = BeanRefresh.of(context);
     this.updater = new EnvironmentUpdater(context, imported.sources(), records, bindings, refresh);
+  }
+
+  /** The thread takes only the class loader from the one that starts the application. */
+  @SuppressWarnings("ThreadPriorityCheck") // restores the default
+  private static Thread newThread(Runnable task) {
+    ThreadGroup group = Thread.currentThread().getThreadGroup();
+    while (group.getMaxPriority() < Thread.NORM_PRIORITY && group.getParent() != null) {
+      group = group.getParent();
+    }
+    Thread thread = new Thread(group, task, "rondo-config", 0, false);
     thread.setDaemon(true);
+    thread.setPriority(Thread.NORM_PRIORITY);
+    thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
+    return thread;
   }
 
   @Override
