@@ -25,6 +25,7 @@ import dev.rondo.etcd.kv.transact.TransactResult;
 import dev.rondo.etcd.kv.transact.Transaction;
 import dev.rondo.etcd.kv.transact.run.TransactCall;
 import dev.rondo.etcd.kv.transact.run.TransactScope;
+import dev.rondo.etcd.kv.typed.decode.DecodedContents;
 import dev.rondo.etcd.kv.typed.decode.TypedKeys;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchBatch;
@@ -553,6 +554,10 @@ public class AsyncKvClient {
   /** Returns a view of the keys under a prefix; see {@link KvClient#typed}. */
   public <T> AsyncTypedKv<T> typed(String prefix, Codec<T> codec) {
     return new AsyncTypedKv<>(this, typedKeys(prefix, codec), /* decodesOnCaller= */ false);
+  }
+
+  <T> DecodedContents<T> newContents(TypedKeys<T> keys) {
+    return new DecodedContents<>(keys, calls);
   }
 
   <T> TypedKeys<T> typedKeys(String prefix, Codec<T> codec) {

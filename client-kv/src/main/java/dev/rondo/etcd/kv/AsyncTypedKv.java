@@ -162,7 +162,11 @@ public class AsyncTypedKv<T> {
 
   /** See {@link TypedKv#cache(Consumer)}. */
   public CompletableFuture<TypedCache<T>> cache(Consumer<CacheOptions> options) {
-    var contents = new DecodedContents<>(keys);
+    return cache(options, kv.newContents(keys));
+  }
+
+  CompletableFuture<TypedCache<T>> cache(
+      Consumer<CacheOptions> options, DecodedContents<T> contents) {
     return Operations.open(
         "cache",
         kv.cache(keys.range(), options, contents),

@@ -163,7 +163,10 @@ public class TypedKv<T> {
 
   /** Does the same as {@link #cache()} with options. */
   public TypedCache<T> cache(Consumer<CacheOptions> options) {
-    return Blocking.await(direct.cache(options));
+    var contents = kv.direct().newContents(keys);
+    var opened = direct.cache(options, contents);
+    contents.codec().helpUntil(opened, kv.settings().timeout());
+    return Blocking.await(opened);
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.observed.LatestValue;
+import dev.rondo.etcd.balancer.internal.time.BackgroundCodec;
 import dev.rondo.etcd.balancer.internal.time.TaskLoop;
 import dev.rondo.etcd.coordination.registry.DirectoryStatus;
 import dev.rondo.etcd.coordination.registry.DirectoryStatus.State;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,8 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
   private final KeyRange range;
   private final TaskLoop tasks;
   private final ServiceLists<T> lists;
+  private final BackgroundCodec<T> codec;
+  private final CompletableFuture<Void> loadedOrEnded = new CompletableFuture<>();
   private final LatestValue<DirectoryStatus> statuses = new LatestValue<>();
   private final AtomicReference<@Nullable EtcdException> end = new AtomicReference<>();
 
@@ -49,7 +53,10 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
     this.range = range;
     this.tasks = TaskLoop.onPool(context.scheduler());
     this.lists = new ServiceLists<>(tasks);
-    this.index = new ServiceIndex<>(context, tasks, grace, lists);
+    this.codec =
+        new BackgroundCodec<>(
+            context.codec(), range, context.scheduler(), context.kv().settings().timeout());
+    this.index = new ServiceIndex<>(context, codec, tasks, grace, lists);
   }
 
   /** Starts to load the directory. */
@@ -98,6 +105,7 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
     KeyCache followed = cache;
     if (isIndexed && !lists.isLoaded() && followed != null && isInService(followed.state())) {
       lists.loaded();
+      loadedOrEnded.complete(null);
     }
     statuses.set(status());
   }
@@ -172,10 +180,11 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
   @Override
   public void awaitLoaded(Duration timeout) {
     Objects.requireNonNull(timeout, "timeout");
+    Duration left = codec.helpUntil(loadedOrEnded, timeout);
     if (!lists.isLoaded()
-        && !context.await(statuses, () -> status().state() != State.LOADING, timeout)) {
-      throw context.waitFailed(
-          OPERATION, WriteOutcome.NOT_APPLIED, "not loaded within " + timeout, lastFailure());
+        && !context.await(statuses, () -> status().state() != State.LOADING, left)) {
+      String late = codec.explain("not loaded within " + timeout);
+      throw context.waitFailed(OPERATION, WriteOutcome.NOT_APPLIED, late, lastFailure());
     }
     checkReadable();
   }
@@ -187,6 +196,7 @@ public final class CachedDirectory<T> implements ServiceDirectory<T> {
 
   private void end(EtcdException reason) {
     if (end.compareAndSet(null, reason)) {
+      loadedOrEnded.complete(null);
       tasks.execute(this::release);
     }
   }

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.coordination.registry.sync;
 
 import dev.rondo.etcd.api.Bytes;
+import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.DecodingException;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
@@ -24,6 +25,7 @@ final class ServiceIndex<T> {
   private static final Logger log = LoggerFactory.getLogger(ServiceIndex.class);
 
   private final RegistryContext<T> context;
+  private final Codec<T> codec;
   private final TaskLoop tasks;
   private final Duration grace;
   private final ServiceLists<T> lists;
@@ -31,8 +33,14 @@ final class ServiceIndex<T> {
   private final Map<String, ServiceInstances<T>> services = new HashMap<>();
   private final Map<String, ServiceInstances<T>> changed = new TreeMap<>(); // by the current batch
 
-  ServiceIndex(RegistryContext<T> context, TaskLoop tasks, Duration grace, ServiceLists<T> lists) {
+  ServiceIndex(
+      RegistryContext<T> context,
+      Codec<T> codec,
+      TaskLoop tasks,
+      Duration grace,
+      ServiceLists<T> lists) {
     this.context = context;
+    this.codec = codec;
     this.tasks = tasks;
     this.grace = grace;
     this.lists = lists;
@@ -76,7 +84,7 @@ final class ServiceIndex<T> {
   private void decode(InstanceKey key, KeyValue kv) {
     ServiceInstances<T> instances = change(key.service());
     try {
-      instances.put(key.id(), kv.value(context.codec()), kv.lease());
+      instances.put(key.id(), kv.value(codec), kv.lease());
     } catch (DecodingException e) {
       skip(instances, key);
       log.warn("skipping an entry of the registry: {}", e.reason());

@@ -8,6 +8,7 @@ import dev.rondo.etcd.kv.cache.CacheChange;
 import dev.rondo.etcd.kv.cache.CacheEnd;
 import dev.rondo.etcd.kv.cache.CacheListener;
 import dev.rondo.etcd.kv.watch.WatchEvent;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -220,6 +221,18 @@ final class CacheContents {
   /** Tells the listeners that an attempt to load the range has failed. */
   void failed(EtcdException failure) {
     notifiers.forEach(notifier -> notifier.failed(failure));
+  }
+
+  /** See {@code BackgroundCodec.helpUntil}. */
+  void helpUntil(CompletableFuture<?> awaited, Duration timeout) {
+    if (mirror != null) {
+      mirror.codec().helpUntil(awaited, timeout);
+    }
+  }
+
+  /** Returns the description of a timeout, which names the codec if the contents wait for one. */
+  String explain(String timeout) {
+    return mirror == null ? timeout : mirror.codec().explain(timeout);
   }
 
   boolean isOver() {

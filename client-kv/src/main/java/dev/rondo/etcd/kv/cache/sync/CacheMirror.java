@@ -1,5 +1,6 @@
 package dev.rondo.etcd.kv.cache.sync;
 
+import dev.rondo.etcd.balancer.internal.time.BackgroundCodec;
 import dev.rondo.etcd.kv.cache.CacheChange;
 import java.util.List;
 
@@ -10,6 +11,9 @@ public interface CacheMirror {
    * Calls are made one at a time, on a thread of the connection that may block.
    */
   void apply(List<CacheChange> changes);
+
+  /** Returns the codec that {@link #apply} waits for. */
+  BackgroundCodec<?> codec();
 
   /** Releases the contents, once the cache can no longer be read. May be called again. */
   void clear();

@@ -212,7 +212,8 @@ final class CacheWaiters {
         "revision %s was not reached within %s; the cache is at %s"
             .formatted(waiter.revision, timeout, contents.revision());
     Throwable last = lastFailure != null ? lastFailure : watch.loadFailure().orElse(null);
-    EtcdException failure = calls.timedOut("cache", WriteOutcome.NOT_APPLIED, detail, last);
+    EtcdException failure =
+        calls.timedOut("cache", WriteOutcome.NOT_APPLIED, contents.explain(detail), last);
     remove(waiter);
     waiter.future.end(null, failure);
   }

@@ -126,7 +126,7 @@ public final class WatchedKeyCache implements KeyCache {
     if (code == Code.DEADLINE_EXCEEDED || isOutage) {
       Throwable cause = isOutage ? failure : failure.getCause();
       String late = "the cache was not loaded and watched within " + calls.settings().timeout();
-      return calls.timedOut("cache", WriteOutcome.NOT_APPLIED, late, cause);
+      return calls.timedOut("cache", WriteOutcome.NOT_APPLIED, contents.explain(late), cause);
     }
     return known instanceof WatchEndedException
         ? known
@@ -206,7 +206,9 @@ public final class WatchedKeyCache implements KeyCache {
 
   @Override
   public CacheSnapshot awaitRevision(Revision revision) {
-    return Blocking.await(waiters.whenAtLeast(revision, Runnable::run));
+    var reached = waiters.whenAtLeast(revision, Runnable::run);
+    contents.helpUntil(reached, calls.settings().timeout());
+    return Blocking.await(reached);
   }
 
   @Override

@@ -3,6 +3,8 @@ package dev.rondo.etcd.kv.typed.decode;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.DecodingException;
 import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.balancer.internal.Calls;
+import dev.rondo.etcd.balancer.internal.time.BackgroundCodec;
 import dev.rondo.etcd.kv.cache.CacheChange;
 import dev.rondo.etcd.kv.cache.sync.CacheMirror;
 import dev.rondo.etcd.kv.typed.TypedEntry;
@@ -27,10 +29,22 @@ public final class DecodedContents<T> implements CacheMirror {
       KeyValue stored, @Nullable TypedEntry<T> good, @Nullable DecodingException failure) {}
 
   private final TypedKeys<T> keys;
+  private final BackgroundCodec<T> codec;
+  private final TypedKeys<T> decoder; // with that codec, so only for apply
   private volatile TreePMap<Bytes, DecodedValue<T>> values = TreePMap.empty();
 
-  public DecodedContents(TypedKeys<T> keys) {
+  /** Creates empty contents. To be called by the thread that opens the cache. */
+  public DecodedContents(TypedKeys<T> keys, Calls calls) {
     this.keys = keys;
+    this.codec =
+        new BackgroundCodec<>(
+            keys.codec(), keys.range(), calls.scheduler(), calls.settings().timeout());
+    this.decoder = new TypedKeys<>(keys.prefix(), codec, keys.onUndecodable(), null);
+  }
+
+  @Override
+  public BackgroundCodec<T> codec() {
+    return codec;
   }
 
   TypedKeys<T> keys() {
@@ -62,7 +76,7 @@ public final class DecodedContents<T> implements CacheMirror {
 
   private DecodedValue<T> decode(KeyValue kv, @Nullable DecodedValue<T> before) {
     try {
-      return new DecodedValue<>(kv, keys.entry(kv), null);
+      return new DecodedValue<>(kv, decoder.entry(kv), null);
     } catch (DecodingException e) {
       log.warn("a typed cache keeps the last good value, if any: {}", e.reason());
       // A difference leaves out that a key was deleted and created again.
