@@ -75,8 +75,9 @@ public sealed interface Connection extends AutoCloseable permits GrpcConnection 
 
   /**
    * Returns why calls cannot succeed now, in one line for people: no endpoint can be reached, the
-   * cluster has no leader, the login is refused, or the connection is closed. Makes no call, so it
-   * knows of the leader and the login only what recent calls have shown.
+   * cluster has no leader, the login is refused or waits for its credentials, or the connection is
+   * closed. Makes no call, so it knows of the leader and the login only what recent calls have
+   * shown.
    */
   Optional<String> outageReason();
 

@@ -325,6 +325,11 @@ public record GrpcCalls(
       String reason = "the cluster has no leader: " + reachability.description();
       return Optional.of(Advice.addTo(reason, Code.NO_LEADER));
     }
+    if (tokens != null && tokens.waitsForCredentials()) {
+      return Optional.of(
+          "the supplier or file of the credentials blocks. If a static initializer makes this call,"
+              + " move the supplier to another class");
+    }
     return refusedLogin().map(AttemptFailure::detail);
   }
 

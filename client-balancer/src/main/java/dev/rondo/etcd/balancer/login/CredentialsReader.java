@@ -22,12 +22,14 @@ final class CredentialsReader<T> {
   /** The time after which a supplier is interrupted. */
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+  private static final Duration OVERDUE = Duration.ofSeconds(1);
   private static final Logger log = ConnectionLog.get();
 
   private final Supplier<T> supplier;
   private final Executor threads;
   private final Scheduler scheduler;
   private @Nullable Thread reading; // guarded by this
+  private long readingSince; // guarded by this
   private boolean isClosed; // guarded by this
 
   CredentialsReader(Supplier<T> supplier, Executor threads, Scheduler scheduler) {
@@ -58,7 +60,13 @@ final class CredentialsReader<T> {
     }
     Timer timer = scheduler.after(TIMEOUT, this::timedOut);
     reading = Thread.currentThread();
+    readingSince = scheduler.nanoTime();
     return timer;
+  }
+
+  /** Returns whether the read in flight has taken long enough to be the reason for a timeout. */
+  synchronized boolean isOverdue() {
+    return reading != null && scheduler.since(readingSince).compareTo(OVERDUE) >= 0;
   }
 
   private synchronized void end(Timer timer) {

@@ -81,6 +81,11 @@ public final class Login implements TokenSource {
       return CompletableFuture.completedFuture(false);
     }
 
+    /** See {@link TokenSource#waitsForCredentials}. */
+    default boolean waitsForCredentials() {
+      return false;
+    }
+
     /** See {@link TokenSource#user}. */
     default Optional<String> user() {
       return Optional.empty();
@@ -145,6 +150,11 @@ public final class Login implements TokenSource {
     scheduler.after(
         Duration.ofNanos(scheduler.random().nextLong(SPREAD.toNanos())),
         () -> begin(() -> current == token));
+  }
+
+  @Override
+  public boolean waitsForCredentials() {
+    return current == null && authenticator.waitsForCredentials();
   }
 
   @Override

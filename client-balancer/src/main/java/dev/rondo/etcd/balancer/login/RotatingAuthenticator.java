@@ -80,6 +80,11 @@ final class RotatingAuthenticator<T> implements Login.Authenticator {
   }
 
   @Override
+  public boolean waitsForCredentials() {
+    return reader.isOverdue();
+  }
+
+  @Override
   public Optional<String> user() {
     return user;
   }

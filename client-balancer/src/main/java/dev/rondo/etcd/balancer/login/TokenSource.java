@@ -28,6 +28,11 @@ public sealed interface TokenSource permits StaticTokenSource, Login {
   /** Returns why the last login was refused, for callers whose wait for a token has timed out. */
   Optional<EtcdException> refusal();
 
+  /** Returns whether there is no token because the source of the credentials blocks. */
+  default boolean waitsForCredentials() {
+    return false;
+  }
+
   /** Returns the name with which the client has last logged in; empty if it is given tokens. */
   Optional<String> user();
 

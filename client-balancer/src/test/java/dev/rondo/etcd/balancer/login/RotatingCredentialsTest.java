@@ -204,6 +204,15 @@ class RotatingCredentialsTest {
     await().untilAsserted(() -> assertThat(steps).containsExactly("asked", "interrupted"));
   }
 
+  @Test
+  void aTimeoutNamesASupplierThatBlocks() {
+    Connection connection =
+        connect(within(100).tokenFrom(() -> block(new CopyOnWriteArrayList<>())));
+    String reason = "not logged in within PT0.1S: the supplier or file of the credentials blocks";
+
+    await().untilAsserted(() -> assertFails(get(connection), Code.DEADLINE_EXCEEDED, reason));
+  }
+
   private static String block(List<String> steps) {
     steps.add("asked");
     try {
