@@ -12,12 +12,14 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles the program of the page about Kotlin with Kotlin's compiler, and runs it. */
+/** Compiles the code of the page about Kotlin with Kotlin's compiler, and runs it. */
 @FullRun.Programs
 class KotlinTest {
   private static final Path PAGE = Path.of("../docs/integrations/kotlin.md");
@@ -34,19 +36,38 @@ class KotlinTest {
       fun young(key: String): Compare = Compare.version(key).hasRelation(Compare.Relation.LESS, 3)
       """;
 
-  @TempDir private Path folder;
+  @TempDir private static Path folder;
+  private static String classPath;
 
-  @Test
-  void theProgramOfThePageCompilesWithoutWarningsAndRuns() throws Exception {
-    String program = new ManualPage(PAGE).blocks("kotlin").get(0);
-    String classPath = resolve(LIBRARIES) + File.pathSeparator + ownClassPath();
+  @BeforeAll
+  static void compileThePageWithoutWarnings() throws Exception {
+    String program =
+        new ManualPage(PAGE)
+            .blocks("kotlin").stream()
+                .flatMap(String::lines)
+                .sorted(Comparator.comparing(line -> !line.startsWith("import ")))
+                .collect(joining("\n", "", "\n"));
+    classPath = resolve(LIBRARIES) + File.pathSeparator + ownClassPath();
     assertThat(program).doesNotContain("`", "*");
 
-    compile(Files.writeString(folder.resolve("Shop.kt"), program + OTHER_NAMES), classPath);
-    ProgramResult result = run(folder + File.pathSeparator + classPath);
+    compile(Files.writeString(folder.resolve("Shop.kt"), program + OTHER_NAMES));
+  }
 
-    assertThat(result.code()).as(result.output()).isZero();
-    assertThat(result.output().lines())
+  @Test
+  void aCancelledCoroutineLeavesALockBehindUnlessItUsesTheFormOfThePage() throws Exception {
+    assertThat(run("CancellationsKt"))
+        .containsSubsequence(
+            "await().use: 1 holders",
+            "awaitAndUse: 0 holders",
+            "awaitAndUse with an Optional: 0 holders",
+            "cancelled while waiting: the next caller gets the lock",
+            "10 handles were closed at their end",
+            "10 handles were closed by a cancellation");
+  }
+
+  @Test
+  void theProgramOfThePageRuns() throws Exception {
+    assertThat(run("ShopKt"))
         .containsSubsequence(
             "shop/state has 4 bytes",
             "shop/logo has 3 bytes",
@@ -54,7 +75,7 @@ class KotlinTest {
             "shop/address has 20 bytes");
   }
 
-  private void compile(Path source, String classPath) throws Exception {
+  private static void compile(Path source) throws Exception {
     List<String> arguments =
         List.of(
             "-cp",
@@ -69,14 +90,19 @@ class KotlinTest {
             classPath,
             "-d",
             folder.toString(),
-            source.toString());
+            source.toString(),
+            "src/test/resources/kotlin/Cancellations.kt");
     ProgramResult result = JavaProgram.run(Duration.ofMinutes(5), List.of(), arguments);
     assertThat(result.code()).as(result.output()).isZero();
   }
 
-  private static ProgramResult run(String classPath) throws Exception {
+  private static Stream<String> run(String program) throws Exception {
     try (CompanionCluster cluster = CompanionCluster.builder().start()) {
-      return JavaProgram.run(List.of("-cp", classPath, "ShopKt", cluster.endpoints().get(0)));
+      String all = folder + File.pathSeparator + classPath;
+      ProgramResult result =
+          JavaProgram.run(List.of("-cp", all, program, cluster.endpoints().get(0)));
+      assertThat(result.code()).as(result.output()).isZero();
+      return result.output().lines();
     }
   }
 
