@@ -86,6 +86,7 @@ public final class CompanionCluster implements AutoCloseable {
   static CompanionCluster start(CompanionSettings settings, Function<Path, Disk> disks) {
     RatisLogs.quiet();
     try {
+      NeededLibraries.requireUnsafe();
       NeededLibraries.tryNetty();
       return startOrClose(new CompanionCluster(settings), disks);
     } catch (RuntimeException | LinkageError e) {

@@ -102,6 +102,21 @@ final class NeededLibraries {
     var unused = new DefaultHttp2HeadersDecoder();
   }
 
+  /** Ratis has its own copy of protobuf, which would fail only on its threads. */
+  @SuppressWarnings("UnusedException") // explain would take that cause for a wrong version
+  static void requireUnsafe() {
+    try {
+      Class.forName("org.apache.ratis.thirdparty.com.google.protobuf.UnsafeUtil");
+    } catch (ClassNotFoundException e) {
+      // another version of Ratis, which is explained if it fails
+    } catch (ExceptionInInitializerError | NoClassDefFoundError e) {
+      throw new IllegalStateException(
+          "the companion needs sun.misc.Unsafe: start the JVM with"
+              + " --sun-misc-unsafe-memory-access=allow. The error was "
+              + e);
+    }
+  }
+
   /** Returns an explanation if a library has caused {@code failure}. */
   static Optional<IllegalStateException> explain(Throwable failure) {
     var error = linkageFailure(failure);

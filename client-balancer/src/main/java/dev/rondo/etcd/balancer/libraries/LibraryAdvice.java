@@ -20,9 +20,7 @@ public final class LibraryAdvice {
   /** Returns the description of {@code error} for users. */
   public static String of(LinkageError error) {
     Throwable cause = error.getCause(); // of a class that could not be initialized
-    return "a library is missing or has an incompatible version. "
-        + Problems.TEXT
-        + REMEDY
+    return Problems.TEXT
         + ". The error was "
         + error
         + (cause == null || cause instanceof ClassNotFoundException ? "" : " (" + cause + ")");
@@ -30,8 +28,24 @@ public final class LibraryAdvice {
 
   /** Searches the class path once, and only after an error. */
   private static final class Problems {
-    static final String TEXT =
-        Stream.of(Library.values()).flatMap(each -> problem(each).stream()).collect(joining());
+    static final String TEXT = problems();
+  }
+
+  private static String problems() {
+    List<Library> denied =
+        Stream.of(Library.NETTY, Library.PROTOBUF)
+            .filter(each -> !LibraryCheck.passes(each) && UnsafeAccess.isDenied())
+            .toList();
+    String found =
+        Stream.of(Library.values())
+            .filter(each -> !denied.contains(each) || !versions(each.jars()).isEmpty())
+            .flatMap(each -> problem(each).stream())
+            .collect(joining());
+    String versions = "a library is missing or has an incompatible version. " + found + REMEDY;
+    if (denied.isEmpty()) {
+      return versions;
+    }
+    return UnsafeAccess.advice(denied) + (found.isEmpty() ? "" : ". Also, " + versions);
   }
 
   private static Optional<String> problem(Library library) {

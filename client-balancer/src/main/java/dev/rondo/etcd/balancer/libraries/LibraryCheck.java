@@ -15,8 +15,8 @@ public final class LibraryCheck {
   private LibraryCheck() {}
 
   /**
-   * Throws a {@link LinkageError} if gRPC or protobuf is too old, or Netty's HTTP/2 does not fit
-   * its core.
+   * Throws a {@link LinkageError} if gRPC or protobuf is too old, protobuf cannot encode on this
+   * JVM, or Netty's HTTP/2 does not fit its core.
    */
   public static void run() {
     for (Library library : Library.values()) {
@@ -38,7 +38,7 @@ public final class LibraryCheck {
         switch (library) {
           case GRPC -> LoadBalancer.DISABLE_SUBCHANNEL_RECONNECT_KEY; // the newest API that we need
           case NETTY -> new DefaultHttp2HeadersDecoder();
-          case PROTOBUF -> StatusResponse.getDefaultInstance();
+          case PROTOBUF -> StatusResponse.newBuilder().setVersion("3").build().toByteArray();
           case GUAVA -> library; // gRPC uses it at once
         };
   }

@@ -359,11 +359,11 @@ class ClassPathTest {
     return JavaProgram.run(command);
   }
 
-  private static String join(List<File> classPath) {
+  static String join(List<File> classPath) {
     return classPath.stream().map(File::getPath).collect(Collectors.joining(File.pathSeparator));
   }
 
-  private static String programs() throws URISyntaxException {
+  static String programs() throws URISyntaxException {
     return Path.of(ClientProgram.class.getProtectionDomain().getCodeSource().getLocation().toURI())
         .toString();
   }

@@ -43,7 +43,7 @@ public final class ClientProgram {
     System.out.println(LAST_WORDS);
   }
 
-  private static void use(Etcd etcd) throws Exception {
+  static void use(Etcd etcd) throws Exception {
     try (var lease = etcd.leases().keep(Duration.ofSeconds(30));
         var cache = etcd.kv().cache(KeyRange.prefix("orders/"));
         WatchIterator changes = etcd.kv().watchIterator(KeyRange.prefix("orders/"))) {
