@@ -174,8 +174,8 @@ public final class Campaign implements AutoCloseable {
               term,
               () -> recipes.scheduler().executeBlocking(() -> endAfterExit(won)));
       Election.warnIfFailed(loss);
-      if (loss != null && !isStopped && !recipes.scheduler().isClosed()) {
-        log.info(Election.LOST, name, loss.reason());
+      if (loss != null && !isStopped) {
+        won.logLoss();
       }
       backoff.reset();
     } catch (InterruptedException e) {
@@ -183,17 +183,25 @@ public final class Campaign implements AutoCloseable {
     } catch (Exception | Error e) {
       FailureLog.warn(log, Election.TASK_FAILED, e);
       backoff.led(recipes.scheduler().since(start));
+    } finally {
+      resign(won);
+    }
+  }
+
+  /** Waits for etcd only once: a session of its own takes the key with it. */
+  private void resign(Leadership won) {
+    if (recipes.sessions().given() == null) {
+      var unused = won.closeAsync();
+      won.key().session().close();
+    } else {
+      won.close();
     }
   }
 
   /** Does what the campaign's thread cannot, because it never returns from {@code System.exit}. */
   private void endAfterExit(Leadership won) {
     isStopped = true;
-    if (recipes.sessions().given() == null) {
-      won.key().session().close();
-    } else {
-      won.close();
-    }
+    resign(won);
     ended.complete(null);
   }
 

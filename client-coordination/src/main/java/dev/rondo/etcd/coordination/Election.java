@@ -38,7 +38,7 @@ public final class Election {
   private static final String OPERATION = "election";
 
   static final String CAMPAIGN_FAILED = "the campaign has failed; this process stands again";
-  static final String LOST = "this process has lost its leadership in {}, and stands again: {}";
+
   static final String TASK_FAILED =
       "the leader's task has failed; this process has resigned and stands again";
 
@@ -181,8 +181,8 @@ public final class Election {
       return false;
     }
     warnIfFailed(loss);
-    if (loss != null && !recipes.scheduler().isClosed()) {
-      log.info(LOST, name, loss.reason());
+    if (loss != null) {
+      leadership.logLoss();
     }
     return loss == null;
   }
@@ -206,35 +206,35 @@ public final class Election {
   /** Runs the task and resigns. Returns null if the leadership has outlived the task. */
   private static <E extends Exception> @Nullable Loss runTask(
       Leadership leadership, LeaderTask<E> task) throws E {
-    return runTask(leadership, task, new CompletableFuture<>(), () -> {});
+    try (leadership) {
+      return runTask(leadership, task, new CompletableFuture<>(), () -> {});
+    }
   }
 
   /**
-   * Does the same, and treats any end of {@code term} as a loss.
+   * Runs the task without resigning, and treats any end of {@code term} as a loss.
    *
    * @param onExit runs if the task should end, but has called {@code System.exit}; must not block
    */
   static <E extends Exception> @Nullable Loss runTask(
       Leadership leadership, LeaderTask<E> task, CompletableFuture<Void> term, Runnable onExit)
       throws E {
-    try (leadership) {
-      LeaderThread thread = new LeaderThread(leadership, onExit);
-      var unused = leadership.loss().thenRun(thread::interrupt);
-      unused = term.whenComplete((none, cancelled) -> thread.interrupt());
-      try {
-        task.run(leadership);
-      } catch (Exception e) {
-        if (!thread.end() && !isLoss(leadership, e)) {
-          throw e;
-        }
-        return new Loss(leadership.lossReason(), e);
-      } catch (Error e) {
-        thread.end();
+    LeaderThread thread = new LeaderThread(leadership, onExit);
+    var unused = leadership.loss().thenRun(thread::interrupt);
+    unused = term.whenComplete((none, cancelled) -> thread.interrupt());
+    try {
+      task.run(leadership);
+    } catch (Exception e) {
+      if (!thread.end() && !isLoss(leadership, e)) {
         throw e;
       }
-      // The task may know before the interrupt.
-      return thread.end() || leadership.isLost() ? new Loss(leadership.lossReason(), null) : null;
+      return new Loss(leadership.lossReason(), e);
+    } catch (Error e) {
+      thread.end();
+      throw e;
     }
+    // The task may know before the interrupt.
+    return thread.end() || leadership.isLost() ? new Loss(leadership.lossReason(), null) : null;
   }
 
   private static boolean mayPass(Exception thrown) {

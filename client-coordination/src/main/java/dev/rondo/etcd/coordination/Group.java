@@ -81,20 +81,20 @@ public final class Group implements AutoCloseable {
 
   private Map<String, String> members(CacheSnapshot snapshot) {
     Map<String, String> found = new TreeMap<>();
-    boolean hasOtherKeys = false;
+    Bytes ignored = null;
     for (KeyValue kv : snapshot.map().values()) {
       if (kv.lease().isNone() || kv.key().equals(prefix)) {
-        hasOtherKeys = true;
+        ignored = kv.key();
       } else {
         found.put(kv.key().from(prefix.size()).utf8(), kv.value().utf8());
       }
     }
-    if (!hasWarned.getAndSet(hasOtherKeys) && hasOtherKeys) {
+    if (!hasWarned.getAndSet(ignored != null) && ignored != null) {
       log.warn(
-          "the group with the keys {} ignores a key without a lease or a name. Delete that key;"
+          "a group ignores {}, a key without a lease or a name. Delete that key;"
               + " a running member of its name then returns. To edit a member's value,"
               + " use etcdctl put --ignore-lease",
-          members.range());
+          KeyRange.key(ignored));
     }
     return found;
   }

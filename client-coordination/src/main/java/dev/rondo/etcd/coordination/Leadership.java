@@ -30,19 +30,31 @@ public final class Leadership extends HeldLock {
   }
 
   /**
-   * Waits for a thread that works for this leader, and that the caller has asked to end. In a
-   * leader's task, use this in place of {@link Thread#join()}: it waits as {@link Campaign#close}
+   * Asks a thread that works for this leader to end, and waits for it as {@link Campaign#close}
    * waits for the task. So it warns with the thread's stack after one time to live, and does not
    * wait for a thread that has called {@code System.exit}. An interrupt does not end the wait, and
    * is preserved.
    *
+   * @param stop asks the thread to end, such as {@code worker::interrupt}
    * @return true if the thread has ended, false if it has called {@code System.exit}
    */
-  public boolean join(Thread worker) {
+  public boolean stopAndJoin(Thread worker, Runnable stop) {
+    Objects.requireNonNull(stop, "stop");
     if (Objects.requireNonNull(worker, "worker").equals(Thread.currentThread())) {
       throw new IllegalArgumentException("worker must be another thread, was the calling one");
     }
+    stop.run();
     return monitor(worker).join();
+  }
+
+  /** Logs the loss of a candidate that stands again, which it cannot once its client is closed. */
+  void logLoss() {
+    if (!scheduler.isClosed() && !key().session().hasEndedWithClient()) {
+      log.info(
+          "this process has lost its leadership in {}, and stands again: {}",
+          key().role().name(),
+          lossReason());
+    }
   }
 
   /** Returns a monitor for a thread that has just been asked to end its work for this leader. */

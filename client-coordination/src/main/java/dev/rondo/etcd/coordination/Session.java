@@ -46,6 +46,8 @@ public final class Session implements AutoCloseable {
   private static final long NUMBERS = 1_000_000_000_000L; // of one session
   static final String LEASE_GONE = "etcd no longer has its lease";
 
+  private static final String CLIENT_CLOSED = "the client was closed";
+
   private final Connection connection;
   private final KeptLease lease;
   private final Duration margin;
@@ -115,8 +117,8 @@ public final class Session implements AutoCloseable {
   /** Ends the session before its lease can expire, or because that no longer exists. */
   private void leaseEnded() {
     LeaseStatus status = lease.status();
-    if (status.state() == LeaseState.LOST) {
-      end(LEASE_GONE);
+    if (status.state() == LeaseState.LOST || status.state() == LeaseState.CLOSED) {
+      end(status.state() == LeaseState.LOST ? LEASE_GONE : CLIENT_CLOSED);
       return;
     }
     String cause =
@@ -185,6 +187,10 @@ public final class Session implements AutoCloseable {
 
   Duration ttl() {
     return lease.ttl();
+  }
+
+  boolean hasEndedWithClient() {
+    return CLIENT_CLOSED.equals(endReason.get());
   }
 
   boolean wasClosed() {

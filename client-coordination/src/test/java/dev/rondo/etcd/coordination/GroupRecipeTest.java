@@ -98,11 +98,11 @@ class GroupRecipeTest extends TwoProcesses {
     seen.onChange(members -> {});
 
     for (int warnings = 1; warnings <= 2; warnings++) {
-      kv.put("a/secret-name", "secret-value");
+      kv.put("a/edited", "secret-value");
       member.update("busy");
       cluster.advance(MOMENT);
       assertThat(seen.members()).isEqualTo(Map.of("first", "busy"));
-      kv.delete("a/secret-name");
+      kv.delete("a/edited");
       cluster.advance(MOMENT);
 
       assertThat(log.text().lines().filter(line -> line.contains("WARN")))
@@ -110,7 +110,7 @@ class GroupRecipeTest extends TwoProcesses {
           .allSatisfy(
               line ->
                   assertThat(line)
-                      .contains("a/", "without a lease or a name")
+                      .contains("a/edited", "without a lease or a name")
                       .doesNotContain("secret"));
     }
   }

@@ -44,6 +44,11 @@ class LostLeadershipTest extends TwoProcesses {
   }
 
   @Test
+  void namesAClosedClient() {
+    assertLoss(connection::close, "its session has ended, because the client was closed");
+  }
+
+  @Test
   void namesAPause() {
     assertLoss(
         () -> {

@@ -25,8 +25,8 @@ abstract class TwoProcesses {
 
   final SimulatedCluster cluster = new SimulatedCluster(1);
   final SimulatedProcess process = cluster.newProcess();
-  final CoordinationClient first =
-      CoordinationClient.over(cluster.connect(process, Connection.builder()));
+  final Connection connection = cluster.connect(process, Connection.builder());
+  final CoordinationClient first = CoordinationClient.over(connection);
   final CoordinationClient second = CoordinationClient.over(cluster.connect());
   final KvClient kv = KvClient.over(cluster.connect());
 

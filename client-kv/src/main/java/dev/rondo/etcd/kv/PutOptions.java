@@ -88,8 +88,8 @@ public final class PutOptions {
    * revoked in the background. After an unknown outcome it stays, so the key expires in time if it
    * was written. A write that arrives after the expiry fails with {@code LEASE_NOT_FOUND}.
    *
-   * <p>When the same client writes the key again with this option, it revokes the former lease in
-   * the background, unless that has other keys.
+   * <p>When the same client writes the key again with this option, it revokes the former lease
+   * within 10 seconds, unless that has other keys by then.
    *
    * <p>The puts of one transaction that have the same time share a lease, which is revoked if none
    * of them runs. {@code putAll} refuses this option. It cannot be combined with {@link #lease} or

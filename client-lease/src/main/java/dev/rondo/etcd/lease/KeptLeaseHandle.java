@@ -193,7 +193,8 @@ final class KeptLeaseHandle implements KeptLease {
 
   @Override
   public void close() {
-    endOnOwnThread().limitedBy(renewer.revocationWait()).await(ttl());
+    Duration remaining = status().remaining(); // zero after the close
+    endOnOwnThread().await(renewer.revocationWait(), remaining);
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.rondo.etcd.lease;
 
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.OutageWait;
+import dev.rondo.etcd.balancer.internal.time.Durations;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,9 @@ import org.slf4j.LoggerFactory;
  */
 final class PendingRevocation {
   private static final Logger log = LoggerFactory.getLogger(PendingRevocation.class);
+
+  /** A new leader may have given more time to a lease that has expired by our clock. */
+  private static final Duration SHORTEST_WAIT = Duration.ofMillis(500);
 
   private final Scheduler scheduler;
   private final LeaseId id;
@@ -60,9 +64,10 @@ final class PendingRevocation {
         executor);
   }
 
-  /** Returns this revocation for a caller that does not wait through an outage. */
-  PendingRevocation limitedBy(OutageWait wait) {
-    return new PendingRevocation(scheduler, id, wait.start(call));
+  /** Waits neither through an outage, nor much longer than the lease lives anyway. */
+  void await(OutageWait outage, Duration remaining) {
+    new PendingRevocation(scheduler, id, outage.start(call))
+        .await(Durations.max(remaining, SHORTEST_WAIT));
   }
 
   /** Waits for the revocation, but no longer than {@code timeout}. Preserves an interrupt. */

@@ -284,7 +284,8 @@ final class RegrantingLease implements SelfHealingLease, LeaseRegistry.Keeper {
 
   @Override
   public void close() {
-    revocationOnOwnThread().limitedBy(leases.renewer().revocationWait()).await(ttl());
+    Duration remaining = status().remaining(); // zero after the close
+    revocationOnOwnThread().await(leases.renewer().revocationWait(), remaining);
   }
 
   @Override

@@ -3,7 +3,6 @@ package dev.rondo.etcd.kv.write;
 import static dev.rondo.etcd.balancer.internal.FailureCodes.hasCode;
 
 import com.google.protobuf.ByteString;
-import dev.rondo.etcd.api.CallSettings;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
@@ -152,10 +151,10 @@ public final class ExpiringWrite {
             revision,
             calls.scheduler().deadline(TimeUnit.SECONDS.toNanos(grant.getTTL())),
             caller.mayBeRepeated());
+    String operation = caller.operation(); // so that no timer keeps the request and its values
     calls
-        .shared(LatestLeases.class, LatestLeases::new)
-        .replace(keys, written)
-        .ifPresent(former -> release(former.id()));
+        .shared(LatestLeases.class, () -> new LatestLeases(calls.scheduler()))
+        .written(keys, written, former -> release(calls, operation, former));
   }
 
   private void failed(Throwable failure) {
@@ -184,7 +183,7 @@ public final class ExpiringWrite {
   }
 
   private void release(LeaseGrantRequest grant) {
-    release(grant.getID());
+    release(sender.calls(), caller.operation(), grant.getID());
   }
 
   /**
@@ -192,12 +191,11 @@ public final class ExpiringWrite {
    * transaction, the response is that of the second run. The application may also have given it
    * another key. The caller does not wait for this, but a graceful close does.
    */
-  private void release(long id) {
-    CallSettings settings = sender.calls().settings().with(call -> call.background(true));
-    Calls calls = sender.calls().with(settings).followUp();
+  private static void release(Calls callers, String operation, long id) {
+    Calls calls = callers.with(callers.settings().with(call -> call.background(true))).followUp();
     Runnable onEnd;
     try {
-      onEnd = calls.begin(caller.operation());
+      onEnd = calls.begin(operation);
     } catch (EtcdException closed) {
       return;
     }

@@ -1,16 +1,23 @@
 package dev.rondo.etcd.kv.write;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import io.grpc.Deadline;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The leases of a connection's latest writes with a time to live, by their keys. When the same keys
@@ -20,6 +27,15 @@ import java.util.zip.Checksum;
 final class LatestLeases {
   /** About 8 MB. A lease that is forgotten expires by itself. */
   static final int CAPACITY = 50_000;
+
+  /**
+   * Somebody may have just read the former lease, to give it to another key. etcd cannot revoke on
+   * the condition that a lease is empty, so that put has to arrive before the check.
+   */
+  static final Duration GRACE = Duration.ofSeconds(10);
+
+  /** How many former leases of the same keys may wait for the end of their grace. */
+  static final int MAX_FORMER = 32;
 
   /**
    * The lease that a write has given to its keys.
@@ -35,18 +51,53 @@ final class LatestLeases {
   /** By the checksum of the keys, the oldest first. Guarded by this. */
   private final Map<Long, WrittenLease> leases = new LinkedHashMap<>();
 
-  /**
-   * Records a write, and returns the lease that these keys have lost, if it is worth revoking. That
-   * is the given one if the response to a later write has come first.
-   */
-  synchronized Optional<WrittenLease> replace(List<ByteString> keys, WrittenLease written) {
+  /** Those in their grace, by the same checksum, the oldest first. Guarded by this. */
+  private final Map<Long, List<WrittenLease>> former = new HashMap<>();
+
+  private final Scheduler scheduler;
+
+  LatestLeases(Scheduler scheduler) {
+    this.scheduler = scheduler;
+  }
+
+  /** Records a write, and calls {@code release} in due time for a lease that its keys have lost. */
+  void written(List<ByteString> keys, WrittenLease lease, LongConsumer release) {
     long checksum = checksum(keys);
+    Consumer<WrittenLease> endGrace =
+        lost -> {
+          if (removeFormer(checksum, lost) && !lost.expiry().isExpired()) {
+            release.accept(lost.id());
+          }
+        };
+    WrittenLease lost = replace(checksum, lease);
+    if (lost != null && !lost.mayBeRepeated()) {
+      addFormer(checksum, lost).ifPresent(endGrace);
+      scheduler.after(GRACE, () -> endGrace.accept(lost));
+    }
+  }
+
+  /** Returns the earlier lease: the given one if the response to a later write has come first. */
+  private synchronized @Nullable WrittenLease replace(long checksum, WrittenLease written) {
     WrittenLease known = leases.remove(checksum);
     boolean isLatest = known == null || WRITE_ORDER.compare(known, written) < 0;
     leases.put(checksum, isLatest ? written : known);
     forgetOldest();
-    return Optional.ofNullable(isLatest ? known : written)
-        .filter(lost -> !lost.mayBeRepeated() && !lost.expiry().isExpired());
+    return isLatest ? known : written;
+  }
+
+  /** Returns the lease that is now one too many. */
+  private synchronized Optional<WrittenLease> addFormer(long checksum, WrittenLease lease) {
+    List<WrittenLease> waiting = former.computeIfAbsent(checksum, none -> new ArrayList<>());
+    waiting.add(lease);
+    int excess = waiting.size() - MAX_FORMER;
+    return excess > 0 ? Optional.of(waiting.get(excess - 1)) : Optional.empty();
+  }
+
+  private synchronized boolean removeFormer(long checksum, WrittenLease lease) {
+    List<WrittenLease> waiting = former.get(checksum);
+    boolean wasWaiting = waiting != null && waiting.remove(lease);
+    former.remove(checksum, List.of());
+    return wasWaiting;
   }
 
   private void forgetOldest() {

@@ -3,48 +3,76 @@ package dev.rondo.etcd.kv.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.kv.write.LatestLeases.WrittenLease;
-import io.grpc.Deadline;
+import dev.rondo.etcd.testing.FakeTime;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class LatestLeasesTest {
-  private final LatestLeases leases = new LatestLeases();
+  private final FakeTime time = new FakeTime();
+  private final Scheduler scheduler = new ExecutorScheduler(time, time::nanoTime, () -> 0);
+  private final LatestLeases leases = new LatestLeases(scheduler);
+  private final List<Long> released = new ArrayList<>();
+
+  @Test
+  void allButTheNewestFormerLeasesAreReleasedAtOnceAndTheseAfterTheirGrace() {
+    LongStream.range(0, 500).forEach(revision -> write("key", 0, revision));
+
+    time.advance(LatestLeases.GRACE.minusNanos(1));
+    assertThat(released).hasSize(499 - LatestLeases.MAX_FORMER);
+    assertThat(releasedInTheEnd()).isEqualTo(LongStream.range(0, 499).boxed().toList());
+  }
 
   @Test
   void theEarlierWriteLosesItsKeyEvenIfItsResponseComesLater() {
-    assertThat(write("key", 0, 8)).isEmpty();
-    assertThat(write("key", 0, 7)).contains(7L);
-    assertThat(write("key", 0, 9)).contains(8L);
+    write("key", 0, 8);
+    write("key", 0, 7);
+
+    assertThat(releasedInTheEnd()).containsExactly(7L);
   }
 
   @Test
   void aWriteAfterARestoreIsLaterDespiteItsRevision() {
-    assertThat(write("key", 0, 8)).isEmpty();
-    assertThat(write("key", 1, 2)).contains(8L);
+    write("key", 0, 8);
+    write("key", 1, 2);
+
+    assertThat(releasedInTheEnd()).containsExactly(8L);
+  }
+
+  @Test
+  void aLeaseThatHasExpiredCostsNoRequest() {
+    write("key", 0, 1);
+    time.advance(Duration.ofSeconds(59));
+    write("key", 0, 2);
+
+    assertThat(releasedInTheEnd()).isEmpty();
   }
 
   @Test
   void forgetsTheKeyThatWasWrittenLongestAgo() {
-    for (int i = 0; i <= LatestLeases.CAPACITY; i++) {
-      assertThat(write("key" + i, 0, i)).isEmpty();
-    }
+    LongStream.rangeClosed(0, LatestLeases.CAPACITY).forEach(i -> write("key" + i, 0, i));
 
-    assertThat(write("key1", 0, Long.MAX_VALUE)).contains(1L);
-    assertThat(write("key0", 0, Long.MAX_VALUE)).isEmpty();
+    write("key1", 0, Long.MAX_VALUE);
+    write("key0", 0, Long.MAX_VALUE);
+
+    assertThat(releasedInTheEnd()).containsExactly(1L);
   }
 
-  /** Returns the lease to revoke. Each has its revision as its id. */
-  private Optional<Long> write(String key, int epoch, long revision) {
-    var lease =
-        new WrittenLease(
-            revision,
-            epoch,
-            revision,
-            Deadline.after(1, TimeUnit.DAYS),
-            /* mayBeRepeated= */ false);
-    return leases.replace(List.of(ByteString.copyFromUtf8(key)), lease).map(WrittenLease::id);
+  /** Each lease lives for a minute, and has its revision as its id. */
+  private void write(String key, int epoch, long revision) {
+    var expiry = scheduler.deadline(TimeUnit.MINUTES.toNanos(1));
+    var lease = new WrittenLease(revision, epoch, revision, expiry, /* mayBeRepeated= */ false);
+    leases.written(List.of(ByteString.copyFromUtf8(key)), lease, released::add);
+  }
+
+  private List<Long> releasedInTheEnd() {
+    time.advance(LatestLeases.GRACE);
+    return released;
   }
 }

@@ -134,7 +134,9 @@ class PermissionTableTest {
   private static void writeAgain(Etcd user, KvClient root) {
     user.kv().put("orders/2", "open", put -> put.ttl(TTL.multipliedBy(10)));
     var former = root.get("orders/2").orElseThrow().lease();
-    write(user.kv());
+    for (int i = 0; i < 40; i++) {
+      write(user.kv());
+    }
     await().until(() -> user.leases().timeToLive(former).isEmpty());
   }
 

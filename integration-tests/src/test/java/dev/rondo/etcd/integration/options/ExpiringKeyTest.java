@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -218,36 +219,31 @@ class ExpiringKeyTest {
   }
 
   @Test
-  void manyPutsOfOneKeyLeaveOneLease() {
-    for (int round = 0; round < 50; round++) {
-      List<CompletableFuture<PutResult>> puts =
-          Stream.generate(() -> kv.async().put(key, "1", this::expiring)).limit(10).toList();
-      puts.forEach(CompletableFuture::join);
-    }
+  void manyPutsOfOneKeyLeaveFewLeases() {
+    repeat(500, () -> kv.async().put(key, "1", this::expiring));
 
-    assertThat(leasesAfterClose()).containsExactly(stored(key).lease());
+    assertThat(leasesAfterClose()).hasSizeLessThanOrEqualTo(50).contains(stored(key).lease());
   }
 
   @Test
-  void repeatedTransactionsLeaveOneLease() {
-    Op first = Op.put(key + "/a", "", this::expiring);
-    Op second = Op.put(key + "/b", "", this::expiring);
+  void soDoManyTransactionsOfTheSameKeys() {
+    Txn both = Txn.of(Op.put(key, "", this::expiring), Op.put(key + "/other", "", this::expiring));
 
-    kv.txn(Txn.of(first, second));
-    kv.txn(Txn.of(second, first));
+    repeat(100, () -> kv.async().txn(both));
 
-    assertThat(leasesAfterClose()).containsExactly(stored(key + "/a").lease());
+    assertThat(leasesAfterClose()).hasSizeLessThanOrEqualTo(50).contains(stored(key).lease());
   }
 
   @Test
-  void aFormerLeaseStaysIfItHasAnotherKey() {
+  void aFormerLeaseStaysIfItSoonGetsAnotherKey() {
     kv.put(key, "1", this::expiring);
     LeaseId former = stored(key).lease();
+    repeat(10, () -> kv.async().put(key, "2", this::expiring));
+
     member.kv().put(key + "/other", "1", put -> put.lease(former));
+    repeat(50, () -> kv.async().put(key, "3", this::expiring));
 
-    kv.put(key, "2", this::expiring);
-
-    assertThat(leasesAfterClose()).containsExactly(former, stored(key).lease());
+    assertThat(leasesAfterClose()).contains(former);
   }
 
   @Test
@@ -256,9 +252,16 @@ class ExpiringKeyTest {
     kv.with(call -> call.idempotent(true)).put(key, "1", this::expiring);
     LeaseId former = stored(key).lease();
 
-    kv.put(key, "2", this::expiring);
+    repeat(50, () -> kv.async().put(key, "2", this::expiring));
 
-    assertThat(leasesAfterClose()).containsExactly(former, stored(key).lease());
+    assertThat(leasesAfterClose()).contains(former);
+  }
+
+  /** Makes ten calls at a time. */
+  private static void repeat(int times, Supplier<CompletableFuture<?>> call) {
+    for (int made = 0; made < times; made += 10) {
+      Stream.generate(call).limit(10).toList().forEach(CompletableFuture::join);
+    }
   }
 
   @Test

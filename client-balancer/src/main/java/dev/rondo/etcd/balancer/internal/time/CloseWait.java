@@ -3,7 +3,7 @@ package dev.rondo.etcd.balancer.internal.time;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -27,8 +27,10 @@ public final class CloseWait {
 
   private static final Duration AFTER_INTERRUPT = Duration.ofMillis(500);
 
+  private record TrackedRelease(CompletableFuture<?> end, long start) {}
+
   private final Scheduler scheduler;
-  private final Map<CompletableFuture<?>, Long> startTimes = new ConcurrentHashMap<>();
+  private final Set<TrackedRelease> tracked = ConcurrentHashMap.newKeySet();
 
   CloseWait(Scheduler scheduler) {
     this.scheduler = scheduler;
@@ -36,9 +38,9 @@ public final class CloseWait {
 
   /** Notes that a release has started, and returns it. */
   public <T> CompletableFuture<T> track(CompletableFuture<T> release) {
-    if (startTimes.putIfAbsent(release, scheduler.nanoTime()) == null) {
-      var unused = release.whenComplete((value, failure) -> startTimes.remove(release));
-    }
+    var started = new TrackedRelease(release, scheduler.nanoTime());
+    tracked.add(started);
+    var unused = release.whenComplete((value, failure) -> tracked.remove(started));
     return release;
   }
 
@@ -46,10 +48,10 @@ public final class CloseWait {
   public void awaitTracked(Duration timeout) {
     List<CompletableFuture<?>> recent = new ArrayList<>();
     Duration longest = Duration.ZERO;
-    for (var release : startTimes.entrySet()) {
-      Duration left = AT_CLIENT_CLOSE.minus(scheduler.since(release.getValue()));
+    for (TrackedRelease release : tracked) {
+      Duration left = AT_CLIENT_CLOSE.minus(scheduler.since(release.start()));
       if (!left.isNegative()) {
-        recent.add(release.getKey());
+        recent.add(release.end());
         longest = Durations.max(longest, left);
       }
     }

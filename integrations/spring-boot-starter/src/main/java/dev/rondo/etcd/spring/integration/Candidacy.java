@@ -5,6 +5,7 @@ import dev.rondo.etcd.coordination.Election;
 import dev.rondo.etcd.coordination.Leadership;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,22 +13,29 @@ import org.jspecify.annotations.Nullable;
  */
 final class Candidacy {
   private final CandidateCallbacks callbacks;
-  private final @Nullable ClassLoader loader;
+  private final ThreadFactory threads;
   private final CompletableFuture<Campaign> campaign = new CompletableFuture<>();
   private volatile boolean isStopped;
   private volatile @Nullable LeaderTerm term; // the last one
 
-  Candidacy(CandidateCallbacks callbacks, @Nullable ClassLoader loader) {
+  Candidacy(CandidateCallbacks callbacks, ThreadFactory threads) {
     this.callbacks = callbacks;
-    this.loader = loader;
+    this.threads = threads;
+  }
+
+  /**
+   * Returns a factory with the caller's group and class loader, whoever starts a candidacy later.
+   */
+  static ThreadFactory threads() {
+    ThreadGroup group = Thread.currentThread().getThreadGroup();
+    ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    return task -> new CandidateThread(task, group, loader);
   }
 
   void start(Election election) {
     campaign.complete(
         election.startCampaign(
-            callbacks.candidate().getId(),
-            this::lead,
-            task -> new CandidateThread(task, loader).start()));
+            callbacks.candidate().getId(), this::lead, task -> threads.newThread(task).start()));
   }
 
   /** Returns a future that completes when the term is revoked and the candidate has left. */
@@ -59,10 +67,10 @@ final class Candidacy {
       return;
     }
     var served = new CompletableFuture<Optional<RuntimeException>>();
-    Thread thread = new CandidateThread(() -> served.complete(callbacks.serve(next)), loader);
+    Thread thread = threads.newThread(() -> served.complete(callbacks.serve(next)));
     thread.start();
     next.awaitEnd();
-    if (!leadership.join(thread)) {
+    if (!leadership.stopAndJoin(thread, next::yield)) {
       callbacks.stopEndpoints(next.getRole()); // System.exit has skipped the revocation
     }
     Optional<RuntimeException> failure = served.getNow(Optional.empty());
@@ -73,8 +81,9 @@ final class Candidacy {
 
   /** Keeps an application without a server alive, as the thread of Spring's initiator does. */
   private static final class CandidateThread extends Thread {
-    CandidateThread(Runnable task, @Nullable ClassLoader loader) {
-      super(null, task, "rondo-candidate", 0, /* inheritThreadLocals= */ false);
+    @SuppressWarnings("ThreadPriorityCheck") // restores the default
+    CandidateThread(Runnable task, @Nullable ThreadGroup group, @Nullable ClassLoader loader) {
+      super(group, task, "rondo-candidate", 0, /* inheritThreadLocals= */ false);
       setContextClassLoader(loader);
       setPriority(NORM_PRIORITY);
       setDaemon(false);

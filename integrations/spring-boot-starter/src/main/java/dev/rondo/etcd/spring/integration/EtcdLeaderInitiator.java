@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationEventPublisherAware;
@@ -30,7 +31,7 @@ import org.springframework.integration.leader.Context;
 public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEventPublisherAware {
   private final Election election;
   private final Candidate candidate;
-  private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
+  private final ThreadFactory threads = Candidacy.threads();
   private volatile ApplicationEventPublisher events = event -> {};
   private volatile boolean isAutoStartup = true;
   private volatile int phase = Integer.MAX_VALUE - 1000;
@@ -82,7 +83,7 @@ public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEve
   @Override
   public synchronized void start() {
     if (!isRunning()) {
-      var next = new Candidacy(new CandidateCallbacks(candidate, events, this), loader);
+      var next = new Candidacy(new CandidateCallbacks(candidate, events, this), threads);
       CompletableFuture<Void> previous = withdraw(); // its callbacks may still run
       candidacy = next;
       var unused = previous.thenRun(() -> next.start(election));
@@ -92,7 +93,8 @@ public final class EtcdLeaderInitiator implements SmartLifecycle, ApplicationEve
   /**
    * Leaves the election, and waits until the term has been revoked and the candidate has resigned.
    * Called by a candidate or a listener on the thread of an initiator, it does not wait. It treats
-   * callbacks that do not return as {@link dev.rondo.etcd.coordination.Leadership#join} does.
+   * callbacks that do not return as {@link dev.rondo.etcd.coordination.Leadership#stopAndJoin}
+   * does.
    */
   @Override
   public void stop() {

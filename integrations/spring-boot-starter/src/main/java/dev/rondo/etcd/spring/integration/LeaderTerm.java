@@ -85,12 +85,13 @@ public final class LeaderTerm implements Context {
     }
   }
 
-  /** Waits for the end of this term. An interrupt ends the term. */
+  /** Waits for the end of this term, or for an interrupt. */
   void awaitEnd() {
     try {
       end.get();
     } catch (InterruptedException | ExecutionException e) {
-      this.yield();
+      // The campaign wants the term to end, and the caller yields.
+
     }
   }
 

@@ -126,7 +126,7 @@ public enum ProgramStop {
             () -> {
               while (closing.getState() != Thread.State.WAITING
                   && closing.getState() != Thread.State.TIMED_WAITING) {
-                Thread.yield();
+                Thread.onSpinWait();
               }
               closing.interrupt();
             },
