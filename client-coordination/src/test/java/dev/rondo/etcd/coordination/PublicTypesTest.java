@@ -122,6 +122,7 @@ class PublicTypesTest extends TwoProcesses {
             Bytes.utf8("a"),
             Codec.utf8(),
             NEVER,
+            new Thread(() -> {}),
             (Consumer<Object>) any -> {},
             (LeaderTask<RuntimeException>) leadership -> {})
         .filter(MethodType.methodType(type).wrap().returnType()::isInstance)
