@@ -137,6 +137,7 @@ class EtcdLeaderInitiatorTest {
   }
 
   @Test
+  @SuppressWarnings("ThreadPriorityCheck") // the priority is what is tested
   void theCandidatesThreadTakesNothingFromTheCallerOfStart() throws InterruptedException {
     var request = new InheritableThreadLocal<String>();
     var seen = new CompletableFuture<List<?>>();
