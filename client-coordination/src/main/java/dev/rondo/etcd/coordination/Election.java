@@ -38,7 +38,6 @@ public final class Election {
   private static final String OPERATION = "election";
 
   static final String CAMPAIGN_FAILED = "the campaign has failed; this process stands again";
-
   static final String TASK_FAILED =
       "the leader's task has failed; this process has resigned and stands again";
 

@@ -140,7 +140,6 @@ public final class FencedLock implements java.util.concurrent.locks.Lock {
   public void unlock() {
     HeldLock held = owned();
     boolean wasHeld = held.isHeld();
-
     try {
       if (local.getHoldCount() == 1) {
         ownership.remove();

@@ -45,7 +45,6 @@ public final class Session implements AutoCloseable {
 
   private static final long NUMBERS = 1_000_000_000_000L; // of one session
   static final String LEASE_GONE = "etcd no longer has its lease";
-
   private static final String CLIENT_CLOSED = "the client was closed";
 
   private final Connection connection;

@@ -226,7 +226,6 @@ final class SlotPool implements BeforeClose {
   @Override
   public void beforeClose() {
     isClosed = true;
-
     CompletableFuture<?> revoked = calls.scheduler().callOnOwnThread(this::revokeAll);
     calls.scheduler().closeWait().await(revoked, CloseWait.AT_CLIENT_CLOSE);
     if (!revoked.isDone() || revoked.isCompletedExceptionally()) {

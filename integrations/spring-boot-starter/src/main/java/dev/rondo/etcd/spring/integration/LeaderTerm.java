@@ -91,7 +91,6 @@ public final class LeaderTerm implements Context {
       end.get();
     } catch (InterruptedException | ExecutionException e) {
       // The campaign wants the term to end, and the caller yields.
-
     }
   }
 
