@@ -80,7 +80,7 @@ public final class Campaign implements AutoCloseable {
    */
   @Override
   public void close() {
-    var unused = closeWithin(Thread.currentThread().isInterrupted() ? ttl() : Contender.LONGEST);
+    recipes.scheduler().closeWait().await(this::startClose, Contender.LONGEST, ttl());
   }
 
   /**
@@ -91,11 +91,14 @@ public final class Campaign implements AutoCloseable {
    */
   public boolean closeWithin(Duration timeout) {
     Objects.requireNonNull(timeout, "timeout");
-    var unused = closeAsync();
-    if (!isOwnThread()) {
-      recipes.scheduler().closeWait().await(ended, timeout);
-    }
+    recipes.scheduler().closeWait().await(this::startClose, timeout, timeout);
     return ended.isDone();
+  }
+
+  /** Returns what the caller waits for, which is nothing for the task itself. */
+  private CompletableFuture<Void> startClose() {
+    CompletableFuture<Void> closed = closeAsync();
+    return isOwnThread() ? CompletableFuture.completedFuture(null) : closed;
   }
 
   private boolean isOwnThread() {

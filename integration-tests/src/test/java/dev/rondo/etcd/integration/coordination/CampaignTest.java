@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
@@ -145,6 +146,31 @@ class CampaignTest {
     assertThat(queue()).isEmpty();
     assertThat(log.text())
         .containsOnlyOnce("was asked to end PT5S ago, and still runs. Nobody else can lead");
+  }
+
+  /** So does a task that ends its worker, if that is the thread which closes the campaign. */
+  @Test
+  void anInterruptThatTheCloseItselfCausesEndsTheWait() {
+    var end = new CompletableFuture<Void>();
+    Thread closing = Thread.currentThread();
+    Executor passingInterruptsOn =
+        task ->
+            new Thread(task) {
+              @Override
+              public void interrupt() {
+                closing.interrupt();
+              }
+            }.start();
+    Campaign campaign =
+        election.startCampaign(
+            "me", leadership -> ignoreInterrupts(leadership, end), passingInterruptsOn);
+    awaitTerms(1);
+
+    campaign.close();
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(terms.get(0).confirm()).isTrue();
+    end.complete(null);
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 
 /**
  * How every {@code close()} waits for the release of what it holds in etcd. Safe for use by many
@@ -62,11 +63,22 @@ public final class CloseWait {
 
   /** Waits until {@code release} has ended in any way, but no longer than {@code timeout}. */
   public void await(Future<?> release, Duration timeout) {
+    await(() -> release, timeout, timeout);
+  }
+
+  /**
+   * Starts a release, and waits for it. An interrupt that its start causes comes during the wait.
+   *
+   * @param ifInterrupted replaces the timeout if the thread was interrupted before
+   */
+  public void await(Supplier<Future<?>> begin, Duration timeout, Duration ifInterrupted) {
     long start = scheduler.nanoTime();
     boolean isInterrupted = Thread.interrupted();
-    if (isInterruptedWhileWaiting(release, timeout)) {
+    Duration limit = isInterrupted ? ifInterrupted : timeout;
+    Future<?> release = begin.get();
+    if (isInterruptedWhileWaiting(release, limit)) {
       isInterrupted = true;
-      Duration left = timeout.minus(scheduler.since(start));
+      Duration left = limit.minus(scheduler.since(start));
       var unused = isInterruptedWhileWaiting(release, Durations.min(left, AFTER_INTERRUPT));
     }
     if (isInterrupted) {
