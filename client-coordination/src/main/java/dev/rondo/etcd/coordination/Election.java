@@ -186,12 +186,11 @@ public final class Election {
     return loss == null;
   }
 
-  /** Logs what a task has thrown after a loss, unless that only shows the loss. */
+  /** Logs what a task has thrown after a loss or a close, unless it only shows that. */
   static void warnIfFailed(@Nullable Loss loss) {
     Exception thrown = loss == null ? null : loss.thrown();
     if (thrown != null && !isStop(thrown) && !hasCode(thrown, Code.GUARD_FAILED)) {
-      FailureLog.warn(
-          log, "the leader's task has failed after a loss; this process stands again", thrown);
+      FailureLog.warn(log, "the leader's task has failed at the end of its leadership", thrown);
     }
   }
 
@@ -206,14 +205,18 @@ public final class Election {
   private static <E extends Exception> @Nullable Loss runTask(
       Leadership leadership, LeaderTask<E> task) throws E {
     try (leadership) {
-      return runTask(leadership, task, new CompletableFuture<>(), () -> {});
+      return runTask(
+          leadership,
+          task,
+          new CompletableFuture<>(),
+          () -> leadership.scheduler().executeBlocking(leadership::close));
     }
   }
 
   /**
    * Runs the task without resigning, and treats any end of {@code term} as a loss.
    *
-   * @param onExit runs if the task should end, but has called {@code System.exit}; must not block
+   * @param onExit resigns for a task that has called {@code System.exit}; must not block
    */
   static <E extends Exception> @Nullable Loss runTask(
       Leadership leadership, LeaderTask<E> task, CompletableFuture<Void> term, Runnable onExit)
@@ -337,39 +340,5 @@ public final class Election {
      * @param leadership for guarded writes: {@link HeldLock#kv}
      */
     void run(Leadership leadership) throws E;
-  }
-
-  /** Interrupts the thread of a task, but not after the task has ended. */
-  private static final class LeaderThread {
-    private final Thread thread = Thread.currentThread();
-    private final Leadership leadership;
-    private final Runnable onExit;
-    private boolean isInterrupted;
-    private volatile boolean hasEnded;
-
-    LeaderThread(Leadership leadership, Runnable onExit) {
-      this.leadership = leadership;
-      this.onExit = onExit;
-    }
-
-    synchronized void interrupt() {
-      if (hasEnded) {
-        return;
-      }
-      thread.interrupt();
-      if (!isInterrupted) {
-        isInterrupted = true;
-        var unused = leadership.monitor(thread).follow(() -> !hasEnded).thenRun(onExit);
-      }
-    }
-
-    /** Returns whether the thread was interrupted by this object, and takes that back. */
-    synchronized boolean end() {
-      hasEnded = true;
-      if (isInterrupted) {
-        var unused = Thread.interrupted();
-      }
-      return isInterrupted;
-    }
   }
 }

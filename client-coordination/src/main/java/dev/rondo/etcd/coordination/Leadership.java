@@ -47,6 +47,10 @@ public final class Leadership extends HeldLock {
     return monitor(worker).join();
   }
 
+  Scheduler scheduler() {
+    return scheduler;
+  }
+
   /** Logs the loss of a candidate that stands again, which it cannot once its client is closed. */
   void logLoss() {
     if (!scheduler.isClosed() && !key().session().hasEndedWithClient()) {

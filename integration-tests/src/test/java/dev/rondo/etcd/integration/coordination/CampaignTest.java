@@ -21,15 +21,19 @@ import dev.rondo.etcd.integration.SingleMember;
 import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.TcpProxy;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -187,6 +191,52 @@ class CampaignTest {
     await().until(() -> log.text().contains("still runs. It no longer leads"));
     assertThatThrownBy(terms.get(0)::kv).hasMessageContaining("no longer held");
     end.complete(null);
+  }
+
+  @Test
+  void aTaskOfLeadRepeatedlyThatIgnoresAnInterruptIsReported() throws Exception {
+    Election brief = coordination.withTtl(ofSeconds(5)).election(name);
+    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Election.LeaderTask<IOException> accept =
+          leadership -> {
+            terms.add(leadership);
+            socket.accept().close();
+          };
+      Callable<Boolean> lead =
+          () -> {
+            brief.leadRepeatedly("me", accept);
+            return true;
+          };
+      Thread leader = new Thread(new FutureTask<>(lead));
+      leader.start();
+      awaitTerms(1);
+
+      leader.interrupt();
+
+      await().until(() -> log.text().contains("ServerSocket.accept"));
+      assertThat(log.text()).containsOnlyOnce("still runs. Nobody else can lead");
+      assertThat(terms.get(0).confirm()).isTrue();
+    }
+    await().until(() -> queue().isEmpty());
+  }
+
+  @Test
+  void whatATaskThrowsAtACloseIsNotBlamedOnALoss() {
+    Campaign campaign =
+        election.startCampaign(
+            "me",
+            leadership -> {
+              try {
+                leadUntilInterrupted(leadership);
+              } catch (InterruptedException e) {
+                throw new IOException("not flushed");
+              }
+            });
+    awaitTerms(1);
+
+    campaign.close();
+
+    assertThat(log.text()).contains("not flushed").doesNotContain("loss", "stands again");
   }
 
   private void ignoreInterrupts(Leadership leadership, CompletableFuture<Void> end) {

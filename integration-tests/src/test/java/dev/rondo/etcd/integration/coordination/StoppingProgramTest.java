@@ -4,11 +4,15 @@ import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
+import dev.rondo.etcd.coordination.Election;
+import dev.rondo.etcd.coordination.Leadership;
 import dev.rondo.etcd.integration.SingleMember;
 import dev.rondo.etcd.integration.coordination.HoldingProgram.KeyHolder;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
+import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.program.ProgramStop;
 import dev.rondo.etcd.testing.run.FullRun;
 import java.io.IOException;
@@ -81,6 +85,41 @@ class StoppingProgramTest {
 
     assertThat(given.client().coordination().election(name).campaign("standby", PATIENCE).confirm())
         .isTrue();
+  }
+
+  @Test
+  @FullRun.Programs
+  void aLeaderThatHasCalledExitResignsEvenIfAHookKeepsItsJvmAlive() throws Exception {
+    List<String> arguments = List.of(endpoint(), given.newPrefix() + "election");
+
+    String output = JavaProgram.run(JavaProgram.arguments(WaitingHook.class, arguments)).output();
+
+    assertThat(output)
+        .containsSubsequence("the hook has written", "This process resigns", "the standby leads");
+  }
+
+  /** Its hook still uses the leadership, and then waits until somebody else can lead. */
+  static final class WaitingHook {
+    private WaitingHook() {}
+
+    public static void main(String[] arguments) {
+      System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "warn");
+      Etcd etcd = Etcd.builder().endpoints(arguments[0]).build();
+      Election election = etcd.coordination().withTtl(SHORT_TTL).election(arguments[1]);
+      election.leadRepeatedly(
+          "me",
+          leadership -> {
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> linger(election, leadership)));
+            System.exit(3);
+          });
+    }
+
+    private static void linger(Election election, Leadership leadership) {
+      leadership.kv().put("farewell", "");
+      System.out.println("the hook has written");
+      election.campaign("standby", PATIENCE);
+      System.out.println("the standby leads");
+    }
   }
 
   private String endpoint() {

@@ -41,6 +41,20 @@ public final class TaskMonitor {
     this.start = scheduler.nanoTime();
   }
 
+  /** Returns whether the thread is in {@code System.exit}. Cheap until the JVM shuts down. */
+  public static boolean hasCalledExit(Thread thread) {
+    return isShuttingDown() && isExit(List.of(thread.getStackTrace()));
+  }
+
+  private static boolean isShuttingDown() {
+    try {
+      Runtime.getRuntime().removeShutdownHook(Thread.currentThread()); // which is no hook
+      return false;
+    } catch (IllegalStateException | SecurityException e) { // the latter leaves it to the stack
+      return true;
+    }
+  }
+
   /**
    * Follows the task in the background for as long as it {@code isRunning}.
    *
@@ -104,7 +118,7 @@ public final class TaskMonitor {
     if (!isRunning.getAsBoolean()) { // afterwards, or the stack could be that of a later task
       return false;
     }
-    if (isIn(stack, "java.lang.Shutdown", "exit")) {
+    if (isExit(stack)) {
       exit.complete(null);
       return false;
     }
@@ -115,6 +129,10 @@ public final class TaskMonitor {
           thread.getName() + stack.stream().map("%n\tat %s"::formatted).collect(joining()));
     }
     return true;
+  }
+
+  private static boolean isExit(List<StackTraceElement> stack) {
+    return isIn(stack, "java.lang.Shutdown", "exit");
   }
 
   private static boolean isIn(List<StackTraceElement> stack, String type, String method) {
