@@ -20,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -94,6 +95,44 @@ class RecipeCostsTest {
     }
 
     assertThat(entriesSince(start, jobs)).isEqualTo(stated("work-queue.md", "20 idle workers"));
+  }
+
+  /** Each job lasts for twenty polls of the others, and two of them may reach for it at once. */
+  @Test
+  @FullRun.Figures
+  void workersThatPollCostAboutWhatThePageSays() {
+    var polls = new Semaphore(0);
+    WorkQueue.Handler slow =
+        (id, job) -> {
+          polls.drainPermits();
+          polls.acquire(20);
+        };
+    for (int i = 0; i < 20; i++) {
+      WorkQueue worker = new WorkQueue(connect(), "a", slow);
+      var unused = threads.submit(() -> poll(worker, polls));
+    }
+    int jobs = 60;
+    long start = raftIndex();
+
+    for (int id = 0; id < jobs; id++) {
+      String job = WorkQueue.WAITING + id;
+      etcd.kv().putIfAbsent(job, "");
+      await().until(() -> etcd.kv().get(job).isEmpty());
+    }
+
+    long cost = entriesSince(start, jobs);
+    System.out.println("20 polling workers: " + cost + " entries for each job");
+    assertThat(cost).isLessThanOrEqualTo(stated("work-queue.md", "20 workers poll") * 3 / 2);
+  }
+
+  /** Does what the program does, until it is interrupted. */
+  private static Void poll(WorkQueue worker, Semaphore polls) throws InterruptedException {
+    while (true) {
+      if (!worker.doNextJob()) {
+        polls.release();
+        Thread.sleep(500);
+      }
+    }
   }
 
   @Test
