@@ -176,7 +176,7 @@ public final class Campaign implements AutoCloseable {
               task::run,
               term,
               () -> recipes.scheduler().executeBlocking(() -> endAfterExit(won)));
-      Election.warnIfFailed(loss);
+      Election.warnIfFailed(loss, isStopped);
       if (loss != null && !isStopped) {
         won.logLoss();
       }

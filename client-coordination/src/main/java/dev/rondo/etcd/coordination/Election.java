@@ -179,7 +179,7 @@ public final class Election {
       backoff.await();
       return false;
     }
-    warnIfFailed(loss);
+    warnIfFailed(loss, /* isClosed= */ false);
     if (loss != null) {
       leadership.logLoss();
     }
@@ -187,10 +187,11 @@ public final class Election {
   }
 
   /** Logs what a task has thrown after a loss or a close, unless it only shows that. */
-  static void warnIfFailed(@Nullable Loss loss) {
+  static void warnIfFailed(@Nullable Loss loss, boolean isClosed) {
     Exception thrown = loss == null ? null : loss.thrown();
     if (thrown != null && !isStop(thrown) && !hasCode(thrown, Code.GUARD_FAILED)) {
-      FailureLog.warn(log, "the leader's task has failed at the end of its leadership", thrown);
+      String when = isClosed ? "as its campaign closes" : "after a loss; this process stands again";
+      FailureLog.warn(log, "the leader's task has failed " + when, thrown);
     }
   }
 
