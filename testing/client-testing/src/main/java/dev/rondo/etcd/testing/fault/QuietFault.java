@@ -5,7 +5,6 @@ import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.etcd.PeerLink;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -43,7 +42,7 @@ public enum QuietFault {
    *
    * @return to be closed before the cluster
    */
-  public AutoCloseable begin(EtcdCluster cluster, EtcdMember follower) throws IOException {
+  public AutoCloseable begin(EtcdCluster cluster, EtcdMember follower) {
     switch (this) {
       case FROZEN -> follower.pause();
       case ISOLATED -> follower.isolate();

@@ -1,4 +1,4 @@
-/** Faults of a member that leave its connections open, such as those of its disk. */
+/** The faults of real members: {@link dev.rondo.etcd.testing.fault.Fault} lists them. */
 @NullMarked
 package dev.rondo.etcd.testing.fault;
 
