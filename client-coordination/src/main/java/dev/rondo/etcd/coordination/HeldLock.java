@@ -6,6 +6,7 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Subscription;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.observed.ObservedCall;
+import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
 import java.util.Objects;
@@ -163,6 +164,10 @@ public class HeldLock implements AutoCloseable {
     return key;
   }
 
+  Scheduler scheduler() {
+    return recipes.scheduler();
+  }
+
   /**
    * Releases the lock. Waits until etcd has confirmed that, but no longer than a call of the client
    * may take, and continues in the background if necessary. While no endpoint can be reached, it
@@ -172,7 +177,7 @@ public class HeldLock implements AutoCloseable {
    */
   @Override
   public void close() {
-    recipes.scheduler().closeWait().await(release(startUnlock()), Contender.LONGEST);
+    scheduler().closeWait().await(release(startUnlock()), Contender.LONGEST);
   }
 
   /** Releases the lock as {@link #close} does, without blocking. The future never fails. */
@@ -186,8 +191,7 @@ public class HeldLock implements AutoCloseable {
   }
 
   private CompletableFuture<Void> release(ObservedCall observed) {
-    CompletableFuture<Void> released =
-        recipes.scheduler().closeWait().track(new CompletableFuture<>());
+    CompletableFuture<Void> released = scheduler().closeWait().track(new CompletableFuture<>());
     if (isHeld()) {
       recipes.tasks().execute(() -> key.remove(observed, released));
     } else {

@@ -1,6 +1,5 @@
 package dev.rondo.etcd.coordination;
 
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.TaskMonitor;
 import dev.rondo.etcd.balancer.internal.time.Timer;
 import java.time.Duration;
@@ -18,8 +17,6 @@ final class LeaderThread {
   private final Thread thread = Thread.currentThread();
   private final Leadership leadership;
   private final Runnable onExit;
-  private final Scheduler scheduler;
-  private final Duration ttl;
   private final Timer checks;
   private boolean isInterrupted; // by this object; guarded by this
   private boolean isFollowed; // guarded by this
@@ -29,9 +26,8 @@ final class LeaderThread {
   LeaderThread(Leadership leadership, Runnable onExit) {
     this.leadership = leadership;
     this.onExit = onExit;
-    this.scheduler = leadership.scheduler();
-    this.ttl = leadership.key().session().ttl();
-    this.checks = scheduler.every(ttl.dividedBy(CHECKS_PER_TTL), Runnable::run, this::check);
+    Duration interval = leadership.ttl().dividedBy(CHECKS_PER_TTL);
+    this.checks = leadership.scheduler().every(interval, Runnable::run, this::check);
   }
 
   /** Interrupts the thread, but not after the task has ended. */
@@ -48,7 +44,8 @@ final class LeaderThread {
     if (thread.isInterrupted()) {
       follow();
     } else if (TaskMonitor.hasCalledExit(thread)) {
-      scheduler.after(ttl, this::giveUp); // the shutdown hooks may still need the leadership
+      // The shutdown hooks may still need the leadership.
+      leadership.scheduler().after(leadership.ttl(), this::giveUp);
     }
   }
 
@@ -58,7 +55,7 @@ final class LeaderThread {
           "the leader's task in {} has called System.exit {} ago, and a shutdown hook still keeps"
               + " the JVM alive. This process resigns",
           leadership.key().role().name(),
-          ttl);
+          leadership.ttl());
     }
   }
 

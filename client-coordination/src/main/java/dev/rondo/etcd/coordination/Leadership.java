@@ -1,7 +1,6 @@
 package dev.rondo.etcd.coordination;
 
 import dev.rondo.etcd.api.Bytes;
-import dev.rondo.etcd.balancer.internal.time.Scheduler;
 import dev.rondo.etcd.balancer.internal.time.TaskMonitor;
 import java.time.Duration;
 import java.util.Objects;
@@ -15,11 +14,8 @@ import org.slf4j.LoggerFactory;
 public final class Leadership extends HeldLock {
   private static final Logger log = LoggerFactory.getLogger(Election.class);
 
-  private final Scheduler scheduler;
-
   Leadership(Recipes recipes, QueueKey key) {
     super(recipes, key);
-    this.scheduler = recipes.scheduler();
   }
 
   /** Replaces the value that {@link Election#leader} returns. */
@@ -47,13 +43,13 @@ public final class Leadership extends HeldLock {
     return monitor(worker).join();
   }
 
-  Scheduler scheduler() {
-    return scheduler;
+  Duration ttl() {
+    return key().session().ttl();
   }
 
   /** Logs the loss of a candidate that stands again, which it cannot once its client is closed. */
   void logLoss() {
-    if (!scheduler.isClosed() && !key().session().hasEndedWithClient()) {
+    if (!scheduler().isClosed() && !key().session().hasEndedWithClient()) {
       log.info(
           "this process has lost its leadership in {}, and stands again: {}",
           key().role().name(),
@@ -63,16 +59,15 @@ public final class Leadership extends HeldLock {
 
   /** Returns a monitor for a thread that has just been asked to end its work for this leader. */
   TaskMonitor monitor(Thread thread) {
-    Duration ttl = key().session().ttl();
     return new TaskMonitor(
-        scheduler,
+        scheduler(),
         thread,
-        ttl,
+        ttl(),
         stack ->
             log.warn(
                 "the leader's task in {} was asked to end {} ago, and still runs. {} until it ends. Its thread is {}",
                 key().role().name(),
-                ttl,
+                ttl(),
                 isHeld() ? "Nobody else can lead" : "It no longer leads, and does not stand again",
                 stack));
   }
