@@ -494,6 +494,7 @@ class UnresponsiveEndpointTest {
         .until(
             () ->
                 first.calls(MaintenanceGrpc.getStatusMethod()).stream()
+                    .skip(before) // those of attempts to connect
                     .noneMatch(ScriptedCall::isCancelled));
 
     assertThat(end).isNotDone();
