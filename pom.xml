@@ -39,12 +39,11 @@
     <module>packaging/libraries-bom</module>
     <module>packaging/parent</module>
 
-    <!-- Not released. -->
+    <!-- Not released, and neither are the benchmarks, which two profiles add. -->
     <module>testing/client-testing</module>
     <module>testing/simulation</module>
     <module>testing/simulation-tests</module>
     <module>examples</module>
-    <module>benchmarks</module>
     <module>integration-tests</module>
   </modules>
 
@@ -130,6 +129,24 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- mvn -Pbenchmarks: also the benchmarks, which download the other clients and their libraries. -->
+      <id>benchmarks</id>
+      <activation>
+        <property>
+          <name>rondo.tags</name>
+        </property>
+      </activation>
+      <modules>
+        <module>benchmarks</module>
+      </modules>
+    </profile>
+    <profile>
+      <id>ci</id>
+      <modules>
+        <module>benchmarks</module>
+      </modules>
+    </profile>
     <profile>
       <!-- mvn -Pjavadoc: the API of all released modules, in target/reports/apidocs. -->
       <id>javadoc</id>

@@ -15,6 +15,10 @@
   <name>Rondo client API</name>
   <description>Values, options, errors and codecs that all clients share.</description>
 
+  <properties>
+    <test.summaries>true</test.summaries>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -49,6 +49,7 @@
     <javadoc-placeholder.phase>package</javadoc-placeholder.phase>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <lint.arguments>-Xlint:none</lint.arguments>
+    <test.summaries>true</test.summaries>
   </properties>
 
   <build>

@@ -33,9 +33,8 @@
     <!-- java -cp 'target/lib/*' …: a program and all that it needs in one folder. -->
     <example.folder>lib</example.folder>
 
-    <!-- All tests here belong to mvn verify. Most modules would start a JVM in mvn test only to find none. -->
+    <!-- All tests here are slow, without saying so. -->
     <quick.phase>none</quick.phase>
-    <slow.tags>any() | none()</slow.tags>
   </properties>
 
   <build>

@@ -21,7 +21,7 @@
 
     <!-- All tests here are slow, without saying so. They mostly wait for elections and timeouts. -->
     <quick.phase>none</quick.phase>
-    <slow.tags>any() | none()</slow.tags>
+    <smoke.phase>integration-test</smoke.phase>
     <slow.forks>6</slow.forks>
     <!-- So mvn test need not compile them. -->
     <test-compile.phase>${slow.phase}</test-compile.phase>
@@ -63,6 +63,20 @@
       <groupId>dev.rondo</groupId>
       <artifactId>rondo-example-quick-start</artifactId>
       <scope>test</scope>
+    </dependency>
+    <!-- Only for the order of the build: a test starts a program on this jar. -->
+    <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-client-shaded</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -194,21 +208,8 @@
       <properties>
         <test-compile.phase>test-compile</test-compile.phase>
       </properties>
-      <!-- Only for the order of the build: tests here read the shaded jar, the starters and the examples. -->
+      <!-- Only for the order of the build: tests here read the starters and the examples. -->
       <dependencies>
-        <dependency>
-          <groupId>dev.rondo</groupId>
-          <artifactId>rondo-client-shaded</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
         <dependency>
           <groupId>dev.rondo</groupId>
           <artifactId>rondo-spring-boot-starter-test</artifactId>

@@ -1,9 +1,15 @@
-name: Full run
+name: Long runs
 
 on:
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
+    inputs:
+      run:
+        description: Which run; a release needs all
+        type: choice
+        options: [regular, all]
+        default: all
 
 permissions:
   contents: read
@@ -18,7 +24,9 @@ jobs:
         with:
           persist-credentials: false
       - id: list
-        run: echo "names=$(.ci/full --list | jq -cRn '[inputs]')" >>"$GITHUB_OUTPUT"
+        env:
+          RUN: ${{ inputs.run || 'regular' }}
+        run: echo "names=$(.ci/full --list "$RUN" | jq -cRn '[inputs]')" >>"$GITHUB_OUTPUT"
 
   part:
     needs: parts

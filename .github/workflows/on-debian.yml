@@ -48,6 +48,11 @@ jobs:
         uses: gradle/actions/setup-gradle@v4
         with:
           gradle-version: current
+      - if: inputs.name == 'readme'
+        uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
       - run: .ci/newest-etcd # if this fails, the scripts would go on with an older etcd
       - run: ${{ inputs.command }}
       - if: failure()

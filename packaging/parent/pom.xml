@@ -85,15 +85,16 @@
     <!-- "package" in released modules without an API of their own: Maven Central wants a Javadoc jar for each. -->
     <javadoc-placeholder.phase>none</javadoc-placeholder.phase>
 
-    <!-- When tests run that start clusters or wait for real time: after packaging, so not in mvn test. -->
-    <slow.phase>integration-test</slow.phase>
+    <!-- "integration-test" in modules with tests that are marked with @Smoke: mvn verify runs no other slow ones. -->
+    <smoke.phase>none</smoke.phase>
+    <slow.phase>${smoke.phase}</slow.phase>
 
     <!-- Which tests run, as a tag expression of JUnit: not those that are marked with @FullRun or @CiOnly. -->
     <rondo.tags>!full &amp; !ci</rondo.tags>
 
     <!-- With "none" and "any() | none()", the quick tests share the JVMs of the slow ones. -->
     <quick.phase>test</quick.phase>
-    <slow.tags>slow</slow.tags>
+    <slow.tags>smoke</slow.tags>
 
     <!-- How many JVMs run the tests of a module. Each takes seconds to warm up, so only modules that others wait for, or large ones, set more. -->
     <quick.forks>1</quick.forks>
@@ -109,6 +110,11 @@
     <test.pages/>
     <!-- How many threads of an etcd run at once; 0 is Go's default. With one, a busy member takes half the CPU time. -->
     <test.etcd.threads>1</test.etcd.threads>
+
+    <!-- Whether the output of tests goes to files, and shows only if one fails. That needs client-testing, which has the QuietReporter. -->
+    <rondo.quiet>true</rondo.quiet>
+    <!-- Whether Surefire prints two lines for each class, and the stack traces of failures. -->
+    <test.summaries>false</test.summaries>
 
     <!-- Whether faults last their full time; see the profile "long". -->
     <rondo.long>false</rondo.long>
@@ -519,6 +525,7 @@
         <configuration>
           <useModulePath>false</useModulePath>
           <trimStackTrace>false</trimStackTrace>
+          <printSummary>${test.summaries}</printSummary>
           <!-- The same order everywhere, with the longest integration tests first. -->
           <runOrder>alphabetical</runOrder>
           <argLine>${test.jvm}</argLine>
@@ -537,6 +544,8 @@
           </properties>
           <systemPropertyVariables>
             <rondo.long>${rondo.long}</rondo.long>
+            <rondo.quiet>${rondo.quiet}</rondo.quiet>
+            <rondo.module>${project.artifactId}</rondo.module>
             <!-- Netty passes each private key through a key store in memory, which the JDK encrypts with 10,000 rounds. -->
             <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
             <!-- What tests log, in one place for all modules. -->
@@ -619,7 +628,7 @@
 
   <profiles>
     <profile>
-      <!-- mvn verify -Pci: format, warnings, nullness, dependencies, and the tests that are marked with @CiOnly. -->
+      <!-- mvn verify -Pci: format, warnings, nullness, dependencies, and all tests but those of the long runs. -->
       <id>ci</id>
       <properties>
         <!-- Checks that look at every call, for what we do not use: Flogger, Joda, Truth, Mockito, JUnit 4, Android, Guice, GWT, RxJava, javac. -->
@@ -853,7 +862,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- mvn -Dtest=…: whoever names a test wants it to run. -->
+      <!-- mvn -Dtest=…: whoever names a test wants it to run, and to see its log. -->
       <id>named-test</id>
       <activation>
         <property>
@@ -865,6 +874,10 @@
         <quick.phase>none</quick.phase>
         <slow.tags>any() | none()</slow.tags>
         <slow.phase>test</slow.phase>
+        <rondo.quiet>false</rondo.quiet>
+        <test.summaries>true</test.summaries>
+        <!-- Most modules of a build do not have it. -->
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
     <profile>
@@ -877,11 +890,38 @@
       </activation>
       <properties>
         <quick.phase>none</quick.phase>
+        <slow.phase>integration-test</slow.phase>
         <slow.tags>any() | none()</slow.tags>
+        <known.tags>slow|smoke|ci|measured|full|scenarios|heavy|lengthy|races|programs|release|on-call</known.tags>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>known-tags</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireProperty>
+                      <property>rondo.tags</property>
+                      <regex>([ !&amp;|()]*(${known.tags}|any\(\)|none\(\))(?![\w-])[ )]*)+</regex>
+                      <regexMessage>rondo.tags has an unknown tag: "${rondo.tags}". The tags are ${known.tags}.</regexMessage>
+                    </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
-      <!-- mvn verify -Poldest: everything against the oldest libraries that we support. -->
+      <!-- -Poldest: against the oldest libraries that we support. -->
       <id>oldest</id>
       <properties>
         <test.verifier/>
@@ -894,7 +934,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- mvn verify -Pnewest: everything with the newest libraries that we support. -->
+      <!-- -Pnewest: with the newest libraries that we support. -->
       <id>newest</id>
       <properties>
         <test.verifier/>
@@ -912,7 +952,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- mvn verify -Plong: faults and random tests in full length, instead of the brief ones of every day. -->
+      <!-- -Plong: faults and random tests in full length, instead of the brief ones of every day. -->
       <id>long</id>
       <properties>
         <rondo.long>true</rondo.long>

@@ -28,11 +28,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests channels that gRPC gives up as soon as they connect, because a setting throws. */
 @Timeout(60)
-@ExtendWith(CapturedLog.class)
 class BrokenChannelTest {
   /** Logs each of these failures with a stack trace, which {@link CapturedLog} cannot capture. */
   private final Logger grpcLog = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");

@@ -15,7 +15,6 @@ import dev.rondo.etcd.balancer.internal.Rpc;
 import dev.rondo.etcd.balancer.internal.RpcStream;
 import dev.rondo.etcd.balancer.internal.Rpcs;
 import dev.rondo.etcd.balancer.internal.StreamListener;
-import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.ScriptedCall;
 import dev.rondo.etcd.wire.AuthGrpc;
 import dev.rondo.etcd.wire.AuthenticateRequest;
@@ -34,11 +33,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests the streams of a user with a password, over a server that requires a token. */
 @Timeout(30)
-@ExtendWith(CapturedLog.class)
 class LoggedInStreamsTest {
   private static final Rpc<LeaseKeepAliveRequest, LeaseKeepAliveResponse> KEEP_ALIVE =
       Rpcs.Lease.KEEP_ALIVE.named("keep alive");

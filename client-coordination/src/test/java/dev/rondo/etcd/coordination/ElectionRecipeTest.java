@@ -7,13 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
-import dev.rondo.etcd.testing.CapturedLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests on simulated time how soon one leader follows another. */
 class ElectionRecipeTest extends TwoProcesses {
@@ -58,7 +56,6 @@ class ElectionRecipeTest extends TwoProcesses {
   }
 
   @Test
-  @ExtendWith(CapturedLog.class)
   void aCandidateWaitsTwiceAsLongAfterEachFailureButNoLongerThanFiveSeconds() {
     List<Integer> waits = List.of(100, 200, 400, 800, 1_600, 3_200, 5_000, 5_000);
     List<Duration> terms = new ArrayList<>();

@@ -13,7 +13,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.LeaseId;
-import dev.rondo.etcd.testing.CapturedLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,7 +23,6 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -258,7 +256,6 @@ class LeaseRenewerTest {
   }
 
   @Test
-  @ExtendWith(CapturedLog.class)
   void renewsAllOthersWhenALeaseIsRefused() {
     LongStream.rangeClosed(1, 20).mapToObj(LeaseId::of).forEach(given::keep);
     var refused = given.keep(LeaseId.of(21));
@@ -371,7 +368,6 @@ class LeaseRenewerTest {
   }
 
   @Test
-  @ExtendWith(CapturedLog.class)
   void doesNotRepeatAllRenewalsForEachOneThatIsRefused() {
     LongStream.rangeClosed(1, 1000).mapToObj(LeaseId::of).forEach(given::keep);
     LongStream.rangeClosed(401, 900).mapToObj(LeaseId::of).forEach(server.refused::add);

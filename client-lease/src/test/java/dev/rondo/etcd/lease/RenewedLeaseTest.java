@@ -13,14 +13,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.Subscription;
-import dev.rondo.etcd.testing.CapturedLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 class RenewedLeaseTest {
   private final RenewerFixture given = new RenewerFixture();
@@ -160,7 +158,6 @@ class RenewedLeaseTest {
   }
 
   @Test
-  @ExtendWith(CapturedLog.class)
   void goesOnWhenAListenerFails() {
     var lease = given.keep(LEASE);
     lease.onStateChange(

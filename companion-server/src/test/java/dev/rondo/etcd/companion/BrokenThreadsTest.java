@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.companion.auth.Caller;
 import dev.rondo.etcd.companion.data.ForgetfulDisk;
-import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.Slow;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -30,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
  * that happens by chance; here it happens every time.
  */
 @Timeout(120)
-@ExtendWith(CapturedLog.class)
 @Slow
 class BrokenThreadsTest {
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.data.ForgetfulDisk;
-import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.run.Lengths;
@@ -18,14 +17,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The JVM is killed, or the power is cut, under load. */
 @Timeout(600)
-@ExtendWith(CapturedLog.class)
 @Slow
 @FullRun.Heavy
 class CrashTest {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.wire.LeaseGrantRequest;
 import dev.rondo.etcd.wire.MemberRemoveRequest;
@@ -19,7 +18,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -105,7 +103,6 @@ class DataDirTest {
   }
 
   @Test
-  @ExtendWith(CapturedLog.class)
   void zerosAtTheEndOfTheJournalAreCutOff() throws IOException {
     builder().start().close();
     Files.write(

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.companion.data.ForgetfulDisk;
-import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.Slow;
 import dev.rondo.etcd.testing.run.FullRun;
 import io.grpc.Status;
@@ -16,14 +15,12 @@ import java.time.Duration;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The disk or the heap is full. */
 @Timeout(180)
-@ExtendWith(CapturedLog.class)
 @Slow
 @FullRun.Heavy
 class NoRoomTest {

@@ -1,10 +1,15 @@
 package dev.rondo.etcd.integration;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.testing.Command;
+import dev.rondo.etcd.testing.Slow;
+import dev.rondo.etcd.testing.program.ProgramResult;
 import dev.rondo.etcd.testing.run.CiOnly;
 import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.Smoke;
+import dev.rondo.etcd.testing.timing.Measured;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,10 +128,25 @@ class TestRulesTest {
   }
 
   @Test
-  void contributingNamesEachPartOfTheFullRun() throws IOException {
-    List<String> parts =
-        Command.run("../.ci/full", "--list").lines().map("`%s`"::formatted).toList();
+  void theBuildKnowsEachTag() throws IOException {
+    String pom = Files.readString(Path.of("../packaging/parent/pom.xml"));
+    Stream<String> others =
+        Stream.of(Slow.class, Smoke.class, CiOnly.class, Measured.class)
+            .map(mark -> mark.getAnnotation(Tag.class).value());
 
-    assertThat(Path.of("../CONTRIBUTING.md")).content().contains(parts);
+    assertThat(pom.replaceFirst("(?s).*<known.tags>(.*?)<.*", "$1").split("\\|", -1))
+        .hasSameElementsAs(
+            Stream.concat(Stream.concat(tagsOfMarks(), others), Stream.of("full")).toList());
+  }
+
+  @Test
+  void aMisspeltPartFailsWithTheNamesOfAllParts() throws Exception {
+    List<String> parts = Command.run("../.ci/full", "--list").lines().toList();
+
+    ProgramResult result =
+        ProgramResult.of(new ProcessBuilder("../.ci/full", "seeds", "sedes"), PATIENCE);
+
+    assertThat(result.code()).isEqualTo(2);
+    assertThat(result.output()).contains("\"sedes\"", "regular").contains(parts);
   }
 }

@@ -8,7 +8,6 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.FakeTime;
 import dev.rondo.etcd.testing.races.Races;
 import dev.rondo.etcd.testing.run.FullRun;
@@ -19,11 +18,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jetbrains.lincheck.datastructures.Validate;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Calls share one login, none waits forever, and no token outlives the close. */
 @FullRun.ModelChecking
-@ExtendWith(CapturedLog.class)
 public class LoginRacesTest {
   private final EtcdException wrongPassword =
       EtcdException.of(Code.AUTH_FAILED, WriteOutcome.NOT_APPLIED, "login", "refused", null);

@@ -8,7 +8,6 @@ import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.balancer.internal.time.ExecutorScheduler;
 import dev.rondo.etcd.balancer.internal.time.Scheduler;
-import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.FakeTime;
 import io.grpc.Metadata;
 import java.time.Duration;
@@ -19,12 +18,10 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests logins with fake time, and with responses from the test. */
-@ExtendWith(CapturedLog.class)
 class LoginTest {
 
   private final FakeTime time = new FakeTime();

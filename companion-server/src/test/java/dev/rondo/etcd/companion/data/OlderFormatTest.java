@@ -5,16 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.rondo.etcd.companion.consensus.ratis.Ledger;
-import dev.rondo.etcd.testing.CapturedLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests the step from format 1 to the newest, which differ in the identity file. */
-@ExtendWith(CapturedLog.class)
 final class OlderFormatTest {
   private static final String JOURNAL = JournalSegment.FIRST.name();
   private static final String IDENTITY = "format=1\nfounders=1\nchecksum=90f599e3\n";

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.rondo.etcd.companion.error.EtcdError;
-import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.wire.AuthEnableRequest;
 import dev.rondo.etcd.wire.AuthGrpc;
 import dev.rondo.etcd.wire.DowngradeRequest;
@@ -26,7 +25,6 @@ import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 class UnaryResponderTest {
   private static final PutRequest PUT =
@@ -77,7 +75,6 @@ class UnaryResponderTest {
   }
 
   @Test
-  @ExtendWith(CapturedLog.class)
   void tellsNothingOfItsOwnFaults() {
     var status =
         failure(request -> CompletableFuture.failedFuture(new IllegalStateException("secret")));
@@ -88,7 +85,6 @@ class UnaryResponderTest {
   }
 
   @Test
-  @ExtendWith(CapturedLog.class)
   void takesAnEngineThatThrowsForOneThatFails() {
     var status =
         failure(

@@ -1,16 +1,19 @@
 package dev.rondo.etcd.integration.api;
 
+import com.google.common.reflect.ClassPath;
+import com.tngtech.archunit.ArchConfiguration;
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import dev.rondo.etcd.api.internal.Internal;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** The types that {@link PrintedTypesTest} and {@link NullArgumentsTest} walk. */
@@ -37,31 +40,41 @@ final class PublicApi {
           "dev.rondo.etcd.kv.watch",
           "dev.rondo.etcd.lease");
 
-  private static final Pattern IN_A_PACKAGE =
-      Pattern.compile(".*/(" + String.join("|", PACKAGES).replace('.', '/') + ")/[^/]+");
-
-  private static final JavaClasses CLASSES =
-      new ClassFileImporter()
-          .withImportOption(new ImportOption.DoNotIncludeTests())
-          .withImportOption(file -> file.matches(IN_A_PACKAGE))
-          .importPackages(PACKAGES);
-
   /** All public types in these packages, nested ones included. */
-  static final List<Class<?>> TYPES =
-      CLASSES.stream()
-          .<Class<?>>map(JavaClass::reflect)
-          .filter(PublicApi::isPublic)
-          .sorted(Comparator.comparing(Class::getName))
-          .toList();
+  static final List<Class<?>> TYPES = publicTypes();
+
+  private static final Map<Class<?>, JavaClass> CLASS_FILES = new ConcurrentHashMap<>();
 
   private PublicApi() {}
 
-  /** Returns whether a method is public only for Rondo's own use. */
+  private static List<Class<?>> publicTypes() {
+    try {
+      return ClassPath.from(PublicApi.class.getClassLoader()).getAllClasses().stream()
+          .filter(type -> PACKAGES.contains(type.getPackageName()))
+          .<Class<?>>map(ClassPath.ClassInfo::load)
+          .filter(PublicApi::isPublic)
+          .sorted(Comparator.comparing(Class::getName))
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns whether a method is public only for Rondo's own use. Only its class file tells. */
   static boolean isInternal(Method method) {
-    return CLASSES
-        .get(method.getDeclaringClass())
+    return CLASS_FILES
+        .computeIfAbsent(method.getDeclaringClass(), PublicApi::readAlone)
         .getMethod(method.getName(), method.getParameterTypes())
         .isAnnotatedWith(Internal.class);
+  }
+
+  /** By default, ArchUnit also reads all that a class depends on, which takes seconds. */
+  private static JavaClass readAlone(Class<?> type) {
+    return ArchConfiguration.withThreadLocalScope(
+        configuration -> {
+          configuration.setResolveMissingDependenciesFromClassPath(false);
+          return new ClassFileImporter().importClass(type);
+        });
   }
 
   private static boolean isPublic(Class<?> type) {

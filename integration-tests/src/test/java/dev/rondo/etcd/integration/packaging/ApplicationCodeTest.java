@@ -21,7 +21,6 @@ import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchListener;
 import dev.rondo.etcd.lease.KeptLease;
-import dev.rondo.etcd.testing.CapturedLog;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -51,7 +50,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -63,7 +61,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * client nor another one.
  */
 @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-@ExtendWith(CapturedLog.class)
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.rondo.etcd.integration.SingleMember#ofEach")
 class ApplicationCodeTest {

@@ -15,6 +15,7 @@ import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.program.OutsideProgram;
 import dev.rondo.etcd.testing.run.FullRun;
+import dev.rondo.etcd.testing.run.TestLog;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -58,7 +59,7 @@ class GoNamingTest {
     return new ProcessBuilder(
             Stream.concat(Stream.of(OutsideProgram.GO.require()), Stream.of(arguments)).toList())
         .directory(new File(GO_MODULE))
-        .redirectError(ProcessBuilder.Redirect.INHERIT)
+        .redirectError(TestLog.ofPrograms())
         .start()
         .waitFor();
   }
@@ -92,9 +93,7 @@ class GoNamingTest {
     ManagedChannel channel =
         Grpc.newChannelBuilder("etcd:///orders", InsecureChannelCredentials.create()).build();
     Process go =
-        new ProcessBuilder(peer("serve", "orders"))
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
+        new ProcessBuilder(peer("serve", "orders")).redirectError(TestLog.ofPrograms()).start();
     try (resolver) {
       await().until(() -> CountingServer.call(channel).isOk());
       KeyValue entry = etcd.kv().get(KeyRange.prefix("orders/")).kvs().get(0);

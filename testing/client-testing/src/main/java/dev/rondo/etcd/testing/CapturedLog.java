@@ -10,17 +10,17 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Captures standard error, which contains the log, during a test, and prints it only if the test
- * fails. For tests that provoke warnings.
+ * Captures standard error during a test that reads the log, and prints it only if the test fails.
  */
 public final class CapturedLog implements BeforeEachCallback, AfterEachCallback {
   private final ByteArrayOutputStream captured = new ByteArrayOutputStream();
-  private final PrintStream console = System.err;
+  private PrintStream console = System.err;
 
   @Override
   public void beforeEach(ExtensionContext context) {
     Logger.getLogger("").getHandlers(); // on first use, the handlers keep the current stream
     captured.reset();
+    console = System.err;
     System.setErr(new PrintStream(captured, true, UTF_8));
   }
 

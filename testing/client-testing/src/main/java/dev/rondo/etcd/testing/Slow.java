@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Tag;
 
 /**
  * Marks tests that start clusters or processes, wait for real time to pass, or compute for seconds.
- * {@code mvn test} leaves them to {@code mvn verify}, like all of {@code integration-tests}.
+ * They are left to the gate, like all of {@code integration-tests}, unless they are also marked
+ * with {@link dev.rondo.etcd.testing.run.Smoke}.
  */
 @Tag("slow")
 @Target(ElementType.TYPE)

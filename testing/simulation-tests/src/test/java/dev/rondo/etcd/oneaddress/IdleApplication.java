@@ -147,10 +147,10 @@ final class IdleApplication implements AutoCloseable {
    * Returns the reads of the range since the last {@link #forget}. It counts their requests in the
    * trace, because a frozen member sees none.
    */
-  List<TracedRead> rangeReads(SimulatedMember member, List<String> trace) {
+  List<TracedRead> rangeReads(SimulatedMember member) {
     String call = " " + listProcess.link(member) + " Range#";
     NavigableSet<Duration> sent = new TreeSet<>();
-    for (String line : trace) {
+    for (String line : cluster.loop().trace().linesOf(listProcess.link(member))) {
       if (line.contains(call) && line.contains("range_end")) {
         sent.add(Duration.parse("PT" + line.substring(0, line.indexOf(call)).strip() + "S"));
       }
@@ -174,7 +174,7 @@ final class IdleApplication implements AutoCloseable {
   }
 
   boolean hasLease() {
-    return cluster.consensus().leaseIds().contains(lease.id().value());
+    return cluster.consensus().hasLease(lease.id().value());
   }
 
   @Override

@@ -80,9 +80,8 @@ class OneAddressFailoverTest {
       faulty.assertNothingLost(all);
       assertThat(longest(all, Role.GET)).isLessThan(ofSeconds(1));
       assertThat(longest(roundRobin, Role.LIST)).isLessThan(ofMillis(1_500));
-      List<String> trace = faulty.cluster.loop().trace().lines();
       assertThat(all)
-          .flatMap(each -> each.rangeReads(follower, trace))
+          .flatMap(each -> each.rangeReads(follower))
           .anyMatch(read -> read.requests() > 0)
           .allSatisfy(
               read ->

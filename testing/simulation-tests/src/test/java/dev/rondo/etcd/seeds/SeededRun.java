@@ -90,10 +90,12 @@ final class SeededRun {
     return context;
   }
 
-  /** Runs the seed's routine event, on a cluster of its own. */
-  void runRoutine() {
+  /** Runs a seed, and then its routine event on a cluster of its own. */
+  static void runAll(long seed) {
+    SeededRun run = new SeededRun(seed);
+    run.run();
     EventLoop own = new EventLoop(seed);
-    traced(own, () -> RoutineRun.run(seed, own));
+    run.traced(own, () -> RoutineRun.run(seed, own));
   }
 
   private void traced(EventLoop events, Runnable life) {
@@ -102,7 +104,7 @@ final class SeededRun {
       life.run();
     } catch (RuntimeException | AssertionError e) {
       String message =
-          "seed %s: %s%n%nThe last events:%n%s%n%nTo replay it:%n  mvn -pl testing/simulation-tests -am test -Dtest=SeedsTest -Dsurefire.failIfNoSpecifiedTests=false -Drondo.seed=%1$s"
+          "seed %s: %s%n%nThe last events:%n%s%n%nTo replay it:%n  mvn -pl testing/simulation-tests -am test -Dtest=SeedsTest -Drondo.seed=%1$s"
               .formatted(seed, e.getMessage(), String.join("\n", lastEvents(events.trace())));
       throw new AssertionError(message, e);
     } finally {

@@ -34,22 +34,12 @@ class SeedsTest {
 
   @Test
   void theClientKeepsItsPromisesUnderTheFaultsOfEachSeed() {
-    runSeeds();
+    seeds().forEach(SeededRun::runAll);
   }
 
   /** Runs the seeds without JUnit, for {@code .ci/try-mutants}. */
   public static void main(String[] args) {
-    runSeeds();
-  }
-
-  private static void runSeeds() {
-    seeds()
-        .mapToObj(SeededRun::new)
-        .forEach(
-            run -> {
-              run.run();
-              run.runRoutine();
-            });
+    seeds().forEach(SeededRun::runAll);
   }
 
   /**
@@ -60,8 +50,6 @@ class SeedsTest {
   @ParameterizedTest
   @ValueSource(longs = {930_857, 931_540, 931_901, 935_141})
   void rareSeedsPass(long seed) {
-    SeededRun run = new SeededRun(seed);
-    run.run();
-    run.runRoutine();
+    SeededRun.runAll(seed);
   }
 }

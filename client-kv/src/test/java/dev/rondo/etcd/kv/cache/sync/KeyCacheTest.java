@@ -26,7 +26,6 @@ import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.kv.watch.stream.FakeWatchServer;
 import dev.rondo.etcd.kv.watch.stream.ModelStore;
 import dev.rondo.etcd.kv.watch.stream.WatchFixture;
-import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.wire.ResponseHeader;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +33,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -190,7 +188,6 @@ class KeyCacheTest {
   }
 
   @Test
-  @ExtendWith(CapturedLog.class)
   void listenersThatThrowAreToldAndHurtNobody() {
     KeyCache cache = cache();
     var broken = new ReceivedChanges();

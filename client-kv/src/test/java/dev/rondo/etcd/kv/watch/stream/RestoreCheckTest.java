@@ -13,14 +13,11 @@ import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.kv.watch.WatchState;
-import dev.rondo.etcd.testing.CapturedLog;
 import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Watches of a store that goes back. */
-@ExtendWith(CapturedLog.class)
 class RestoreCheckTest {
   private final WatchFixture given = new WatchFixture();
   private final FakeWatchServer server = given.server;

@@ -20,7 +20,6 @@ import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.kv.watch.WatchOptions;
 import dev.rondo.etcd.kv.watch.WatchState;
-import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.wire.Event;
 import dev.rondo.etcd.wire.KeyValue;
 import dev.rondo.etcd.wire.WatchResponse;
@@ -29,7 +28,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -406,7 +404,6 @@ class WatchManagerTest {
   }
 
   @Test
-  @ExtendWith(CapturedLog.class)
   void tellsAFailingListenerAndGoesOn() {
     given.watch(recordingWatchListener);
     var others = new WatchFixture.RecordingWatchListener();

@@ -10,7 +10,6 @@ import dev.rondo.etcd.examples.recipes.SimulatedWorkers.Worker;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.simulation.SimulatedCluster;
 import dev.rondo.etcd.simulation.member.Epoch;
-import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.Slow;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs {@link Shards} in the simulation, while workers and members of etcd stall and die. */
 @Slow
-@ExtendWith({CapturedLog.class, SilencedOutput.class})
+@ExtendWith(SilencedOutput.class)
 class ShardsSeedsTest {
   private static final String DATA = "shards/data/";
 

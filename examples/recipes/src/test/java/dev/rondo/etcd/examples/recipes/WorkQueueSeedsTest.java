@@ -16,7 +16,6 @@ import dev.rondo.etcd.examples.recipes.WorkQueue.Handler;
 import dev.rondo.etcd.kv.AsyncKvClient;
 import dev.rondo.etcd.simulation.SimulatedProcess;
 import dev.rondo.etcd.simulation.member.Epoch;
-import dev.rondo.etcd.testing.CapturedLog;
 import dev.rondo.etcd.testing.Slow;
 import java.io.IOException;
 import java.util.HashSet;
@@ -30,7 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs {@link WorkQueue} in the simulation, while workers and members of etcd stall and die. */
 @Slow
-@ExtendWith({CapturedLog.class, SilencedOutput.class})
+@ExtendWith(SilencedOutput.class)
 class WorkQueueSeedsTest {
   private static final int JOBS = 60;
   private static final String THROWS = "throws";

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.testing.program;
 
+import dev.rondo.etcd.testing.run.TestLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,7 +61,7 @@ public final class JavaProgram {
    * @param arguments of the {@code java} command
    */
   public static ProcessBuilder prepare(List<String> arguments) {
-    return new ProcessBuilder(command(arguments)).redirectError(ProcessBuilder.Redirect.INHERIT);
+    return new ProcessBuilder(command(arguments)).redirectError(TestLog.ofPrograms());
   }
 
   /** Returns the {@code java} command of this JVM with these arguments. */

@@ -1,4 +1,4 @@
-/** Which tests belong to the gate and which to the full run, and how long their faults last. */
+/** Which tests belong to the gate and which to the long runs, and what they print. */
 @NullMarked
 package dev.rondo.etcd.testing.run;
 

@@ -30,7 +30,7 @@ final class LeaseChecks {
   /** Checks a lease that was said to last until now. */
   static void checkExists(RunContext run, LeaseId id, long since) {
     run.check(
-        run.cluster.consensus().leaseIds().contains(id.value())
+        run.cluster.consensus().hasLease(id.value())
             || run.history.wasRestoredSince(since)
             || run.faults.wasTaken(id),
         "lease %s is gone, but was said to be alive",

@@ -88,6 +88,10 @@ public final class ConsensusModel {
     return committed.leases.ids();
   }
 
+  public boolean hasLease(long id) {
+    return committed.leases.exists(id);
+  }
+
   /** Returns the times to live with which these leases were granted. */
   public List<Duration> leaseTtls() {
     return leaseIds().stream()

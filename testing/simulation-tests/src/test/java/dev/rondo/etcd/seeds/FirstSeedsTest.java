@@ -1,0 +1,13 @@
+package dev.rondo.etcd.seeds;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The few seeds that every build has time for. {@link SeedsTest} has the others. */
+class FirstSeedsTest {
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4})
+  void theClientKeepsItsPromisesUnderTheFaultsOf(long seed) {
+    SeededRun.runAll(seed);
+  }
+}
