@@ -2,19 +2,20 @@ package dev.rondo.etcd.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
+import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.kv.write.Guards;
-import dev.rondo.etcd.wire.KeyValue;
+import dev.rondo.etcd.simulation.member.LoneStore;
+import dev.rondo.etcd.wire.LeaseGrantRequest;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -37,40 +38,43 @@ class NamespaceOperationsTest {
       @ForAll("keyLists") List<Bytes> neighbours,
       @ForAll("steps") List<Step> steps) {
     Bytes prefix = prefixes.get1().append(prefixes.get2());
-    var shared = new FakeKv();
-    neighbours.forEach(key -> addOutside(shared, prefix, key));
-    Map<Bytes, KeyValue> outside = new TreeMap<>(shared.keys);
-    var own = new FakeKv();
-    KvClient inside = client(shared).namespace(prefixes.get1()).namespace(prefixes.get2());
-    KvClient alone = client(own);
+    List<Bytes> outside =
+        neighbours.stream().flatMap(key -> outside(prefix, key)).distinct().toList();
+    KvClient shared = storeWith(outside);
+    List<KeyValue> after = new ArrayList<>(shared.get(KeyRange.all()).kvs());
+    KvClient inside = shared.namespace(prefixes.get1()).namespace(prefixes.get2());
+    KvClient alone = storeWith(List.of());
 
     for (Step step : steps) {
       assertThat(step.apply(inside)).isEqualTo(step.apply(alone));
     }
 
-    Map<Bytes, KeyValue> after = new TreeMap<>(outside);
-    own.keys.forEach((name, kv) -> after.put(prefix.append(name), named(prefix.append(name), kv)));
-    assertThat(shared.keys).isEqualTo(after);
+    alone.get(KeyRange.all()).kvs().forEach(kv -> after.add(named(prefix.append(kv.key()), kv)));
+    assertThat(shared.get(KeyRange.all()).kvs()).containsExactlyInAnyOrderElementsOf(after);
   }
 
-  private static KvClient client(FakeKv store) {
-    return new KvClient(new FakeKvCalls(store), Namespace.ROOT, Guards.NONE);
+  /** Returns a client of a store that has these keys and the lease 7, and is at revision 3. */
+  private static KvClient storeWith(List<Bytes> keys) {
+    var store = new LoneStore();
+    store.answer(LeaseGrantRequest.newBuilder().setID(7).setTTL(60).build());
+    var kv = new KvClient(new FakeKvCalls(store::answer), Namespace.ROOT, Guards.NONE);
+    Stream<Bytes> withFiller = Stream.concat(keys.stream(), Stream.of(Bytes.utf8("filler")));
+    kv.txn(Txn.of(withFiller.map(key -> Op.put(key, Bytes.utf8(""))).toArray(Op[]::new)));
+    kv.delete("filler");
+    return kv;
   }
 
-  /** Adds a key as it is if it lies outside, and those next to the namespace. */
-  private static void addOutside(FakeKv store, Bytes prefix, Bytes key) {
+  /** Returns a key as it is if it lies outside, and those next to the namespace. */
+  private static Stream<Bytes> outside(Bytes prefix, Bytes key) {
     byte[] next = prefix.toByteArray();
     next[next.length - 1]++;
-    for (Bytes candidate : List.of(key, prefix, Bytes.of(next), Bytes.of(next).append(key))) {
-      if (candidate.equals(prefix) || !candidate.startsWith(prefix)) {
-        KeyValue kv = KeyValue.newBuilder().setVersion(1).setModRevision(1).build();
-        store.keys.put(candidate, named(candidate, kv));
-      }
-    }
+    return Stream.of(key, prefix, Bytes.of(next), Bytes.of(next).append(key))
+        .filter(candidate -> candidate.equals(prefix) || !candidate.startsWith(prefix));
   }
 
   private static KeyValue named(Bytes key, KeyValue kv) {
-    return kv.toBuilder().setKey(ByteString.copyFrom(key.toByteArray())).build();
+    return new KeyValue(
+        key, kv.value(), kv.createRevision(), kv.modRevision(), kv.version(), kv.lease());
   }
 
   @Provide
@@ -188,7 +192,7 @@ class NamespaceOperationsTest {
     return switch (target) {
       case 0 -> Compare.version(range).is(relation, 1);
       case 1 -> Compare.createRevision(range).is(relation, Revision.NONE);
-      case 2 -> Compare.modRevision(range).is(relation, Revision.of(2));
+      case 2 -> Compare.modRevision(range).is(relation, Revision.of(4));
       case 3 -> Compare.value(range).is(relation, Bytes.utf8("x"));
       default -> Compare.lease(range).is(relation, LeaseId.of(7));
     };

@@ -11,6 +11,7 @@ import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Namespace;
 import dev.rondo.etcd.kv.write.Guards;
+import dev.rondo.etcd.simulation.member.LoneStore;
 import dev.rondo.etcd.wire.RangeRequest;
 import dev.rondo.etcd.wire.RangeResponse;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
@@ -27,20 +29,27 @@ import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
 class ScanTest {
-  private final FakeStore store = new FakeStore();
-  private final KvClient kv = clientOf(store);
+  private final List<RangeRequest> asked = new ArrayList<>();
+  private final KvClient kv = clientOf(new LoneStore());
 
-  private static KvClient clientOf(FakeStore store) {
+  private KvClient clientOf(LoneStore store) {
     return new KvClient(
-        new FakeKvCalls(request -> store.answer((RangeRequest) request)),
+        new FakeKvCalls(
+            request -> {
+              if (request instanceof RangeRequest range) {
+                asked.add(range);
+              }
+              return store.answer(request);
+            }),
         Namespace.ROOT,
         Guards.NONE);
   }
 
-  private void put(String... keys) {
-    for (String key : keys) {
-      store.put(Bytes.utf8(key), Bytes.utf8("value of " + key));
-    }
+  private Revision put(String... keys) {
+    return Stream.of(keys)
+        .map(key -> kv.put(key, "value of " + key).header().revision())
+        .toList()
+        .get(keys.length - 1);
   }
 
   private static List<String> names(Iterable<KeyValue> kvs) {
@@ -55,11 +64,11 @@ class ScanTest {
       @ForAll("keys") List<Bytes> meanwhile,
       @ForAll("ranges") KeyRange range,
       @ForAll @IntRange(min = 1, max = 8) int pageSize) {
-    FakeStore changing = new FakeStore();
+    KvClient changing = clientOf(new LoneStore());
     before.forEach(key -> changing.put(key, key));
-    List<Bytes> expected = changing.keys(range);
-    Revision revision = changing.revision();
-    Scan scan = clientOf(changing).scan(range, options -> options.pageSize(pageSize));
+    List<Bytes> expected = before.stream().filter(range::contains).distinct().sorted().toList();
+    Revision revision = Revision.of(1 + before.size());
+    Scan scan = changing.scan(range, options -> options.pageSize(pageSize));
 
     List<Bytes> seen = new ArrayList<>();
     Iterator<Bytes> changes = meanwhile.iterator();
@@ -103,8 +112,7 @@ class ScanTest {
 
   @Test
   void readsEachFurtherPageFromRightAfterTheLastKeyAtTheRevisionOfTheFirst() {
-    put("k1", "k2", "k3");
-    long revision = store.revision().value();
+    long revision = put("k1", "k2", "k3").value();
 
     assertThat(names(kv.scan(KeyRange.prefix("k"), scan -> scan.pageSize(2).keysOnly())))
         .containsExactly("k1", "k2", "k3");
@@ -118,7 +126,7 @@ class ScanTest {
             .build();
     RangeRequest second =
         first.toBuilder().setKey(Samples.utf8("k2\0")).setRevision(revision).build();
-    assertThat(store.asked).containsExactly(first, second);
+    assertThat(asked).containsExactly(first, second);
   }
 
   @Test
@@ -129,20 +137,20 @@ class ScanTest {
 
     assertThat(names(kv.scan(KeyRange.all()))).containsExactly(keys);
 
-    assertThat(store.asked).hasSizeLessThan(10);
-    assertThat(store.asked.get(0).getLimit()).isEqualTo(100);
+    assertThat(asked).hasSizeLessThan(10);
+    assertThat(asked.get(0).getLimit()).isEqualTo(100);
   }
 
   @Test
   void readsSmallerPagesOfLargeValues() {
     Bytes large = Bytes.of(new byte[256 << 10]);
     for (int i = 0; i < 120; i++) {
-      store.put(Bytes.utf8("%04d".formatted(i)), large);
+      kv.put(Bytes.utf8("%04d".formatted(i)), large);
     }
 
     assertThat(names(kv.scan(KeyRange.all()))).hasSize(120);
 
-    assertThat(store.asked).extracting(RangeRequest::getLimit).containsExactly(100L, 31L);
+    assertThat(asked).extracting(RangeRequest::getLimit).containsExactly(100L, 31L);
   }
 
   @Test
@@ -152,9 +160,9 @@ class ScanTest {
     Iterator<KeyValue> keys = kv.scan(KeyRange.all(), scan -> scan.pageSize(1)).iterator();
 
     assertThat(keys.next().key()).isEqualTo(Bytes.utf8("a"));
-    assertThat(store.asked).hasSize(1);
+    assertThat(asked).hasSize(1);
     assertThat(keys.hasNext()).isTrue();
-    assertThat(store.asked).hasSize(2);
+    assertThat(asked).hasSize(2);
   }
 
   @Test
@@ -163,13 +171,12 @@ class ScanTest {
 
     assertThat(names(kv.scan(KeyRange.all(), scan -> scan.pageSize(2)))).hasSize(2);
 
-    assertThat(store.asked).hasSize(1);
+    assertThat(asked).hasSize(1);
   }
 
   @Test
   void readsAnOlderRevision() {
-    put("a", "b");
-    Revision old = store.revision();
+    Revision old = put("a", "b");
     put("c");
 
     Scan scan = kv.scan(KeyRange.all(), options -> options.pageSize(1).revision(old));

@@ -1,6 +1,7 @@
 package dev.rondo.etcd.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.EtcdException;
@@ -10,21 +11,25 @@ import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.api.WriteOutcome;
 import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.kv.PutResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs readers and writers until they are stopped, and records the start and the end of each call.
- * Each writer has its own key and sends one write at a time, so the version of the key is the
- * number of its writes that were applied.
+ * Each writer has its own key, so the version of the key is the number of its writes that were
+ * applied.
  */
 public final class BackgroundLoad implements AutoCloseable {
   /** One call. Times are values of {@link System#nanoTime}. */
@@ -44,20 +49,18 @@ public final class BackgroundLoad implements AutoCloseable {
     }
   }
 
-  /** Leaves the processors to the members and to other tests. */
-  private static final Duration PACE = Duration.ofMillis(10);
-
   private final KvClient kv;
   private final String prefix;
-  private final int writers;
+  private final CallerMix mix;
   private final ConcurrentLinkedQueue<LoadCall> loadCalls = new ConcurrentLinkedQueue<>();
+  private final Queue<CompletableFuture<?>> unawaited = new ConcurrentLinkedQueue<>();
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean isStopping;
 
-  private BackgroundLoad(KvClient kv, String prefix, int writers) {
+  private BackgroundLoad(KvClient kv, String prefix, CallerMix mix) {
     this.kv = kv;
     this.prefix = prefix;
-    this.writers = writers;
+    this.mix = mix;
   }
 
   /**
@@ -65,24 +68,25 @@ public final class BackgroundLoad implements AutoCloseable {
    * may write these keys.
    */
   public static BackgroundLoad start(KvClient kv, String prefix, int readers, int writers) {
-    BackgroundLoad load = new BackgroundLoad(kv, prefix, writers);
-    for (int i = 0; i < readers; i++) {
-      load.begin(i, true, load::read);
-    }
-    for (int i = 0; i < writers; i++) {
-      int writer = i;
-      load.begin(i, false, () -> load.write(writer));
-    }
+    return start(kv, prefix, CallerMix.of(readers, writers));
+  }
+
+  static BackgroundLoad start(KvClient kv, String prefix, CallerMix mix) {
+    BackgroundLoad load = new BackgroundLoad(kv, prefix, mix);
+    IntStream.range(0, mix.readers()).forEach(reader -> load.begin(reader, true));
+    IntStream.range(0, mix.writers()).forEach(writer -> load.begin(writer, false));
     return load;
   }
 
-  private void begin(int caller, boolean isRead, Supplier<MemberId> operation) {
+  private void begin(int caller, boolean isRead) {
+    Runnable call =
+        !isRead && mix.isAtFixedRate() ? () -> startWrite(caller) : () -> call(caller, isRead);
     Thread thread =
         new Thread(
             () -> {
               while (!isStopping) {
-                call(caller, isRead, operation);
-                LockSupport.parkNanos(PACE.toNanos());
+                call.run();
+                LockSupport.parkNanos(mix.pace().toNanos());
               }
             },
             (isRead ? "reader-" : "writer-") + caller);
@@ -90,24 +94,55 @@ public final class BackgroundLoad implements AutoCloseable {
     thread.start();
   }
 
-  private void call(int caller, boolean isRead, Supplier<MemberId> operation) {
+  private void call(int caller, boolean isRead) {
     long start = System.nanoTime();
     MemberId member = MemberId.NONE;
     EtcdException failure = null;
     try {
-      member = operation.get();
+      member =
+          isRead
+              ? kv.get(KeyRange.key(prefix + "read")).header().memberId()
+              : kv.put(key(caller), value()).header().memberId();
     } catch (EtcdException e) {
       failure = e;
     }
     loadCalls.add(new LoadCall(isRead, caller, start, System.nanoTime(), member, failure));
   }
 
-  private MemberId read() {
-    return kv.get(KeyRange.key(prefix + "read")).header().memberId();
+  private void startWrite(int writer) {
+    long start = System.nanoTime();
+    BiFunction<PutResult, Throwable, Boolean> record =
+        (put, failure) -> {
+          MemberId member = put == null ? MemberId.NONE : put.header().memberId();
+          long end = System.nanoTime();
+          return loadCalls.add(
+              new LoadCall(false, writer, start, end, member, (EtcdException) failure));
+        };
+    unawaited.add(kv.async().put(key(writer), value()).handle(record));
   }
 
-  private MemberId write(int writer) {
-    return kv.put(key(writer), Bytes.utf8("value")).header().memberId();
+  private Bytes value() {
+    return Bytes.utf8("x".repeat(mix.valueBytes()));
+  }
+
+  /**
+   * Waits for as many more successes as the callers have in a second at their pace, but a thousand
+   * at most. Then waits until each caller has had one, and all calls from before that have ended.
+   */
+  public void awaitProgress() {
+    long since = System.nanoTime();
+    long inASecond = threads.size() * 1_000L / Math.max(1, mix.pace().toMillis());
+    long wanted = successes() + Math.min(1_000, inASecond);
+    await().until(() -> successes() >= wanted && callersWithSuccess(since) == threads.size());
+    List.copyOf(unawaited).forEach(CompletableFuture::join);
+  }
+
+  private long callersWithSuccess(long since) {
+    return loadCalls.stream()
+        .filter(call -> call.hasSucceeded() && call.start() >= since)
+        .map(call -> List.of(call.isRead(), call.caller()))
+        .distinct()
+        .count();
   }
 
   private Bytes key(int writer) {
@@ -124,6 +159,7 @@ public final class BackgroundLoad implements AutoCloseable {
         throw new IllegalStateException(e);
       }
     }
+    unawaited.forEach(CompletableFuture::join);
     return calls();
   }
 
@@ -223,7 +259,7 @@ public final class BackgroundLoad implements AutoCloseable {
    * of acknowledged writes, and at most that number plus the writes of unknown outcome.
    */
   public void assertAppliedAtMostOnce(List<LoadCall> loadCalls) {
-    for (int i = 0; i < writers; i++) {
+    for (int i = 0; i < mix.writers(); i++) {
       int writer = i;
       List<LoadCall> own =
           loadCalls.stream()

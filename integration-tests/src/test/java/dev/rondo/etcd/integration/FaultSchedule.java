@@ -1,7 +1,16 @@
 package dev.rondo.etcd.integration;
 
-import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import static dev.rondo.etcd.testing.fault.Fault.DISCONNECTED;
+import static dev.rondo.etcd.testing.fault.Fault.FROZEN;
+import static dev.rondo.etcd.testing.fault.Fault.ISOLATED;
+import static dev.rondo.etcd.testing.fault.Fault.KILLED;
+import static dev.rondo.etcd.testing.fault.Fault.VERY_LATE;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+
+import dev.rondo.etcd.testing.Closing;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.fault.Fault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,80 +23,42 @@ import java.util.Random;
  * leader. Each lasts one to three seconds and is followed by a pause.
  */
 public final class FaultSchedule {
-  private enum Fault {
-    KILL,
-    PAUSE,
-    ISOLATE,
-    CUT,
-    DELAY;
-
-    private static final Duration LATE = Duration.ofMillis(75);
-
-    void begin(EtcdMember victim) {
-      switch (this) {
-        case KILL -> victim.kill();
-        case PAUSE -> victim.pause();
-        case ISOLATE -> victim.isolate();
-        case CUT -> victim.proxy().cut();
-        case DELAY -> victim.proxy().delay(LATE);
-      }
-    }
-
-    void end(EtcdMember victim) {
-      switch (this) {
-        case KILL -> victim.restart();
-        case PAUSE -> victim.resume();
-        case ISOLATE -> victim.heal();
-        case CUT -> victim.proxy().cut();
-        case DELAY -> victim.proxy().heal();
-      }
-    }
-  }
-
-  private final EtcdCluster cluster;
+  private final FaultRig rig;
   private final Random random;
-  // so that short runs have each kind of fault as well
-  private final List<Fault> pending = new ArrayList<>();
-  private final List<String> done = new ArrayList<>();
+  private final List<Fault> pending = new ArrayList<>(); // so that short runs have each kind too
 
-  public FaultSchedule(EtcdCluster cluster, Random random) {
-    this.cluster = cluster;
+  public FaultSchedule(FaultRig rig, Random random) {
+    this.rig = rig;
     this.random = random;
   }
 
-  /** Runs faults for at least {@code length}. At the end all members are running and connected. */
-  public void run(Duration length) {
-    long start = System.nanoTime();
-    while (System.nanoTime() - start < length.toNanos()) {
-      round();
-      Sleep.of(Duration.ofMillis(500 + random.nextInt(1_000)));
+  /**
+   * Runs and prints faults for at least {@code length}, and then waits until the cluster is
+   * healthy. Meanwhile, each step is repeated in a thread of its own. Throws if a step has thrown.
+   */
+  public void run(Duration length, List<Runnable> steps) {
+    List<ClientRounds> loops =
+        steps.stream().map(step -> new ClientRounds(List.of(step), 1)).toList();
+    try {
+      long start = System.nanoTime();
+      while (System.nanoTime() - start < length.toNanos()) {
+        Fault fault = draw();
+        Duration duration = ofMillis(1_000 + random.nextInt(2_000));
+        List<EtcdMember> victims = victims();
+        System.out.printf("%s: %s %s for %s%n", rig, victims, fault, duration);
+        rig.during(fault, victims, () -> Sleep.of(duration));
+        Sleep.of(ofMillis(500 + random.nextInt(1_000)));
+      }
+      rig.cluster().awaitHealthy(ofSeconds(60));
+    } finally {
+      loops.forEach(ClientRounds::stop);
+      Closing.all(loops.stream().<Runnable>map(loop -> loop::close).toList());
     }
-  }
-
-  /** Returns a description of each fault so far. */
-  public List<String> done() {
-    return List.copyOf(done);
-  }
-
-  private void round() {
-    Fault fault = draw();
-    Duration duration = Duration.ofMillis(1_000 + random.nextInt(2_000));
-    List<EtcdMember> victims = victims();
-    victims.forEach(fault::begin);
-    Sleep.of(duration);
-    victims.forEach(fault::end);
-    done.add(
-        fault
-            + " "
-            + victims.stream().map(EtcdMember::name).toList()
-            + " for "
-            + duration.toMillis()
-            + " ms");
   }
 
   private Fault draw() {
     if (pending.isEmpty()) {
-      pending.addAll(List.of(Fault.values()));
+      pending.addAll(List.of(KILLED, FROZEN, ISOLATED, DISCONNECTED, VERY_LATE));
       Collections.shuffle(pending, random);
     }
     return pending.remove(0);
@@ -96,13 +67,13 @@ public final class FaultSchedule {
   private List<EtcdMember> victims() {
     boolean isLeader = random.nextInt(3) == 0;
     int count = random.nextInt(8) == 0 ? 2 : 1;
-    List<EtcdMember> members = new ArrayList<>(cluster.members());
+    List<EtcdMember> members = new ArrayList<>(rig.cluster().members());
     Collections.shuffle(members, random);
     if (isLeader) {
-      EtcdMember leader = cluster.awaitLeader();
+      EtcdMember leader = rig.leader();
       members.remove(leader);
       members.add(0, leader);
     }
-    return List.copyOf(members.subList(0, count));
+    return members.subList(0, count);
   }
 }

@@ -1,7 +1,11 @@
 package dev.rondo.etcd.integration;
 
+import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.watch.WatchBatch;
 import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
@@ -14,6 +18,20 @@ public final class RecordedEvents implements WatchListener {
 
   public final List<WatchBatch> batches = new CopyOnWriteArrayList<>();
   public final List<WatchEnd> ends = new CopyOnWriteArrayList<>();
+
+  /**
+   * Returns the past puts and deletes of a range. One of them must have the revision {@code last}.
+   */
+  public static List<WatchEvent> replay(
+      KvClient kv, KeyRange range, Revision first, Revision last) {
+    var heard = new RecordedEvents();
+    try (var unused = kv.watch(range, options -> options.startRevision(first), heard)) {
+      await()
+          .atMost(PATIENCE.multipliedBy(2))
+          .until(() -> heard.changes().stream().anyMatch(change -> change.revision().equals(last)));
+    }
+    return heard.changes();
+  }
 
   @Override
   public void onBatch(WatchBatch batch) {

@@ -1,45 +1,48 @@
 package dev.rondo.etcd.integration.coordination;
 
+import static dev.rondo.etcd.testing.fault.Fault.CUT_OFF;
+import static dev.rondo.etcd.testing.fault.Fault.FROZEN;
+import static dev.rondo.etcd.testing.fault.Fault.KILLED;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
+import dev.rondo.etcd.integration.FaultRig;
+import dev.rondo.etcd.integration.RecordedEvents;
+import dev.rondo.etcd.integration.WithFaultRig;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.testing.Command;
 import dev.rondo.etcd.testing.TcpProxy;
-import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
+import dev.rondo.etcd.testing.fault.Fault;
 import dev.rondo.etcd.testing.program.JavaProgram;
 import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.timing.Figure;
 import dev.rondo.etcd.testing.timing.Measured;
 import java.io.IOException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.Parameter;
 
 /** Runs an election among five processes while each leader in turn fails. */
+@WithFaultRig
 @FullRun.Scenarios
 @Timeout(300)
 @Measured
 class ElectionUnderFaultsTest {
   private static final int CANDIDATES = 5;
 
-  private enum Fault {
-    KILL,
-    FREEZE,
-    CUT
-  }
+  /** Here, the processes of the candidates have them. */
+  private static final List<Fault> FAULTS = List.of(KILLED, FROZEN, CUT_OFF);
 
   /** A process that stands for election, and its own way to each member. */
   private static final class Candidate implements AutoCloseable {
@@ -64,24 +67,21 @@ class ElectionUnderFaultsTest {
               .start();
     }
 
-    void begin(Fault fault) {
-      switch (fault) {
-        case KILL -> process.destroyForcibly();
-        case FREEZE -> signal("STOP");
-        case CUT -> proxies.forEach(TcpProxy::blackhole);
+    /** Runs {@code action} while this process has a fault. */
+    void during(Fault fault, Runnable action) throws IOException {
+      if (fault == KILLED) {
+        process.destroyForcibly();
+        action.run();
+        start();
+      } else if (fault == FROZEN) {
+        Command.signal(process, "STOP");
+        action.run();
+        Command.signal(process, "CONT");
+      } else {
+        proxies.forEach(TcpProxy::blackhole);
+        action.run();
+        proxies.forEach(TcpProxy::heal);
       }
-    }
-
-    void end(Fault fault) throws IOException {
-      switch (fault) {
-        case KILL -> start();
-        case FREEZE -> signal("CONT");
-        case CUT -> proxies.forEach(TcpProxy::heal);
-      }
-    }
-
-    private void signal(String name) {
-      Command.signal(process, name);
     }
 
     @Override
@@ -91,36 +91,31 @@ class ElectionUnderFaultsTest {
     }
   }
 
-  @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
-  void oneLeaderWorksInEachTerm(EtcdBackend backend) throws IOException {
+  @Parameter @AutoClose FaultRig rig;
+
+  @Test
+  void oneLeaderWorksInEachTerm() throws IOException {
+    EtcdCluster cluster = rig.start();
     List<Candidate> candidates = new ArrayList<>();
-    try (var cluster = backend.cluster().members(3).start();
-        var etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
-      KvClient kv = etcd.kv();
-      Revision start = kv.put(CandidateProgram.WORK, "0 nobody").header().revision();
-      for (int i = 0; i < CANDIDATES; i++) {
-        candidates.add(new Candidate("c" + i, cluster));
-      }
-      JavaProgram.awaitStart()
-          .until(() -> kv.get(KeyRange.prefix(CandidateProgram.ELECTION)).count() == CANDIDATES);
-
-      for (Fault fault : Fault.values()) {
-        String name = awaitWorkOfAnotherThan("nobody", kv);
-        Candidate leader =
-            candidates.stream().filter(one -> one.name.equals(name)).findFirst().orElseThrow();
-        long begin = System.nanoTime();
-        leader.begin(fault);
-        awaitWorkOfAnotherThan(name, kv);
-        new Figure(backend + ", leader gone by " + fault, CandidateProgram.TTL.plusSeconds(2))
-            .check(Duration.ofNanos(System.nanoTime() - begin));
-        leader.end(fault);
-      }
-
-      assertOneLeaderInEachTerm(kv, start);
-    } finally {
-      candidates.forEach(Candidate::close);
+    rig.afterTest(() -> candidates.forEach(Candidate::close));
+    KvClient kv = rig.connect().kv();
+    Revision start = kv.put(CandidateProgram.WORK, "0 nobody").header().revision();
+    for (int i = 0; i < CANDIDATES; i++) {
+      candidates.add(new Candidate("c" + i, cluster));
     }
+    JavaProgram.awaitStart()
+        .until(() -> kv.get(KeyRange.prefix(CandidateProgram.ELECTION)).count() == CANDIDATES);
+
+    for (Fault fault : FAULTS) {
+      String name = awaitWorkOfAnotherThan("nobody", kv);
+      Candidate leader =
+          candidates.stream().filter(one -> one.name.equals(name)).findFirst().orElseThrow();
+      Figure figure =
+          rig.figure("the leading process " + fault, CandidateProgram.TTL.plusSeconds(2));
+      leader.during(fault, () -> figure.check(() -> awaitWorkOfAnotherThan(name, kv)));
+    }
+
+    assertOneLeaderInEachTerm(kv, start);
   }
 
   private static String awaitWorkOfAnotherThan(String name, KvClient kv) {
@@ -132,25 +127,17 @@ class ElectionUnderFaultsTest {
   }
 
   private static void assertOneLeaderInEachTerm(KvClient kv, Revision start) {
-    long last = kv.get(CandidateProgram.WORK).orElseThrow().modRevision().value();
+    Revision last = kv.get(CandidateProgram.WORK).orElseThrow().modRevision();
     Map<Long, String> leaders = new HashMap<>();
     long term = 0;
-    try (var changes =
-        kv.watchIterator(
-            KeyRange.key(CandidateProgram.WORK), options -> options.startRevision(start))) {
-      while (true) {
-        for (WatchEvent event : changes.next().events()) {
-          String[] work = ((WatchEvent.Put) event).kv().value().utf8().split(" ", -1);
-          long now = Long.parseLong(work[0]);
-          assertThat(now).isGreaterThanOrEqualTo(term);
-          assertThat(leaders.computeIfAbsent(now, found -> work[1])).isEqualTo(work[1]);
-          term = now;
-          if (event.revision().value() >= last) {
-            assertThat(leaders).hasSizeGreaterThan(Fault.values().length);
-            return;
-          }
-        }
-      }
+    for (WatchEvent event :
+        RecordedEvents.replay(kv, KeyRange.key(CandidateProgram.WORK), start, last)) {
+      String[] work = ((WatchEvent.Put) event).kv().value().utf8().split(" ", -1);
+      long now = Long.parseLong(work[0]);
+      assertThat(now).isGreaterThanOrEqualTo(term);
+      assertThat(leaders.computeIfAbsent(now, found -> work[1])).isEqualTo(work[1]);
+      term = now;
     }
+    assertThat(leaders).hasSizeGreaterThan(FAULTS.size());
   }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.coordination;
 
+import static dev.rondo.etcd.integration.ClusterTrait.PARTITIONABLE;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static java.util.stream.Collectors.toSet;
@@ -13,29 +14,26 @@ import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Session;
+import dev.rondo.etcd.integration.FaultRig;
 import dev.rondo.etcd.integration.FaultSchedule;
+import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.integration.Sleep;
+import dev.rondo.etcd.integration.WithFaultRig;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.watch.WatchEvent;
-import dev.rondo.etcd.testing.etcd.EtcdBackend;
-import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.run.Lengths;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -44,89 +42,59 @@ import org.junit.jupiter.params.provider.MethodSource;
  * sessions end in the middle of a change.
  */
 @FullRun.Scenarios
-@ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
+@WithFaultRig
 @Timeout(600)
 class LockUnderFaultsTest {
   private static final int CLIENTS = 5;
   private static final String SET = "set";
 
-  @Parameter EtcdBackend backend;
+  @Parameter @AutoClose FaultRig rig;
 
-  private final List<Etcd> clients = new ArrayList<>();
   private final Set<String> added = ConcurrentHashMap.newKeySet();
-  private final ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
-  private EtcdCluster cluster;
-  private volatile boolean isStopping;
+  private final AtomicInteger elements = new AtomicInteger();
 
   static long[] seeds() {
     return LongStream.rangeClosed(1, Lengths.of(2, 20)).toArray();
   }
 
-  @BeforeEach
-  void start() {
-    cluster = backend.cluster().members(3).partitionable().start();
-    for (int i = 0; i < CLIENTS; i++) {
-      PickPolicy policy = i % 2 == 0 ? PickPolicy.ROUND_ROBIN : PickPolicy.LEADER_FIRST;
-      clients.add(Etcd.builder().endpoints(cluster.endpoints()).policy(policy).build());
-    }
-  }
-
-  @AfterEach
-  void stop() {
-    if (cluster == null) {
-      return; // skipped: this machine cannot partition etcd
-    }
-    isStopping = true;
-    threads.shutdownNow();
-    clients.forEach(Etcd::close);
-    cluster.close();
-  }
-
   @ParameterizedTest
   @MethodSource("seeds")
   void noUpdateIsLostAndOneHolderWritesAtATime(long seed) {
+    rig.start(PARTITIONABLE);
     Random random = new Random(seed);
-    KvClient kv = clients.get(0).kv();
-    Revision start = kv.put(SET, "").header().revision();
-    List<CompletableFuture<Void>> running = new ArrayList<>();
+    List<Runnable> steps = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
-      int client = i;
+      Etcd client = rig.connect(i % 2 == 0 ? PickPolicy.ROUND_ROBIN : PickPolicy.LEADER_FIRST);
       Random own = new Random(random.nextLong());
-      running.add(CompletableFuture.runAsync(() -> run(client, own), threads));
+      steps.add(() -> addElement(client.coordination(), own));
     }
+    KvClient kv = rig.clients().get(0).kv();
+    Revision start = kv.put(SET, "").header().revision();
 
-    FaultSchedule faults = new FaultSchedule(cluster, random);
-    faults.run(Lengths.of(ofSeconds(10), ofSeconds(30)));
-    cluster.awaitHealthy(ofSeconds(60));
-    isStopping = true;
-    running.forEach(CompletableFuture::join);
+    new FaultSchedule(rig, random).run(ofSeconds(Lengths.of(10, 30)), steps);
 
     Set<String> found = Stream.of(value(kv).split(" ", -1)).collect(toSet());
-    System.out.printf("[figure] %s, seed %d: %d elements%n", backend, seed, added.size());
-    assertThat(added).as("faults %s", faults.done()).isNotEmpty();
-    assertThat(found).as("faults %s", faults.done()).containsAll(added);
+    System.out.printf("[figure] %s, seed %d: %d elements%n", rig, seed, added.size());
+    assertThat(added).isNotEmpty();
+    assertThat(found).containsAll(added);
     assertThat(holders(kv, start)).isSorted();
   }
 
-  private void run(int client, Random random) {
-    CoordinationClient coordination = clients.get(client).coordination();
-    for (int i = 0; !isStopping; i++) {
-      String element = client + "." + i;
-      try (Session session = coordination.session(ofSeconds(3));
-          HeldLock held = coordination.with(session).lock("lock").acquire(ofSeconds(20))) {
-        KvClient kv = held.kv();
-        String before = value(kv);
-        if (random.nextInt(10) == 0) { // as if this process were frozen for a while
-          session.close();
-          Sleep.of(ofMillis(random.nextInt(500)));
-        }
-        kv.put(SET, before + " " + element, put -> put.prevKv());
-        kv.put("holder", Long.toString(held.token()));
-        added.add(element);
-      } catch (EtcdException e) {
-        // A write with an unknown outcome may come late, but not after the lock was released.
+  private void addElement(CoordinationClient coordination, Random random) {
+    String element = "e" + elements.incrementAndGet();
+    try (Session session = coordination.session(ofSeconds(3));
+        HeldLock held = coordination.with(session).lock("lock").acquire(ofSeconds(20))) {
+      KvClient kv = held.kv();
+      String before = value(kv);
+      if (random.nextInt(10) == 0) { // as if this process were frozen for a while
+        session.close();
+        Sleep.of(ofMillis(random.nextInt(500)));
       }
+      kv.put(SET, before + " " + element, put -> put.prevKv());
+      kv.put("holder", Long.toString(held.token()));
+      added.add(element);
+    } catch (EtcdException e) {
+      // A write with an unknown outcome may come late, but not after the lock was released.
     }
   }
 
@@ -136,20 +104,9 @@ class LockUnderFaultsTest {
 
   /** Returns the tokens of the lock's holders, in the order in which their writes were applied. */
   private static List<Long> holders(KvClient kv, Revision start) {
-    long last = kv.get("holder").orElseThrow().modRevision().value();
-    List<Long> tokens = new ArrayList<>();
-    try (var changes =
-        kv.watchIterator(KeyRange.key("holder"), options -> options.startRevision(start))) {
-      while (true) {
-        for (WatchEvent event : changes.next().events()) {
-          if (event instanceof WatchEvent.Put put) {
-            tokens.add(Long.parseLong(put.kv().value().utf8()));
-          }
-          if (event.revision().value() >= last) {
-            return tokens;
-          }
-        }
-      }
-    }
+    Revision last = kv.get("holder").orElseThrow().modRevision();
+    return RecordedEvents.replay(kv, KeyRange.key("holder"), start, last).stream()
+        .map(put -> Long.parseLong(((WatchEvent.Put) put).kv().value().utf8()))
+        .toList();
   }
 }

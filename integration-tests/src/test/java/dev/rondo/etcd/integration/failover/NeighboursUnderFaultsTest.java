@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.failover;
 
+import static dev.rondo.etcd.integration.ClusterTrait.PARTITIONABLE;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,19 +12,19 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.integration.BackgroundLoad;
+import dev.rondo.etcd.integration.FaultRig;
 import dev.rondo.etcd.integration.FaultSchedule;
 import dev.rondo.etcd.integration.Guarded;
 import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.integration.Sleep;
+import dev.rondo.etcd.integration.WithFaultRig;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.watch.WatchEvent;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
-import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.GrpcProxy;
 import dev.rondo.etcd.testing.run.FullRun;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,14 +32,16 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.Parameter;
 
 /**
  * Some leases, watches and calls of a connection make trouble while members fail, and the others
  * must not notice. Only in a full run, because the faults must outlast the leases.
  */
+@WithFaultRig
 @Timeout(300)
 @FullRun.Lengthy
 class NeighboursUnderFaultsTest {
@@ -47,7 +50,7 @@ class NeighboursUnderFaultsTest {
   private static final int STREAMS = 20;
   private static final int WRITERS = 3;
 
-  private volatile boolean isStopping;
+  @Parameter @AutoClose FaultRig rig;
 
   private static KvClient patient(Etcd etcd) {
     return etcd.kv().with(call -> call.timeout(LONG_WAIT));
@@ -57,18 +60,15 @@ class NeighboursUnderFaultsTest {
     return KeyRange.key("a/writer-" + writer);
   }
 
-  @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
-  void besideSpoiltLeasesDeniedWatchesTooManyCallsAndALearner(EtcdBackend backend) {
-    var limited =
-        backend.cluster().members(3).partitionable().flag("--max-concurrent-streams=" + STREAMS);
-    try (Guarded guarded = Guarded.start(limited);
-        Etcd root = guarded.root()) {
-      String peerUrl = guarded.cluster.newPeerUrl();
-      root.cluster().addLearner(URI.create(peerUrl));
-      guarded.cluster.join("learner", peerUrl).awaitReady();
+  @Test
+  void besideSpoiltLeasesDeniedWatchesTooManyCallsAndALearner() {
+    rig.requireAmong(EtcdBackend.processes());
+    var limited = rig.members().partitionable().flag("--max-concurrent-streams=" + STREAMS);
+    Guarded guarded = Guarded.guard(rig.start(limited.flag("--bcrypt-cost=4")));
+    try (Etcd root = guarded.root()) {
+      rig.addLearner(root);
       try (Etcd alice = guarded.alice()) {
-        requireUndisturbed(guarded.cluster, alice, () -> makeTrouble(alice, root));
+        requireUndisturbed(alice, () -> makeTrouble(alice, root));
       }
     }
   }
@@ -91,14 +91,12 @@ class NeighboursUnderFaultsTest {
         .forEach(CompletableFuture::join);
   }
 
-  @ParameterizedTest
-  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
-  void besideNewWatchesThroughAProxy(EtcdBackend backend) {
-    try (EtcdCluster cluster = backend.cluster().members(3).partitionable().start();
-        GrpcProxy proxy = GrpcProxy.start(cluster);
+  @Test
+  void besideNewWatchesThroughAProxy() {
+    rig.requireAmong(EtcdBackend.processes());
+    try (GrpcProxy proxy = GrpcProxy.start(rig.start(PARTITIONABLE));
         Etcd etcd = Etcd.builder().endpoints(proxy.endpoint()).build()) {
       requireUndisturbed(
-          cluster,
           etcd,
           () ->
               IntStream.range(0, 2 * WRITERS) // half of these keys are watched already
@@ -108,7 +106,7 @@ class NeighboursUnderFaultsTest {
     }
   }
 
-  private void requireUndisturbed(EtcdCluster cluster, Etcd etcd, Runnable trouble) {
+  private void requireUndisturbed(Etcd etcd, Runnable trouble) {
     KeptLease lease = etcd.leases().keep(etcd.leases().grant(TTL).id());
     HeldLock lock = etcd.coordination().withTtl(TTL).lock("a/lock").acquire(LONG_WAIT);
     List<RecordedEvents> watches = new ArrayList<>();
@@ -118,10 +116,12 @@ class NeighboursUnderFaultsTest {
     }
 
     try (BackgroundLoad load = BackgroundLoad.start(patient(etcd), "a/", 2, WRITERS)) {
-      CompletableFuture<Void> troubling = CompletableFuture.runAsync(() -> repeat(trouble));
-      new FaultSchedule(cluster, new Random(1)).run(TTL.multipliedBy(2));
-      isStopping = true;
-      troubling.join();
+      Runnable step =
+          () -> {
+            trouble.run();
+            Sleep.of(ofMillis(500));
+          };
+      new FaultSchedule(rig, new Random(1)).run(TTL.multipliedBy(2), List.of(step));
 
       BackgroundLoad.assertNoReadFailed(load.stop());
       BackgroundLoad.unknownWrites(load.calls());
@@ -131,13 +131,6 @@ class NeighboursUnderFaultsTest {
     assertThat(lock.confirm()).isTrue();
     for (int i = 0; i < WRITERS; i++) {
       requireEachVersionOnce(watches.get(i), etcd.kv(), busyKey(i));
-    }
-  }
-
-  private void repeat(Runnable trouble) {
-    while (!isStopping) {
-      trouble.run();
-      Sleep.of(ofMillis(500));
     }
   }
 

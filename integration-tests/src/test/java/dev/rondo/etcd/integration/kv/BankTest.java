@@ -1,20 +1,24 @@
 package dev.rondo.etcd.integration.kv;
 
+import static dev.rondo.etcd.integration.ClusterTrait.PARTITIONABLE;
+import static dev.rondo.etcd.integration.ClusterTrait.QUICK_ELECTIONS;
+import static dev.rondo.etcd.testing.fault.Fault.KILLED;
+import static dev.rondo.etcd.testing.fault.MemberRole.LEADER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.rondo.etcd.api.Codec;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
-import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
-import dev.rondo.etcd.integration.SharedCluster;
+import dev.rondo.etcd.integration.ClientRounds;
+import dev.rondo.etcd.integration.FaultRig;
+import dev.rondo.etcd.integration.WithFaultRig;
 import dev.rondo.etcd.kv.Compare;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.kv.TxnResult;
 import dev.rondo.etcd.kv.transact.Transaction;
-import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.run.Lengths;
 import java.util.ArrayList;
@@ -24,49 +28,38 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Moves money between accounts with {@code transact}. */
 @FullRun.Scenarios
-@ParameterizedClass(name = "{0}")
-@MethodSource("clusters")
+@WithFaultRig
 @Timeout(600)
 class BankTest {
   private static final int ACCOUNTS = 100;
   private static final int CLIENTS = 16;
   private static final long OPENING_BALANCE = 1_000;
 
-  @Parameter SharedCluster given;
+  @Parameter
+  @AutoClose("reset")
+  FaultRig rig;
 
   private final AtomicLongArray received = new AtomicLongArray(ACCOUNTS);
-  private List<Connection> connections;
-
-  static Stream<SharedCluster> clusters() {
-    return EtcdBackend.partitionable().stream().map(SurvivableFault::cluster);
-  }
+  private List<KvClient> kvs;
 
   @BeforeEach
   void openAccounts() {
-    given.cluster().awaitHealthy(SurvivableFault.TIMEOUT);
-    connections = SurvivableFault.connections(given.cluster(), PickPolicy.values().length);
+    rig.start(PARTITIONABLE, QUICK_ELECTIONS);
+    kvs = Disturbance.survivors(rig, "accounts/", PickPolicy.values().length);
     kv(0)
         .txn(
             Txn.of(
                 IntStream.range(0, ACCOUNTS)
                     .mapToObj(i -> put(i, OPENING_BALANCE))
                     .toArray(Op[]::new)));
-  }
-
-  @AfterEach
-  void close() {
-    connections.forEach(Connection::close);
   }
 
   @Test
@@ -80,17 +73,11 @@ class BankTest {
               transfer(
                   kv, random.nextInt(ACCOUNTS), random.nextInt(ACCOUNTS), 1 + random.nextInt(50)));
     }
-    List<SurvivableFault> faults =
-        Lengths.areFull()
-            ? List.of(SurvivableFault.values())
-            : List.of(SurvivableFault.RESPONSES_LOST, SurvivableFault.LEADER_KILLED);
 
     try (ClientRounds load = new ClientRounds(clients, 2)) {
-      load.awaitRound();
-      for (SurvivableFault fault : faults) {
-        given.cluster().awaitHealthy(SurvivableFault.TIMEOUT);
-        fault.inflict(given.cluster(), connections, load, random);
-      }
+      load.awaitRounds(1);
+      Disturbance.allOr(Disturbance.RESPONSES_LOST, Disturbance.of(LEADER, KILLED))
+          .forEach(disturbance -> disturbance.inflict(rig, load, random));
     }
 
     assertBalances();
@@ -122,7 +109,7 @@ class BankTest {
 
     double ratio = (double) byHand / byTransact;
     System.out.printf(
-        "[figure] %s: transact has %.2f of a compare-and-set loop's progress%n", given, ratio);
+        "[figure] %s: transact has %.2f of a compare-and-set loop's progress%n", rig, ratio);
     assertBalances();
     if (Lengths.areFull()) {
       assertThat(ratio).isGreaterThanOrEqualTo(0.5);
@@ -180,7 +167,7 @@ class BankTest {
   }
 
   private KvClient kv(int client) {
-    return KvClient.over(connections.get(client % connections.size())).namespace("accounts/");
+    return kvs.get(client % kvs.size());
   }
 
   private static Compare isUnchanged(KeyValue account) {

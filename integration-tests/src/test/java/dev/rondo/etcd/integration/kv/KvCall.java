@@ -1,5 +1,7 @@
 package dev.rondo.etcd.integration.kv;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.KeyRange;
@@ -10,6 +12,7 @@ import dev.rondo.etcd.kv.Txn;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The calls that are tested under each fault. */
@@ -32,6 +35,12 @@ public enum KvCall {
     /** Returns the time that the slowest of at least one call took. */
     public static Duration longest(List<KvCallResult> calls) {
       return calls.stream().map(KvCallResult::took).max(Duration::compareTo).orElseThrow();
+    }
+
+    /** Checks that no call has failed, and returns the IDs of the members that have responded. */
+    public static List<Long> servers(List<KvCallResult> calls) {
+      assertThat(calls).map(KvCallResult::failure).containsOnlyNulls();
+      return calls.stream().map(call -> call.header().memberId().value()).toList();
     }
 
     public boolean hasFailed() {
@@ -61,6 +70,11 @@ public enum KvCall {
       case LOCAL_TXN ->
           kv.txn(Txn.of(Op.get(KeyRange.key(key), get -> get.serializable()))).header();
     };
+  }
+
+  /** Makes the call this many times, one after another. */
+  public List<KvCallResult> tried(int times, KvClient kv) {
+    return Stream.generate(() -> tried(kv, "key")).limit(times).toList();
   }
 
   /** Makes the call and returns its result. */

@@ -1,9 +1,15 @@
 package dev.rondo.etcd.integration.kv;
 
+import static dev.rondo.etcd.testing.fault.Fault.KILLED;
+import static dev.rondo.etcd.testing.fault.MemberRole.FOLLOWER;
+import static dev.rondo.etcd.testing.fault.MemberRole.LEADER;
+
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.integration.ClientRounds;
+import dev.rondo.etcd.integration.FaultRig;
 import dev.rondo.etcd.integration.ProcessImage;
-import dev.rondo.etcd.integration.SharedCluster;
+import dev.rondo.etcd.integration.WithFaultRig;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.Polling;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -11,6 +17,7 @@ import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.etcd.RepeatingProxy;
 import dev.rondo.etcd.testing.etcd.RepeatingProxy.FirstTry;
+import dev.rondo.etcd.testing.fault.MemberRole;
 import dev.rondo.etcd.testing.front.Nginx;
 import dev.rondo.etcd.testing.history.Operation;
 import dev.rondo.etcd.testing.run.FullRun;
@@ -22,15 +29,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,46 +44,29 @@ import org.junit.jupiter.params.provider.ValueSource;
  * of itself, and across a restore. No call may fail, and all must be linearizable.
  */
 @Timeout(600)
-@ParameterizedClass(name = "{0}")
-@MethodSource("clusters")
+@WithFaultRig
 @FullRun.Scenarios
 class SurroundingsHistoryTest {
   private static final int CLIENTS = 6;
-  private static final AtomicInteger NAMESPACES = new AtomicInteger();
 
-  @Parameter SharedCluster given;
+  @Parameter
+  @AutoClose("reset")
+  FaultRig rig;
 
-  private final String namespace = "history-" + NAMESPACES.incrementAndGet() + "/";
-  private final List<Connection> connections = new ArrayList<>();
   private EtcdCluster cluster;
+  private String namespace;
   private KvClient direct;
-
-  static Stream<SharedCluster> clusters() {
-    return EtcdBackend.processes().stream()
-        .map(backend -> new SharedCluster(backend, backend.cluster().members(3).start()));
-  }
 
   @BeforeEach
   void connectDirectly() {
-    cluster = given.cluster();
-    cluster.awaitHealthy(SurvivableFault.TIMEOUT);
+    rig.requireAmong(EtcdBackend.processes());
+    cluster = rig.start();
+    namespace = rig.newPrefix();
     direct = client(connect(cluster.endpoints()));
   }
 
-  @AfterEach
-  void close() {
-    connections.forEach(Connection::close);
-  }
-
   private Connection connect(List<String> endpoints) {
-    Connection connection =
-        Connection.builder()
-            .endpoints(endpoints)
-            .calls(call -> call.timeout(SurvivableFault.TIMEOUT))
-            .exactlyOnce()
-            .build();
-    connections.add(connection);
-    return connection;
+    return rig.connect(builder -> Disturbance.surviving(builder).endpoints(endpoints)).connection();
   }
 
   private KvClient client(Connection connection) {
@@ -93,18 +80,18 @@ class SurroundingsHistoryTest {
   private static void run(List<Runnable> clients, int rounds, Runnable afterEach) {
     try (ClientRounds load = new ClientRounds(clients, 4)) {
       for (int round = 0; round < rounds; round++) {
-        load.awaitRound();
+        load.awaitRounds(1);
         afterEach.run();
       }
     }
   }
 
   private void runWhileMembersAreKilled(RandomHistory history, String proxy, Random random) {
-    try (ClientRounds load = new ClientRounds(history.clients(clients(List.of(proxy))), 4)) {
-      for (var fault : List.of(SurvivableFault.FOLLOWER_KILLED, SurvivableFault.LEADER_KILLED)) {
-        IntStream.range(0, 5).forEach(round -> load.awaitRound());
-        fault.inflict(cluster, connections, load, random);
-        cluster.awaitHealthy(SurvivableFault.TIMEOUT);
+    try (ClientRounds load =
+        new ClientRounds(history.exactlyOnceClients(clients(List.of(proxy))), 4)) {
+      for (MemberRole role : List.of(FOLLOWER, LEADER)) {
+        load.awaitRounds(5);
+        Disturbance.of(role, KILLED).inflict(rig, load, random);
       }
     }
   }
@@ -135,8 +122,8 @@ class SurroundingsHistoryTest {
       runWhileMembersAreKilled(history, proxy.endpoint(), random);
       proxy.sendLateTries();
 
-      history.check(direct);
-      close();
+      history.check();
+      rig.reset(); // closes the clients before their proxy
     }
   }
 
@@ -148,8 +135,8 @@ class SurroundingsHistoryTest {
     try (Nginx nginx = Nginx.start(cluster, nextUpstream)) {
       runWhileMembersAreKilled(history, nginx.endpoint(), random);
 
-      history.check(direct);
-      close();
+      history.check();
+      rig.reset(); // closes the clients before their proxy
     }
   }
 
@@ -161,20 +148,20 @@ class SurroundingsHistoryTest {
       repeatAtRandom(proxy, new Random(seed));
       List<String> endpoints = List.of(proxy.endpoint());
       List<Connection> originals = Stream.generate(() -> connect(endpoints)).limit(3).toList();
-      run(history.clients(originals.stream().map(this::client).toList()), 1, () -> {});
+      run(history.exactlyOnceClients(originals.stream().map(this::client).toList()), 1, () -> {});
 
       for (int image = 0; image < 3; image++) {
         List<Connection> twins = originals.stream().map(each -> twinOf(each, endpoints)).toList();
         // This one ends without a write, and revokes the lease of its original's slots.
         Connection idle = twinOf(originals.get(image), endpoints);
         var all = Stream.concat(originals.stream(), twins.stream()).map(this::client).toList();
-        run(history.clients(all), 2, idle::close);
+        run(history.exactlyOnceClients(all), 2, idle::close);
         twins.forEach(Connection::close);
       }
       proxy.sendLateTries();
 
-      history.check(direct);
-      close();
+      history.check();
+      rig.reset(); // closes the clients before their proxy
     }
   }
 
@@ -194,11 +181,11 @@ class SurroundingsHistoryTest {
     Random random = new Random(seed);
     List<KvClient> kvs = clients(cluster.endpoints());
     RandomHistory before = new RandomHistory(direct, random);
-    run(before.clients(kvs), 2, () -> {});
+    run(before.exactlyOnceClients(kvs), 2, () -> {});
     direct.put("key-0", "in the backup");
     RandomHistory history = new RandomHistory(direct, random);
     Path backup = cluster.backUp(folder.resolve("backup"));
-    run(before.clients(kvs), 4, () -> {});
+    run(before.exactlyOnceClients(kvs), 4, () -> {});
     direct.delete(KeyRange.prefix("key-"));
 
     CountDownLatch haveRead = new CountDownLatch(CLIENTS);
@@ -223,14 +210,14 @@ class SurroundingsHistoryTest {
           isDown.thenRunAsync(
               () -> history.recorded(kv).call(Operation.put("key-8", name + " put")), threads));
     }
-    Polling.await("the reads", SurvivableFault.TIMEOUT, () -> haveRead.getCount() == 0);
+    Polling.await("the reads", Disturbance.TIMEOUT, () -> haveRead.getCount() == 0);
     cluster.members().forEach(EtcdMember::kill);
     isDown.complete(null);
     cluster.restore(backup);
     calls.forEach(CompletableFuture::join);
     threads.shutdown();
-    run(history.clients(kvs), 2, () -> {});
+    run(history.exactlyOnceClients(kvs), 2, () -> {});
 
-    history.check(direct);
+    history.check();
   }
 }

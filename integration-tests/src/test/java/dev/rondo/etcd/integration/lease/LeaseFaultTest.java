@@ -1,7 +1,10 @@
 package dev.rondo.etcd.integration.lease;
 
+import static dev.rondo.etcd.integration.ClusterTrait.PARTITIONABLE;
 import static dev.rondo.etcd.testing.MissingPrerequisite.assumeVersion;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
+import static dev.rondo.etcd.testing.fault.Fault.ISOLATED;
+import static dev.rondo.etcd.testing.fault.Fault.KILLED;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -9,34 +12,31 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
-import dev.rondo.etcd.balancer.Connection;
+import dev.rondo.etcd.integration.FaultRig;
 import dev.rondo.etcd.integration.Renewals;
-import dev.rondo.etcd.integration.SharedCluster;
-import dev.rondo.etcd.kv.KvClient;
+import dev.rondo.etcd.integration.WithFaultRig;
 import dev.rondo.etcd.lease.KeptLease;
-import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.lease.LeaseState;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.fault.ActiveFault;
 import dev.rondo.etcd.testing.timing.Measured;
 import dev.rondo.etcd.testing.timing.Timed;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.Parameter;
 
 /** Tests leases while members stop, restart and lose their quorum. */
 @Timeout(120)
-@ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.SharedCluster#partitionable")
+@WithFaultRig
 class LeaseFaultTest {
 
   /** The time limit for every call, whatever happens to the cluster. */
@@ -45,52 +45,38 @@ class LeaseFaultTest {
   /** Leaves a restart and an election so much time that the machine's load does not matter. */
   private static final Duration TTL = ofSeconds(21);
 
-  private final EtcdCluster cluster;
-  private final boolean hasLinearizableMemberList;
-  private final List<Connection> connections = new ArrayList<>();
-  private final List<EtcdMember> isolated = new ArrayList<>();
+  @Parameter
+  @AutoClose("reset")
+  FaultRig rig;
 
-  LeaseFaultTest(SharedCluster shared) {
-    this.cluster = shared.cluster();
-    this.hasLinearizableMemberList = shared.backend().version().isAtLeast(3, 5);
+  private EtcdCluster cluster;
+
+  @BeforeEach
+  void start() {
+    cluster = rig.start(PARTITIONABLE);
   }
 
-  @AfterEach
-  void heal() {
-    connections.forEach(Connection::close);
-    isolated.forEach(EtcdMember::heal);
-    cluster.members().stream().filter(member -> !member.isRunning()).forEach(EtcdMember::restart);
+  private ActiveFault loseQuorum() {
+    return rig.begin(KILLED, rig.leader(), rig.follower());
+  }
+
+  private void recover(ActiveFault fault) {
+    fault.close();
     cluster.awaitHealthy(PATIENCE);
-  }
-
-  private Connection connect(EtcdMember... members) {
-    var made =
-        Connection.builder()
-            .endpoints(Arrays.stream(members).map(EtcdMember::endpoint).toList())
-            .build();
-    connections.add(made);
-    return made;
-  }
-
-  private Connection connect() {
-    return connect(cluster.members().toArray(EtcdMember[]::new));
   }
 
   @Test
   void aLeaseIsKeptThroughALeaderThatHasMissedItsGrant() {
-    assumeVersion(hasLinearizableMemberList, "3.5 or newer");
+    assumeVersion(rig.backend().version().isAtLeast(3, 5), "3.5 or newer");
     var deposed = cluster.awaitLeader();
-    var atDeposed = LeaseClient.over(connect(deposed)).with(call -> call.timeout(PATIENCE));
-    var atOthers = LeaseClient.over(connect(cluster.followers().toArray(EtcdMember[]::new)));
-    connections.forEach(connection -> connection.awaitReady(PATIENCE));
-    isolated.add(deposed);
-    deposed.isolate();
+    var atDeposed = rig.connect(deposed).leases().with(call -> call.timeout(PATIENCE));
+    var atOthers = rig.connect(rig.others(deposed)).leases();
+    var isolation = rig.begin(ISOLATED, deposed);
     var id = atOthers.with(call -> call.timeout(PATIENCE)).grant(TTL).id();
 
     var kept = atDeposed.async().keep(id);
     var renewed = atDeposed.async().keepAliveOnce(id);
-    deposed.heal();
-    isolated.clear();
+    isolation.close();
 
     assertThat(kept).succeedsWithin(PATIENCE);
     assertThat(renewed).succeedsWithin(PATIENCE);
@@ -99,11 +85,10 @@ class LeaseFaultTest {
   @Test
   void aLeaseOutlivesTheRestartOfItsOnlyEndpoint() {
     var member = cluster.followers().get(0);
-    var leases = LeaseClient.over(connect(member));
+    var leases = rig.connect(member).leases();
     var lease = leases.keep(TTL);
     var states = statesOf(lease);
 
-    member.kill();
     member.restart();
     Renewals.awaitConfirmed(lease);
 
@@ -121,15 +106,13 @@ class LeaseFaultTest {
 
   @Test
   void aLeaseOutlivesALossOfTheQuorumThatIsShorterThanItsTime() {
-    var leases = LeaseClient.over(connect());
+    var leases = rig.connect().leases();
     var lease = leases.keep(ofSeconds(30)); // its renewal is due after 16.5 s at the latest
     var states = statesOf(lease);
-    var lost = List.of(cluster.leader(), cluster.followers().get(0));
 
-    lost.forEach(EtcdMember::kill);
+    var outage = loseQuorum();
     await("a renewal is overdue").until(() -> lease.status().remaining().toSeconds() < 13);
-    lost.forEach(EtcdMember::restart);
-    cluster.awaitHealthy(PATIENCE);
+    recover(outage);
 
     Renewals.awaitConfirmed(lease);
     assertThat(lease.status().state()).isEqualTo(LeaseState.ACTIVE);
@@ -141,17 +124,15 @@ class LeaseFaultTest {
   @Test
   @Measured
   void keepingALeaseNeverHangsWhileThereIsNoQuorum() {
-    var leases = LeaseClient.over(connect()).with(call -> call.timeout(ofSeconds(3)));
+    var leases = rig.connect().leases().with(call -> call.timeout(ofSeconds(3)));
     var before = leases.keep(ofSeconds(60));
-    var lost = List.of(cluster.leader(), cluster.followers().get(0));
 
-    lost.forEach(EtcdMember::kill);
+    var outage = loseQuorum();
     var start = System.nanoTime();
     var refused = catchThrowableOfType(EtcdException.class, () -> leases.keep(ofSeconds(60)));
     before.close();
     var took = Duration.ofNanos(System.nanoTime() - start);
-    lost.forEach(EtcdMember::restart);
-    cluster.awaitHealthy(PATIENCE);
+    recover(outage);
 
     assertThat(refused.code())
         .isIn(
@@ -172,26 +153,24 @@ class LeaseFaultTest {
   void renewalsLeaveAMemberThatSeesNoLeader() {
     var cutOff = cluster.followers().get(0);
     var other = cluster.followers().get(1);
-    var connection = connect(cutOff);
-    var leases = LeaseClient.over(connection);
+    var client = rig.connect(cutOff);
+    var leases = client.leases();
     var lease = leases.keep(TTL);
     var states = statesOf(lease);
-    connection.replaceEndpoints(List.of(cutOff.endpoint(), other.endpoint()));
+    client.connection().replaceEndpoints(List.of(cutOff.endpoint(), other.endpoint()));
 
-    isolated.add(cutOff);
-    cutOff.isolate();
+    rig.begin(ISOLATED, cutOff);
     Renewals.awaitConfirmed(lease);
 
     assertThat(states).doesNotContain(LeaseState.LOST, LeaseState.EXPIRED_UNCONFIRMED);
-    assertThat(LeaseClient.over(connect(other)).timeToLive(lease.id())).isPresent();
+    assertThat(rig.connect(other).leases().timeToLive(lease.id())).isPresent();
     lease.close();
   }
 
   @Test
   void whatWasJustGrantedIsFoundThroughEveryMember() {
-    var grants = LeaseClient.over(connect(cluster.leader()));
-    var others =
-        cluster.members().stream().map(member -> LeaseClient.over(connect(member))).toList();
+    var grants = rig.connect(cluster.leader()).leases();
+    var others = cluster.members().stream().map(member -> rig.connect(member).leases()).toList();
 
     var calls = new ArrayList<CompletableFuture<?>>();
     for (var i = 0; i < 200; i++) {
@@ -211,9 +190,9 @@ class LeaseFaultTest {
 
   @Test
   void aKeyBelongsToTheLeaseItWasPutWithLast() {
-    var connection = connect();
-    var leases = LeaseClient.over(connection);
-    var kv = KvClient.over(connection);
+    var client = rig.connect();
+    var leases = client.leases();
+    var kv = client.kv();
     var first = leases.grant(ofSeconds(60)).id();
     var second = leases.grant(ofSeconds(60)).id();
 
@@ -228,15 +207,13 @@ class LeaseFaultTest {
 
   @Test
   void leasesAndTheirKeysAreThereAfterAllMembersWereRestarted() {
-    var connection = connect();
-    var leases = LeaseClient.over(connection);
-    var kv = KvClient.over(connection);
+    var client = rig.connect();
+    var leases = client.leases();
+    var kv = client.kv();
     var lease = leases.grant(ofSeconds(60)).id();
     kv.put("kept", "through it all", put -> put.lease(lease));
 
-    cluster.members().forEach(EtcdMember::kill);
-    cluster.members().forEach(EtcdMember::restart);
-    cluster.awaitHealthy(PATIENCE);
+    recover(rig.begin(KILLED, cluster.members().toArray(EtcdMember[]::new)));
 
     assertThat(leases.timeToLiveWithKeys(lease).orElseThrow().keys()).hasSize(1);
     leases.revoke(lease);
@@ -245,16 +222,14 @@ class LeaseFaultTest {
 
   @Test
   void selfHealingLeasesComeBackAfterALossOfTheQuorumThatIsLongerThanTheirTime() {
-    var connection = connect();
-    var kv = KvClient.over(connection);
-    var healing = LeaseClient.over(connection).selfHealing(ofSeconds(2));
+    var client = rig.connect();
+    var kv = client.kv();
+    var healing = client.leases().selfHealing(ofSeconds(2));
     IntStream.range(0, 10).forEach(i -> healing.bind("workers/" + i, "here"));
-    var lost = List.of(cluster.leader(), cluster.followers().get(0));
 
-    lost.forEach(EtcdMember::kill);
+    var outage = loseQuorum();
     await().until(() -> healing.status().state() == LeaseState.EXPIRED_UNCONFIRMED);
-    lost.forEach(EtcdMember::restart);
-    cluster.awaitHealthy(PATIENCE);
+    recover(outage);
 
     await()
         .untilAsserted(

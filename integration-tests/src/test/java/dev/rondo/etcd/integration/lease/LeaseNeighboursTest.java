@@ -14,8 +14,8 @@ import dev.rondo.etcd.coordination.HeldLock;
 import dev.rondo.etcd.coordination.Session;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.Guarded;
-import dev.rondo.etcd.integration.RawMember;
 import dev.rondo.etcd.integration.Sleep;
+import dev.rondo.etcd.integration.WireMember;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseGrant;
 import dev.rondo.etcd.lease.LeaseState;
@@ -102,7 +102,7 @@ class LeaseNeighboursTest {
   @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
   void aLeaseThatWaitsForItsRevocationTakesNoOtherWithIt(EtcdBackend backend) {
     try (var cluster = backend.cluster().start();
-        var member = new RawMember(cluster.member(0));
+        var member = WireMember.of(cluster.member(0).endpoint());
         Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build()) {
       KeptLease other = watched(etcd.leases().keep(TTL));
       List<LeaseId> expiring = grant(etcd, Lengths.of(5_000, 30_000), ofSeconds(2));
@@ -153,9 +153,9 @@ class LeaseNeighboursTest {
   }
 
   /** Asks without our client, which reports no negative time. A time of 0 is not over yet. */
-  private static boolean hasExpired(RawMember member, LeaseId id) {
+  private static boolean hasExpired(WireMember member, LeaseId id) {
     var request = LeaseTimeToLiveRequest.newBuilder().setID(id.value()).build();
-    return member.leases(ofMinutes(1)).leaseTimeToLive(request).getTTL() < 0;
+    return member.leases().leaseTimeToLive(request).getTTL() < 0;
   }
 
   private static List<LeaseId> grant(Etcd etcd, int count, Duration ttl) {

@@ -1,21 +1,28 @@
 package dev.rondo.etcd.integration.lease;
 
+import static dev.rondo.etcd.integration.ClusterTrait.PARTITIONABLE;
+import static dev.rondo.etcd.testing.fault.Fault.CUT_OFF;
+import static dev.rondo.etcd.testing.fault.Fault.FROZEN;
+import static dev.rondo.etcd.testing.fault.Fault.ISOLATED;
+import static dev.rondo.etcd.testing.fault.Fault.KILLED;
+import static dev.rondo.etcd.testing.fault.MemberRole.FOLLOWER;
+import static dev.rondo.etcd.testing.fault.MemberRole.LEADER;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.api.LeaseId;
-import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.grpc.GrpcTuning;
+import dev.rondo.etcd.integration.FaultRig;
 import dev.rondo.etcd.integration.Sleep;
+import dev.rondo.etcd.integration.WithFaultRig;
 import dev.rondo.etcd.lease.KeptLease;
 import dev.rondo.etcd.lease.LeaseClient;
 import dev.rondo.etcd.lease.LeaseLoss;
 import dev.rondo.etcd.lease.LeaseState;
 import dev.rondo.etcd.testing.RequestCounter;
-import dev.rondo.etcd.testing.etcd.EtcdBackend;
-import dev.rondo.etcd.testing.etcd.EtcdCluster;
-import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.fault.Fault;
+import dev.rondo.etcd.testing.fault.MemberRole;
 import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.run.Lengths;
 import dev.rondo.etcd.wire.LeaseKeepAliveRequest;
@@ -27,17 +34,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Keeps very many leases while one member fails. */
 @FullRun.Scenarios
-@ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
+@WithFaultRig
 @Timeout(300)
 class LeaseSurvivalTest {
   private static final Duration SHORT = ofSeconds(5);
@@ -47,41 +53,7 @@ class LeaseSurvivalTest {
   private static final int AT_A_TIME = 100;
   private static final Duration FAULT = Lengths.of(ofSeconds(6), ofSeconds(10));
 
-  enum MemberFault {
-    FROZEN,
-    KILLED,
-    ISOLATED,
-    BLACK_HOLED;
-
-    void begin(EtcdMember member) {
-      switch (this) {
-        case FROZEN -> member.pause();
-        case KILLED -> member.kill();
-        case ISOLATED -> member.isolate();
-        case BLACK_HOLED -> member.proxy().blackhole();
-      }
-    }
-
-    void end(EtcdMember member) {
-      switch (this) {
-        case FROZEN -> member.resume();
-        case KILLED -> member.restart();
-        case ISOLATED -> member.heal();
-        case BLACK_HOLED -> member.proxy().heal();
-      }
-    }
-  }
-
-  enum FaultyMember {
-    LEADER,
-    FOLLOWER;
-
-    EtcdMember of(EtcdCluster cluster) {
-      return this == LEADER ? cluster.leader() : cluster.followers().get(0);
-    }
-  }
-
-  @Parameter EtcdBackend backend;
+  @Parameter @AutoClose FaultRig rig;
 
   /**
    * Returns all faults, or in a brief run only a fault of a follower: see {@link
@@ -89,12 +61,10 @@ class LeaseSurvivalTest {
    */
   static Stream<Arguments> faults() {
     return Lengths.areFull()
-        ? Arrays.stream(MemberFault.values())
+        ? Stream.of(FROZEN, KILLED, ISOLATED, CUT_OFF)
             .flatMap(
-                memberFault ->
-                    Arrays.stream(FaultyMember.values())
-                        .map(faultyMember -> Arguments.of(memberFault, faultyMember)))
-        : Stream.of(Arguments.of(MemberFault.FROZEN, FaultyMember.FOLLOWER));
+                fault -> Arrays.stream(MemberRole.values()).map(role -> Arguments.of(fault, role)))
+        : Stream.of(Arguments.of(FROZEN, FOLLOWER));
   }
 
   /**
@@ -103,79 +73,72 @@ class LeaseSurvivalTest {
    * leader (https://github.com/etcd-io/etcd/issues/15247). Since 3.4.31 and 3.5.13 it asks the
    * other members first, but not if its Raft timer has already ticked again.
    */
-  private static boolean mayRevokeFalsely(MemberFault memberFault, FaultyMember faultyMember) {
-    return memberFault == MemberFault.FROZEN && faultyMember == FaultyMember.LEADER;
+  private static boolean mayRevokeFalsely(Fault fault, MemberRole role) {
+    return fault == FROZEN && role == LEADER;
   }
 
   @ParameterizedTest(name = "{0}, {1}")
   @MethodSource("faults")
-  void noLeaseIsLost(MemberFault memberFault, FaultyMember faultyMember) {
+  void noLeaseIsLost(Fault fault, MemberRole role) {
     var sent = RequestCounter.ofMessages(LeaseKeepAliveRequest.class::isInstance);
-    try (var cluster = backend.cluster().members(3).partitionable().start();
-        var connection =
-            Connection.builder()
-                .endpoints(cluster.endpoints())
-                .grpc(GrpcTuning.builder().interceptor(sent).build())
-                .build()) {
-      var leases = LeaseClient.over(connection);
-      var lost = new ConcurrentLinkedQueue<KeptLease>();
-      var unconfirmed = new ConcurrentLinkedQueue<KeptLease>();
-      var kept = new ArrayList<>(keep(leases, SHORT_LEASES, SHORT));
-      kept.addAll(keep(leases, LONG_LEASES, LONG));
-      for (var lease : kept) {
-        lease.onStateChange(
-            status -> {
-              if (status.state() == LeaseState.LOST) {
-                lost.add(lease);
-              } else if (status.state() == LeaseState.EXPIRED_UNCONFIRMED) {
-                unconfirmed.add(lease);
-              }
-            });
-      }
-      long before = sent.count();
-      var start = System.nanoTime();
-
-      var member = faultyMember.of(cluster);
-      memberFault.begin(member);
-      Sleep.of(FAULT);
-      memberFault.end(member);
-      Sleep.of(SHORT);
-      var seconds = (System.nanoTime() - start) / 1e9;
-      var renewals = sent.count() - before;
-
-      var regular = seconds / 0.3 * (SHORT_LEASES / 5.0 + LONG_LEASES / 30.0);
-      // Renewals go to the leader. Those that it leaves unanswered may go to both other members.
-      int repeated = faultyMember == FaultyMember.LEADER ? 2 * SHORT_LEASES : 0;
-      System.out.printf(
-          "[figure] %s, %s %s for %d s, %d leases of 5 s and %d of 30 s: %d renewals sent in %.1f s"
-              + " (the usual pace is %.0f), %d lost, %d unconfirmed for a"
-              + " time%n",
-          backend,
-          faultyMember,
-          memberFault,
-          FAULT.toSeconds(),
-          SHORT_LEASES,
-          LONG_LEASES,
-          renewals,
-          seconds,
-          regular,
-          lost.size(),
-          unconfirmed.size());
-      if (mayRevokeFalsely(memberFault, faultyMember)) {
-        assertThat(lost)
-            .as("leases that were lost although the client had renewed them in time")
-            .allMatch(lease -> lease.whenLost().join().reason() == LeaseLoss.Reason.REVOKED);
-      } else {
-        assertThat(lost).isEmpty();
-      }
-      assertThat(renewals).isLessThanOrEqualTo((long) regular + repeated);
-      await().until(() -> kept.stream().allMatch(lease -> isSettled(lease.status().state())));
-      // If etcd revokes leases falsely, the client must report exactly these as lost.
-      assertThat(leases.list())
-          .containsExactlyInAnyOrderElementsOf(
-              mayRevokeFalsely(memberFault, faultyMember) ? alive(kept) : ids(kept));
-      kept.forEach(KeptLease::release);
+    var cluster = rig.start(PARTITIONABLE);
+    var leases =
+        rig.connect(builder -> builder.grpc(GrpcTuning.builder().interceptor(sent).build()))
+            .leases();
+    var lost = new ConcurrentLinkedQueue<KeptLease>();
+    var unconfirmed = new ConcurrentLinkedQueue<KeptLease>();
+    var kept = new ArrayList<>(keep(leases, SHORT_LEASES, SHORT));
+    kept.addAll(keep(leases, LONG_LEASES, LONG));
+    for (var lease : kept) {
+      lease.onStateChange(
+          status -> {
+            if (status.state() == LeaseState.LOST) {
+              lost.add(lease);
+            } else if (status.state() == LeaseState.EXPIRED_UNCONFIRMED) {
+              unconfirmed.add(lease);
+            }
+          });
     }
+    long before = sent.count();
+    var start = System.nanoTime();
+
+    rig.during(fault, List.of(role.in(cluster)), () -> Sleep.of(FAULT));
+    Sleep.of(SHORT);
+    var seconds = (System.nanoTime() - start) / 1e9;
+    var renewals = sent.count() - before;
+
+    var regular = seconds / 0.3 * (SHORT_LEASES / 5.0 + LONG_LEASES / 30.0);
+    // Renewals go to the leader. Those that it leaves unanswered may go to both other members.
+    int repeated = role == LEADER ? 2 * SHORT_LEASES : 0;
+    System.out.printf(
+        "[figure] %s, %s %s for %d s, %d leases of 5 s and %d of 30 s: %d renewals sent in %.1f s"
+            + " (the usual pace is %.0f), %d lost, %d unconfirmed for a"
+            + " time%n",
+        rig,
+        role,
+        fault,
+        FAULT.toSeconds(),
+        SHORT_LEASES,
+        LONG_LEASES,
+        renewals,
+        seconds,
+        regular,
+        lost.size(),
+        unconfirmed.size());
+    if (mayRevokeFalsely(fault, role)) {
+      assertThat(lost)
+          .as("leases that were lost although the client had renewed them in time")
+          .allMatch(lease -> lease.whenLost().join().reason() == LeaseLoss.Reason.REVOKED);
+    } else {
+      assertThat(lost).isEmpty();
+    }
+    assertThat(renewals).isLessThanOrEqualTo((long) regular + repeated);
+    await().until(() -> kept.stream().allMatch(lease -> isSettled(lease.status().state())));
+    // If etcd revokes leases falsely, the client must report exactly these as lost.
+    assertThat(leases.list())
+        .containsExactlyInAnyOrderElementsOf(
+            mayRevokeFalsely(fault, role) ? alive(kept) : ids(kept));
+    kept.forEach(KeptLease::release);
   }
 
   private static boolean isSettled(LeaseState state) {

@@ -4,8 +4,8 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
-import dev.rondo.etcd.integration.RawMember;
 import dev.rondo.etcd.integration.SingleMember;
+import dev.rondo.etcd.integration.WireMember;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.wire.TxnRequest;
 import java.time.Duration;
@@ -53,7 +53,7 @@ abstract class OneMember {
 
   /** Does what a member does when it continues after a freeze. */
   void sendLate(TxnRequest copy) {
-    try (RawMember raw = new RawMember(member.cluster().member(0))) {
+    try (WireMember raw = WireMember.of(member.cluster().member(0).endpoint())) {
       var unused = raw.kv(Duration.ofMinutes(1)).txn(copy);
     }
   }

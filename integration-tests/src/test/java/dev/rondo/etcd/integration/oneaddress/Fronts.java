@@ -11,10 +11,10 @@ import dev.rondo.etcd.testing.front.Front;
 import java.util.List;
 
 /** Clients behind one address, and the members that they have found there. */
-final class Fronts {
+public final class Fronts {
   private Fronts() {}
 
-  static ConnectionBuilder<Etcd> builder(Front front) {
+  public static ConnectionBuilder<Etcd> builder(Front front) {
     ConnectionBuilder<Etcd> builder = Etcd.builder().endpoints(front.endpoint());
     front.dnsServer().ifPresent(builder::dnsServers);
     return builder;
@@ -26,6 +26,12 @@ final class Fronts {
 
   static List<Long> members(Etcd etcd) {
     return status(etcd).members().stream().map(member -> member.id().value()).toList();
+  }
+
+  /** Makes a call, and returns whether the client can now avoid any one of three members. */
+  public static boolean hasChoice(Etcd etcd) {
+    etcd.kv().get("any");
+    return members(etcd).size() == 3 || status(etcd).balancesRequests();
   }
 
   /** Waits until these members, and no others, have one connection each. */

@@ -1,25 +1,28 @@
 package dev.rondo.etcd.integration.watch;
 
+import static dev.rondo.etcd.integration.ClusterTrait.PARTITIONABLE;
+import static dev.rondo.etcd.testing.fault.Fault.FROZEN;
+import static dev.rondo.etcd.testing.fault.Fault.ISOLATED;
+import static dev.rondo.etcd.testing.fault.Fault.KILLED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
-import dev.rondo.etcd.integration.AllConnected;
+import dev.rondo.etcd.integration.FaultRig;
+import dev.rondo.etcd.integration.RecordedEvents;
 import dev.rondo.etcd.integration.Sleep;
+import dev.rondo.etcd.integration.WithFaultRig;
 import dev.rondo.etcd.kv.AsyncKvClient;
+import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
 import dev.rondo.etcd.kv.TxnResult;
 import dev.rondo.etcd.kv.watch.Watch;
 import dev.rondo.etcd.kv.watch.WatchBatch;
-import dev.rondo.etcd.kv.watch.WatchEnd;
 import dev.rondo.etcd.kv.watch.WatchEvent;
-import dev.rondo.etcd.kv.watch.WatchListener;
-import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.run.Lengths;
@@ -37,20 +40,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests many watches of one client while another client writes all the time. The member that serves
  * the watches and the leader take turns at being killed, frozen or isolated.
  */
-@ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
+@WithFaultRig
 @Timeout(600)
 class WatchUnderFaultsTest {
   private static final Duration LONG_WAIT = Duration.ofSeconds(60);
@@ -60,83 +59,30 @@ class WatchUnderFaultsTest {
   private static final Duration FAULT = Lengths.of(Duration.ofMillis(1_500), Duration.ofSeconds(3));
   private static final Duration REST = Duration.ofMillis(500);
 
-  @Parameter EtcdBackend backend;
+  @Parameter @AutoClose FaultRig rig;
 
-  private final Map<String, Heard> byKey =
+  private final Map<String, RecordedEvents> byKey =
       Stream.iterate(0, i -> i < KEYS, i -> i + 1)
-          .collect(Collectors.toMap(WatchUnderFaultsTest::key, any -> new Heard()));
-  private final Heard all = new Heard();
+          .collect(Collectors.toMap(WatchUnderFaultsTest::key, any -> new RecordedEvents()));
+  private final RecordedEvents all = new RecordedEvents();
   private final Queue<CompletableFuture<TxnResult>> writes = new ConcurrentLinkedQueue<>();
   private final AtomicInteger written = new AtomicInteger();
   private final ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
-  private EtcdCluster cluster;
-  private Etcd watching;
-  private Etcd writing;
-
-  /** Records the batches and the end of one watch. */
-  private static final class Heard implements WatchListener {
-    private final Queue<WatchBatch> batches = new ConcurrentLinkedQueue<>();
-    private final Queue<WatchEnd> ends = new ConcurrentLinkedQueue<>();
-
-    @Override
-    public void onBatch(WatchBatch batch) {
-      batches.add(batch);
-    }
-
-    @Override
-    public void onEnd(WatchEnd end) {
-      ends.add(end);
-    }
-
-    List<WatchEvent> changes() {
-      return batches.stream()
-          .flatMap(batch -> batch.events().stream())
-          .filter(WatchEvent.Put.class::isInstance)
-          .toList();
-    }
-
-    /** Returns the member that sent the latest changes, if they came after this many batches. */
-    Optional<MemberId> senderAfter(int count) {
-      return batches.stream()
-          .skip(count)
-          .filter(batch -> batch.events().get(0) instanceof WatchEvent.Put)
-          .map(batch -> batch.header().memberId())
-          .reduce((earlier, later) -> later);
-    }
-
-    long breaks() {
-      return batches.stream()
-          .filter(batch -> batch.events().get(0) instanceof WatchEvent.Reconnected)
-          .count();
-    }
-  }
 
   private static String key(int number) {
     return "fault/" + (number % KEYS);
   }
 
-  @BeforeEach
-  void start() {
-    cluster = backend.cluster().members(3).partitionable().start();
-    watching = Etcd.builder().endpoints(cluster.endpoints()).build();
-    writing = Etcd.builder().endpoints(cluster.endpoints()).policy(PickPolicy.LEADER_FIRST).build();
-  }
-
-  @AfterEach
-  void stop() {
-    if (cluster == null) {
-      return; // skipped: this machine cannot partition etcd
-    }
-    writer.shutdownNow();
-    watching.close();
-    writing.close();
-    cluster.close();
-  }
-
   @Test
   void eachWatchHearsTheExactHistoryOfItsRange() {
-    List<Watch> watches = watch();
-    AsyncKvClient kv = writing.kv().with(call -> call.timeout(Duration.ofSeconds(3))).async();
+    EtcdCluster cluster = rig.start(PARTITIONABLE);
+    List<Watch> watches = watch(rig.connect().kv().async());
+    rig.afterTest(writer::shutdownNow);
+    AsyncKvClient kv =
+        rig.connect(PickPolicy.LEADER_FIRST)
+            .kv()
+            .with(call -> call.timeout(Duration.ofSeconds(3)))
+            .async();
     var unused =
         writer.scheduleAtFixedRate(
             () -> write(kv), 0, 1_000_000 / WRITES_PER_SECOND, TimeUnit.MICROSECONDS);
@@ -176,16 +122,11 @@ class WatchUnderFaultsTest {
   }
 
   /** Creates the watches while all members are connected, so that any of them may serve them. */
-  private List<Watch> watch() {
-    await().until(() -> AllConnected.of(watching.connection()));
+  private List<Watch> watch(AsyncKvClient kv) {
     var created = new ArrayList<CompletableFuture<Watch>>();
-    created.add(watch(KeyRange.prefix("fault/"), all));
-    byKey.forEach((key, heard) -> created.add(watch(KeyRange.key(key), heard)));
+    created.add(kv.watch(KeyRange.prefix("fault/"), all));
+    byKey.forEach((key, heard) -> created.add(kv.watch(KeyRange.key(key), heard)));
     return created.stream().map(CompletableFuture::join).toList();
-  }
-
-  private CompletableFuture<Watch> watch(KeyRange range, Heard heard) {
-    return watching.kv().async().watch(range, heard);
   }
 
   /** Writes one key, or three keys in one transaction. */
@@ -199,24 +140,9 @@ class WatchUnderFaultsTest {
   }
 
   private void disturb(int number) {
-    EtcdMember victim = number % 2 == 0 ? memberOfWatches() : cluster.awaitLeader();
-    switch (number % 3) {
-      case 0 -> {
-        victim.kill();
-        Sleep.of(FAULT);
-        victim.restart();
-      }
-      case 1 -> {
-        victim.pause();
-        Sleep.of(FAULT);
-        victim.resume();
-      }
-      default -> {
-        victim.isolate();
-        Sleep.of(FAULT);
-        victim.heal();
-      }
-    }
+    EtcdMember victim = number % 2 == 0 ? memberOfWatches() : rig.leader();
+    rig.during(
+        List.of(KILLED, FROZEN, ISOLATED).get(number % 3), List.of(victim), () -> Sleep.of(FAULT));
     Sleep.of(REST);
   }
 
@@ -226,24 +152,25 @@ class WatchUnderFaultsTest {
     MemberId sender =
         await()
             .atMost(LONG_WAIT)
-            .until(() -> all.senderAfter(heard), Optional::isPresent)
+            .until(() -> senderAfter(heard), Optional::isPresent)
             .orElseThrow();
-    return cluster.memberWithId(sender.value());
+    return rig.cluster().memberWithId(sender.value());
+  }
+
+  /** Returns the member that sent the latest changes, if they came after this many batches. */
+  private Optional<MemberId> senderAfter(int count) {
+    return all.batches.stream()
+        .skip(count)
+        .filter(batch -> batch.events().get(0) instanceof WatchEvent.Put)
+        .map(batch -> batch.header().memberId())
+        .reduce((earlier, later) -> later);
   }
 
   /** Returns all events, as a new client receives them that saw none of the faults. */
   private List<WatchEvent> history() {
-    var told = new Heard();
-    try (Etcd fresh = Etcd.builder().endpoints(cluster.endpoints()).build()) {
-      Revision end = fresh.kv().put("fault/end", "").header().revision();
-      fresh
-          .kv()
-          .watch(KeyRange.prefix("fault/"), options -> options.startRevision(Revision.of(1)), told);
-      await()
-          .atMost(LONG_WAIT)
-          .until(() -> told.changes().stream().anyMatch(it -> it.revision().equals(end)));
-    }
-    return told.changes();
+    KvClient fresh = rig.connect().kv();
+    Revision end = fresh.put("fault/end", "").header().revision();
+    return RecordedEvents.replay(fresh, KeyRange.prefix("fault/"), Revision.of(1), end);
   }
 
   private static String key(WatchEvent event) {
@@ -269,10 +196,14 @@ class WatchUnderFaultsTest {
   }
 
   private void report(List<WatchEvent> history) {
-    long breaks = all.breaks() + byKey.values().stream().mapToLong(Heard::breaks).sum();
+    long breaks =
+        Stream.concat(Stream.of(all), byKey.values().stream())
+            .flatMap(heard -> heard.events().stream())
+            .filter(WatchEvent.Reconnected.class::isInstance)
+            .count();
     System.out.printf(
         "[watches] %s, %d faults: %d writes, %d failed, %d events, %d breaks of all watches%n",
-        backend,
+        rig,
         FAULTS,
         written.get(),
         writes.stream().filter(CompletableFuture::isCompletedExceptionally).count(),

@@ -1,5 +1,7 @@
 package dev.rondo.etcd.testing.fault;
 
+import dev.rondo.etcd.testing.Patience;
+import dev.rondo.etcd.testing.Polling;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
@@ -111,6 +113,8 @@ public enum Fault {
     }
     return () -> {
       timer.shutdownNow();
+      // A step that is running would delay the link again.
+      Polling.await("the end of the last step", Patience.PATIENCE, timer::isTerminated);
       fromLeader.heal();
     };
   }

@@ -73,7 +73,7 @@ final class StoreCopy {
         || request instanceof LeaseRevokeRequest;
   }
 
-  private MessageLite apply(MessageLite request) {
+  MessageLite apply(MessageLite request) {
     if (request instanceof PutRequest put) {
       return commands.put(put);
     } else if (request instanceof DeleteRangeRequest delete) {

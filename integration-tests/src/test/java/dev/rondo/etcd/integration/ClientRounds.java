@@ -1,4 +1,4 @@
-package dev.rondo.etcd.integration.kv;
+package dev.rondo.etcd.integration;
 
 import dev.rondo.etcd.testing.Polling;
 import java.time.Duration;
@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * Runs clients concurrently, in rounds: each makes a few steps and waits for the others. So none
  * starves, and tests can wait for progress instead of time. The first failure ends the rounds.
  */
-final class ClientRounds implements AutoCloseable {
+public final class ClientRounds implements AutoCloseable {
   private static final Duration LONG_WAIT = Duration.ofMinutes(2);
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -21,7 +21,7 @@ final class ClientRounds implements AutoCloseable {
   private final CompletableFuture<Void> running;
   private volatile boolean isStopping;
 
-  ClientRounds(List<Runnable> clients, int steps) {
+  public ClientRounds(List<Runnable> clients, int steps) {
     running = CompletableFuture.runAsync(() -> run(clients, steps), threads);
   }
 
@@ -41,16 +41,22 @@ final class ClientRounds implements AutoCloseable {
         () -> IntStream.range(0, steps).forEach(step -> client.run()), threads);
   }
 
-  /** Waits for the end of the current round. */
-  void awaitRound() {
-    int before = rounds.get();
-    Polling.await("a round", LONG_WAIT, () -> rounds.get() > before || running.isDone());
+  /** Waits until this many rounds have ended, of which the first is the current one. */
+  public void awaitRounds(int count) {
+    int wanted = rounds.get() + count;
+    Polling.await(
+        "a round", LONG_WAIT.multipliedBy(count), () -> rounds.get() >= wanted || running.isDone());
+  }
+
+  /** Begins no further round. */
+  void stop() {
+    isStopping = true;
   }
 
   /** Ends after the current or the first round, and throws if a client has failed. */
   @Override
   public void close() {
-    isStopping = true;
+    stop();
     try {
       running.join();
     } finally {
