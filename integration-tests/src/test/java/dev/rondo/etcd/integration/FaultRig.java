@@ -116,11 +116,13 @@ public final class FaultRig implements AutoCloseable {
     }
   }
 
-  /** Lets a learner join, and waits until it is ready. */
-  public void addLearner(Etcd administrator) {
+  /** Lets a learner join, and returns it once it is ready. */
+  public EtcdMember addLearner(Etcd administrator) {
     String peerUrl = cluster.newPeerUrl();
     administrator.cluster().addLearner(URI.create(peerUrl));
-    cluster.join("learner", peerUrl).awaitReady();
+    EtcdMember learner = cluster.join("learner", peerUrl);
+    learner.awaitReady();
+    return learner;
   }
 
   /** Skips the test on all other back ends. */

@@ -2,8 +2,6 @@ package dev.rondo.etcd.integration;
 
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
-import dev.rondo.etcd.testing.etcd.EtcdMember;
-import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -23,20 +21,6 @@ public record SharedCluster(EtcdBackend backend, EtcdCluster cluster) implements
   static Stream<SharedCluster> bridged() {
     return EtcdBackend.all().stream()
         .map(backend -> new SharedCluster(backend, backend.cluster().members(3).proxied().start()));
-  }
-
-  /** Returns clusters as {@link #ofThree} does, whose members can be isolated from each other. */
-  static Stream<SharedCluster> partitionable() {
-    return EtcdBackend.partitionable().stream()
-        .map(
-            backend ->
-                new SharedCluster(backend, backend.cluster().members(3).partitionable().start()));
-  }
-
-  /** Returns all members except {@code members}. */
-  public List<EtcdMember> others(EtcdMember... members) {
-    List<EtcdMember> left = List.of(members);
-    return cluster.members().stream().filter(member -> !left.contains(member)).toList();
   }
 
   @Override

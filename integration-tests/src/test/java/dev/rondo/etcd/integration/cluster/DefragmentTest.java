@@ -12,10 +12,11 @@ import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
 import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.BackgroundLoad;
+import dev.rondo.etcd.integration.BackgroundLoad.LoadCall;
+import dev.rondo.etcd.integration.FaultRig;
 import dev.rondo.etcd.integration.RecordedEvents;
+import dev.rondo.etcd.integration.WithFaultRig;
 import dev.rondo.etcd.kv.KvClient;
-import dev.rondo.etcd.testing.etcd.EtcdBackend;
-import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.run.Lengths;
@@ -23,123 +24,97 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests defragmentation of members that are in use. */
-@ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
+@WithFaultRig
 @Timeout(300)
 @FullRun.Scenarios
 class DefragmentTest {
   private static final int CALLERS = 4;
   private static final int MEBIBYTES = Lengths.of(48, 256);
 
-  @Parameter EtcdBackend backend;
+  @Parameter @AutoClose FaultRig rig;
 
   @Test
   void noCallFailsWhileEachMemberInTurnIsDefragmented() {
-    try (EtcdCluster cluster = backend.cluster().members(3).start();
-        Etcd client = Etcd.builder().endpoints(cluster.endpoints()).build()) {
-      await().until(() -> AllConnected.of(client.connection()));
-      fill(client.kv());
-      KvClient kv = client.kv().with(call -> call.timeout(Duration.ofSeconds(5)));
+    rig.start();
+    Etcd client = rig.connect();
+    fill(client.kv());
 
-      try (BackgroundLoad load = BackgroundLoad.start(kv, "defragment/", CALLERS, CALLERS)) {
-        await().until(() -> load.successes() > 100);
-        long start = System.nanoTime();
-        cluster.endpoints().stream().map(Endpoint::parse).forEach(patient(client)::defragment);
-        long took = System.nanoTime() - start;
-        List<BackgroundLoad.LoadCall> loadCalls = load.stop();
+    List<LoadCall> calls =
+        defragmentUnderLoad(
+            client, client, client.kv().with(call -> call.timeout(Duration.ofSeconds(5))));
 
-        // a defragmentation may last longer than the timeout of the writes in flight
-        if (Lengths.areFull()) {
-          BackgroundLoad.assertNoReadFailed(loadCalls);
-          BackgroundLoad.unknownWrites(loadCalls);
-        } else {
-          assertThat(loadCalls).filteredOn(loadCall -> !loadCall.hasSucceeded()).isEmpty();
-        }
-        load.assertAppliedAtMostOnce(loadCalls);
-        System.out.printf(
-            "[figure] %s, three members of %d MiB defragmented in %d ms:"
-                + " longest of %d calls %d ms%n",
-            backend,
-            MEBIBYTES,
-            Duration.ofNanos(took).toMillis(),
-            loadCalls.size(),
-            loadCalls.stream().mapToLong(call -> call.took().toMillis()).max().orElseThrow());
-      }
+    // a large defragmentation may last longer than the timeout of the writes in flight
+    if (!Lengths.areFull()) {
+      assertThat(calls).allMatch(LoadCall::hasSucceeded);
     }
   }
 
   /** The other client cannot distinguish a defragmentation from a slow disk. */
   @Test
   void anotherClientLeavesADefragmentingMemberAndReturns() {
+    rig.start();
+    Etcd client = rig.connect();
+    Etcd other = rig.connect();
+    fill(client.kv());
     RecordedEvents heard = new RecordedEvents();
-    try (EtcdCluster cluster = backend.cluster().members(3).start();
-        Etcd client = Etcd.builder().endpoints(cluster.endpoints()).build();
-        Etcd other = Etcd.builder().endpoints(cluster.endpoints()).build()) {
-      await().until(() -> AllConnected.of(other.connection()));
-      fill(client.kv());
-      other.kv().watch(KeyRange.prefix("other/"), options -> {}, heard);
+    other.kv().watch(KeyRange.prefix("load/"), heard);
 
-      try (BackgroundLoad load = BackgroundLoad.start(other.kv(), "other/", CALLERS, CALLERS)) {
-        await().until(() -> load.successes() > 100);
-        long start = System.nanoTime();
-        cluster.endpoints().stream().map(Endpoint::parse).forEach(patient(client)::defragment);
-        long took = System.nanoTime() - start;
-        await().until(() -> AllConnected.of(other.connection()));
-        List<BackgroundLoad.LoadCall> loadCalls = load.stop();
+    defragmentUnderLoad(client, other, other.kv());
 
-        BackgroundLoad.assertNoReadFailed(loadCalls);
-        List<BackgroundLoad.LoadCall> unknown = BackgroundLoad.unknownWrites(loadCalls);
-        load.assertAppliedAtMostOnce(loadCalls);
-        heard.awaitChanges(
-            other.kv().get(KeyRange.prefix("other/")).kvs().stream()
-                .mapToInt(kv -> (int) kv.version())
-                .sum());
-        System.out.printf(
-            "[figure] %s, three members of %d MiB defragmented by another client in %d ms:"
-                + " longest of %d calls %d ms, %d writes of unknown outcome%n",
-            backend,
-            MEBIBYTES,
-            Duration.ofNanos(took).toMillis(),
-            loadCalls.size(),
-            loadCalls.stream()
-                .mapToLong(loadCall -> loadCall.took().toMillis())
-                .max()
-                .orElseThrow(),
-            unknown.size());
-      }
+    heard.awaitChanges(
+        other.kv().get(KeyRange.prefix("load/")).kvs().stream()
+            .mapToInt(kv -> (int) kv.version())
+            .sum());
+  }
+
+  private List<LoadCall> defragmentUnderLoad(Etcd operator, Etcd user, KvClient ofUser) {
+    try (BackgroundLoad load = BackgroundLoad.start(ofUser, "load/", CALLERS, CALLERS)) {
+      await().until(() -> load.successes() > 100);
+      rig.cluster().endpoints().stream()
+          .map(Endpoint::parse)
+          .forEach(patient(operator)::defragment);
+      FaultRig.awaitConnected(user);
+
+      List<LoadCall> calls = load.stop();
+      BackgroundLoad.assertNoReadFailed(calls);
+      load.assertAppliedAtMostOnce(calls);
+      System.out.printf(
+          "[figure] %s, three members of %d MiB defragmented: longest call %d ms, %d unknown%n",
+          rig,
+          MEBIBYTES,
+          BackgroundLoad.longest(calls).toMillis(),
+          BackgroundLoad.unknownWrites(calls).size());
+      return calls;
     }
   }
 
   /** A member may not respond to any call for minutes while it defragments. */
   @Test
   void aLongDefragmentationDoesNotMakeAMemberUnresponsive() {
+    rig.start();
     // The default policy compares new members, which may find this one silent before the request.
-    var builder = Etcd.builder().policy(PickPolicy.LEADER_FOR_WRITES);
-    try (EtcdCluster cluster = backend.cluster().members(3).start();
-        Etcd client = builder.endpoints(cluster.endpoints()).build()) {
-      await().until(() -> AllConnected.of(client.connection()));
-      EtcdMember member = cluster.followers().get(0);
-      Endpoint endpoint = Endpoint.parse(member.endpoint());
-      member.pause(); // before the load, which would rightly find it silent until the request
-      CompletableFuture<?> defragmented = patient(client).async().defragment(endpoint);
-      CompletableFuture<?> behindIt = patient(client).async().status(endpoint);
+    Etcd client = rig.connect(PickPolicy.LEADER_FOR_WRITES);
 
-      try (BackgroundLoad load = BackgroundLoad.start(client.kv(), "busy/", CALLERS, CALLERS)) {
-        await().until(() -> load.successes() > 100);
-        await().during(Duration.ofSeconds(2)).until(() -> AllConnected.of(client.connection()));
-        member.resume();
+    EtcdMember member = rig.follower();
+    Endpoint endpoint = Endpoint.parse(member.endpoint());
+    member.pause(); // before the load, which would rightly find it silent until the request
+    CompletableFuture<?> defragmented = patient(client).async().defragment(endpoint);
+    CompletableFuture<?> behindIt = patient(client).async().status(endpoint);
 
-        assertThat(defragmented).succeedsWithin(PATIENCE);
-        assertThat(behindIt).succeedsWithin(PATIENCE);
-        assertThat(load.stop()).filteredOn(loadCall -> !loadCall.hasSucceeded()).isEmpty();
-      }
+    try (BackgroundLoad load = BackgroundLoad.start(client.kv(), "busy/", CALLERS, CALLERS)) {
+      await().until(() -> load.successes() > 100);
+      await().during(Duration.ofSeconds(2)).until(() -> AllConnected.of(client.connection()));
+      member.resume();
+
+      assertThat(defragmented).succeedsWithin(PATIENCE);
+      assertThat(behindIt).succeedsWithin(PATIENCE);
+      assertThat(load.stop()).filteredOn(loadCall -> !loadCall.hasSucceeded()).isEmpty();
     }
   }
 

@@ -8,117 +8,88 @@ import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.EtcdException;
 import dev.rondo.etcd.api.MemberId;
-import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.Retried;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
-import dev.rondo.etcd.integration.AllConnected;
+import dev.rondo.etcd.integration.FaultRig;
+import dev.rondo.etcd.integration.WithFaultRig;
 import dev.rondo.etcd.integration.kv.KvCall;
 import dev.rondo.etcd.kv.KvClient;
-import dev.rondo.etcd.testing.etcd.EtcdBackend;
-import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
-import dev.rondo.etcd.testing.timing.Figure;
 import dev.rondo.etcd.testing.timing.Measured;
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests clients with a learner among their endpoints, or as the only endpoint. */
-@ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
+@WithFaultRig
 @Timeout(120)
 class LearnerTest {
   private static final int CALLS_PER_MEMBER = 20;
 
-  @Parameter EtcdBackend backend;
-
-  private final List<ConnectionEvent> events = new CopyOnWriteArrayList<>();
-
-  private static EtcdMember addLearner(EtcdCluster cluster, Etcd client) {
-    String peerUrl = cluster.newPeerUrl();
-    client.cluster().addLearner(URI.create(peerUrl));
-    EtcdMember learner = cluster.join("learner", peerUrl);
-    learner.awaitReady();
-    return learner;
-  }
+  @Parameter @AutoClose FaultRig rig;
 
   @Test
   void aLearnerAloneServesLocalReadsAndRefusesTheRestByName() {
-    try (EtcdCluster cluster = backend.cluster().start();
-        Etcd voters = Etcd.builder().endpoints(cluster.endpoints()).build()) {
-      EtcdMember learner = addLearner(cluster, voters);
-      try (Etcd alone = Etcd.builder().endpoints(learner.endpoint()).build()) {
-        KvClient kv = alone.kv().with(call -> call.timeout(Duration.ofMillis(500)));
+    rig.start(rig.members().members(1));
+    EtcdMember learner = rig.addLearner(rig.connect());
+    Etcd alone = rig.connect(learner);
+    KvClient kv = alone.kv().with(call -> call.timeout(Duration.ofMillis(500)));
 
-        assertThat(KvCall.LOCAL_GET.of(kv, "key").memberId()).isEqualTo(MemberId.of(learner.id()));
-        assertThat(Stream.of(KvCall.GET, KvCall.PUT, KvCall.DELETE, KvCall.TXN))
-            .allSatisfy(
-                call ->
-                    assertThat(call.tried(kv, "key"))
-                        .matches(
-                            kvCallResult ->
-                                kvCallResult.wasRefused(Code.NOT_SUPPORTED_FOR_LEARNER)));
-      }
-    }
+    assertThat(KvCall.LOCAL_GET.of(kv, "key").memberId()).isEqualTo(MemberId.of(learner.id()));
+    assertThat(Stream.of(KvCall.GET, KvCall.PUT, KvCall.DELETE, KvCall.TXN))
+        .allSatisfy(
+            call ->
+                assertThat(call.tried(kv, "key"))
+                    .matches(
+                        kvCallResult -> kvCallResult.wasRefused(Code.NOT_SUPPORTED_FOR_LEARNER)));
   }
 
   @Test
   @Measured
   void aLearnerAmongVotersIsAskedNothingThatItRefusesUntilItHasAVote() {
-    try (EtcdCluster cluster = backend.cluster().members(3).start();
-        Etcd voters = Etcd.builder().endpoints(cluster.endpoints()).build()) {
-      EtcdMember learner = addLearner(cluster, voters);
-      try (Etcd client =
-          Etcd.builder()
-              .endpoints(cluster.endpoints())
-              .policy(PickPolicy.ROUND_ROBIN)
-              .liveness(PATIENCE, PATIENCE) // or a moment without CPU time would retry reads, too
-              .listener(events::add)
-              .build()) {
-        MemberId id = MemberId.of(learner.id());
-        await().until(() -> AllConnected.of(client.connection()));
-        assertThat(client.connection().endpoints())
-            .filteredOn(EndpointStatus::isLearner)
-            .extracting(status -> status.member().orElseThrow())
-            .containsExactly(id);
+    rig.start();
+    EtcdMember learner = rig.addLearner(rig.connect());
+    rig.reset(); // closes the first client
+    // With less patience, a moment without CPU time would retry reads, too.
+    Etcd client =
+        rig.connect(builder -> builder.policy(PickPolicy.ROUND_ROBIN).liveness(PATIENCE, PATIENCE));
+    MemberId id = MemberId.of(learner.id());
 
-        for (KvCall call :
-            List.of(KvCall.GET, KvCall.PUT, KvCall.DELETE, KvCall.TXN, KvCall.LOCAL_TXN)) {
-          assertThat(served(call, client)).hasSize(3).doesNotContainKey(id);
-        }
-        assertThat(served(KvCall.LOCAL_GET, client)).hasSize(4).containsKey(id);
-        for (int i = 0; i < 8; i++) {
-          client.cluster().listLocally(); // a learner would refuse it, which causes a retry
-        }
-        assertThat(events).noneMatch(Retried.class::isInstance);
+    assertThat(client.connection().endpoints())
+        .filteredOn(EndpointStatus::isLearner)
+        .extracting(status -> status.member().orElseThrow())
+        .containsExactly(id);
 
-        promote(client, id);
-        long promoted = System.nanoTime();
-        await()
-            .until(
-                () ->
-                    client.connection().endpoints().stream().noneMatch(EndpointStatus::isLearner));
-        new Figure(backend + ", learner promoted: known as a voter", Duration.ofMillis(1_100))
-            .check(Duration.ofNanos(System.nanoTime() - promoted));
-        for (KvCall call : List.of(KvCall.GET, KvCall.PUT)) {
-          assertThat(served(call, client)).hasSize(4);
-          assertThat(served(call, client).get(id))
-              .isBetween(CALLS_PER_MEMBER * 8L / 10, CALLS_PER_MEMBER * 12L / 10);
-        }
-        assertThat(events).noneMatch(Retried.class::isInstance);
-      }
+    for (KvCall call :
+        List.of(KvCall.GET, KvCall.PUT, KvCall.DELETE, KvCall.TXN, KvCall.LOCAL_TXN)) {
+      assertThat(served(call, client)).hasSize(3).doesNotContainKey(id);
     }
+    assertThat(served(KvCall.LOCAL_GET, client)).hasSize(4).containsKey(id);
+    for (int i = 0; i < 8; i++) {
+      client.cluster().listLocally(); // a learner would refuse it, which causes a retry
+    }
+    assertThat(rig.events()).noneMatch(Retried.class::isInstance);
+
+    promote(client, id);
+    long promoted = System.nanoTime();
+    await()
+        .until(() -> client.connection().endpoints().stream().noneMatch(EndpointStatus::isLearner));
+    rig.figure(" learner promoted: known as a voter", Duration.ofMillis(1_100))
+        .check(Duration.ofNanos(System.nanoTime() - promoted));
+    for (KvCall call : List.of(KvCall.GET, KvCall.PUT)) {
+      assertThat(served(call, client)).hasSize(4);
+      assertThat(served(call, client).get(id))
+          .isBetween(CALLS_PER_MEMBER * 8L / 10, CALLS_PER_MEMBER * 12L / 10);
+    }
+    assertThat(rig.events()).noneMatch(Retried.class::isInstance);
   }
 
   private static void promote(Etcd client, MemberId learner) {

@@ -1,5 +1,8 @@
 package dev.rondo.etcd.integration.cluster;
 
+import static dev.rondo.etcd.testing.fault.Fault.FROZEN;
+import static dev.rondo.etcd.testing.fault.Fault.ISOLATED;
+import static dev.rondo.etcd.testing.fault.Fault.KILLED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,18 +20,14 @@ import dev.rondo.etcd.testing.Certificates;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.fault.ActiveFault;
+import dev.rondo.etcd.testing.fault.Fault;
 import dev.rondo.etcd.testing.run.FullRun;
-import dev.rondo.etcd.wire.AuthGrpc;
-import dev.rondo.etcd.wire.AuthenticateRequest;
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -42,21 +41,21 @@ class QuorumTest {
   @ParameterizedTest
   @MethodSource(ETCDS)
   void everyUserSeesAFrozenMajority(EtcdBackend backend) {
-    checkAsEveryUser(backend, EtcdMember::pause, EtcdMember::resume);
+    checkAsEveryUser(backend, FROZEN);
   }
 
   @FullRun.Lengthy
   @ParameterizedTest
   @MethodSource(ETCDS)
   void everyUserSeesAnIsolatedMajority(EtcdBackend backend) {
-    checkAsEveryUser(backend, EtcdMember::isolate, EtcdMember::heal);
+    checkAsEveryUser(backend, ISOLATED);
   }
 
   @FullRun.Lengthy
   @ParameterizedTest
   @MethodSource(ETCDS)
   void everyUserSeesAKilledMajority(EtcdBackend backend) {
-    checkAsEveryUser(backend, EtcdMember::kill, EtcdMember::restart);
+    checkAsEveryUser(backend, KILLED);
   }
 
   @FullRun.Lengthy
@@ -73,7 +72,7 @@ class QuorumTest {
       bob.auth().grantRole(Guarded.ROOT, "root");
       bob.auth().enable();
 
-      assertOutageIsSeen(List.of(bob), majority, EtcdMember::pause, EtcdMember::resume);
+      assertOutageIsSeen(List.of(bob), cluster, majority, FROZEN);
     }
   }
 
@@ -135,36 +134,34 @@ class QuorumTest {
     }
   }
 
-  private static void checkAsEveryUser(
-      EtcdBackend backend, Consumer<EtcdMember> fault, Consumer<EtcdMember> repair) {
+  private static void checkAsEveryUser(EtcdBackend backend, Fault fault) {
     try (Guarded guarded = Guarded.start(backend.cluster().members(3).partitionable());
         Etcd root = guarded.root()) {
       root.auth().addUser("bob", "secret");
       try (Etcd narrowRole = guarded.alice();
           Etcd noRole = guarded.client().user("bob", "secret").build();
-          Etcd token = guarded.client().token(alicesToken(guarded.cluster.leader())).build()) {
+          Etcd token =
+              guarded.client().token(Guarded.aliceToken(guarded.cluster.leader())).build()) {
         List<Etcd> users = List.of(root, narrowRole, noRole, token);
-        assertOutageIsSeen(users, guarded.cluster.followers(), fault, repair);
+        assertOutageIsSeen(users, guarded.cluster, guarded.cluster.followers(), fault);
       }
     }
   }
 
   /** The leader still takes itself for one at first, so it would deny a read if it could alone. */
   private static void assertOutageIsSeen(
-      List<Etcd> users,
-      List<EtcdMember> followers,
-      Consumer<EtcdMember> fault,
-      Consumer<EtcdMember> repair) {
+      List<Etcd> users, EtcdCluster cluster, List<EtcdMember> followers, Fault fault) {
     assertThat(users).allSatisfy(user -> assertThat(failure(user)).isEmpty());
 
-    followers.forEach(fault);
+    List<ActiveFault> outage =
+        followers.stream().map(member -> fault.begin(cluster, member)).toList();
     List<CompletableFuture<QuorumStatus>> checks =
         users.stream()
             .map(user -> user.cluster().async().checkQuorum(Duration.ofMillis(600)))
             .toList();
     assertThat(checks).map(CompletableFuture::join).noneMatch(QuorumStatus::hasQuorum);
 
-    followers.forEach(repair);
+    outage.forEach(ActiveFault::close);
     assertThat(users).allSatisfy(user -> assertThat(failure(user)).isEmpty());
   }
 
@@ -183,19 +180,5 @@ class QuorumTest {
     Tls tls =
         Tls.builder().trust(certificates.ca()).identity(files.certificate(), files.key()).build();
     return Etcd.builder().endpoints(cluster.endpoints()).tls(tls).build();
-  }
-
-  private static String alicesToken(EtcdMember member) {
-    String address = URI.create(member.endpoint()).getAuthority();
-    ManagedChannel channel = NettyChannelBuilder.forTarget(address).usePlaintext().build();
-    try {
-      var login =
-          AuthenticateRequest.newBuilder()
-              .setName(Guarded.ALICE)
-              .setPassword(Guarded.ALICE_PASSWORD);
-      return AuthGrpc.newBlockingStub(channel).authenticate(login.build()).getToken();
-    } finally {
-      channel.shutdownNow();
-    }
   }
 }

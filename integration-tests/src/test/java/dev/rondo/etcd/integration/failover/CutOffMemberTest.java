@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Code;
+import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.Rotated;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
@@ -129,6 +130,16 @@ class CutOffMemberTest {
     assertThat(servers(calls)).containsOnly(b.id());
     var rotated = new Rotated("get", Endpoint.parse(a.endpoint()), Code.UNAVAILABLE);
     await().untilAsserted(() -> assertThat(rig.events()).containsOnlyOnce(rotated));
+  }
+
+  @Test
+  void aQuietClientCreatesAWatchThoughEachConnectionWasForgottenOnTheWay() {
+    KvClient quiet = rig.connect().kv();
+
+    rig.cluster().members().forEach(member -> member.proxy().forget());
+
+    rig.figure("quiet client: a watch over forgotten connections", ofMillis(3_500))
+        .check(() -> quiet.watchIterator(KeyRange.prefix("quiet/")));
   }
 
   private List<KvCallResult> triedWhileCutOff(KvCall call) {

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.failover;
 
+import static dev.rondo.etcd.testing.fault.Fault.KILLED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,25 +8,25 @@ import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.cluster.maintenance.MaintenanceClient;
+import dev.rondo.etcd.integration.FaultRig;
+import dev.rondo.etcd.integration.WithFaultRig;
 import dev.rondo.etcd.kv.KvClient;
-import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests changes of the endpoint list by the application. */
-@ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
+@WithFaultRig
 @Timeout(120)
 class EndpointSwapTest {
-  @Parameter EtcdBackend backend;
+  @Parameter
+  @AutoClose("reset")
+  FaultRig rig;
 
   private EtcdCluster etcd;
   private Connection connection;
@@ -33,16 +34,10 @@ class EndpointSwapTest {
 
   @BeforeEach
   void start() {
-    etcd = backend.cluster().members(3).start();
-    connection = Connection.builder().endpoints(etcd.member(0).endpoint()).build();
+    etcd = rig.start();
+    connection = rig.connect(etcd.member(0)).connection();
     kv = KvClient.over(connection);
     kv.put("a", "1");
-  }
-
-  @AfterEach
-  void close() {
-    connection.close();
-    etcd.close();
   }
 
   private List<String> others() {
@@ -56,14 +51,14 @@ class EndpointSwapTest {
   @Test
   void readsGoOnWhenTheEndpointsAreSwappedBeforeTheOnlyOneDies() {
     connection.replaceEndpoints(others());
-    etcd.member(0).kill();
+    rig.begin(KILLED, etcd.member(0));
 
     assertThat(read()).isEqualTo("1");
   }
 
   @Test
   void readsGoOnWhenTheEndpointsAreSwappedAfterTheOnlyOneDied() {
-    etcd.member(0).kill();
+    rig.begin(KILLED, etcd.member(0));
     connection.replaceEndpoints(others());
 
     assertThat(read()).isEqualTo("1");

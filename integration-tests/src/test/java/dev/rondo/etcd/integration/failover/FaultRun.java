@@ -159,7 +159,8 @@ final class FaultRun {
     }
     ready = System.nanoTime();
     FaultRig.awaitConnected(client);
-    if (row.load.readers() > 0 && row.policy != PickPolicy.LEADER_FIRST) {
+    // Behind one address, the search for a lost member pauses for up to a minute.
+    if (row.load.readers() > 0 && row.policy != PickPolicy.LEADER_FIRST && row.front == null) {
       await("the member is used again").until(() -> !servedAgain().isEmpty());
     }
     member.awaitApplied();

@@ -62,8 +62,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The table of what a client under load does when one member fails, and comes back.
  *
  * <p>In each row, all callers go on while the fault lasts. No read fails. A write succeeds or ends
- * as unknown, and an exactly-once write succeeds. None is lost or applied twice. The member is used
- * again. Behind one address, watches, leases and locks go on too. {@link FaultRun} checks that.
+ * as unknown, and an exactly-once write succeeds. None is lost or applied twice. Readers that have
+ * the endpoint of the member use it again. Behind one address, watches, leases and locks go on too.
+ * {@link FaultRun} checks that.
  *
  * <p>Rows with the same traits stand together, because they then share a cluster.
  */

@@ -1,17 +1,19 @@
 package dev.rondo.etcd.integration.failover;
 
+import static dev.rondo.etcd.integration.ClusterTrait.PARTITIONABLE;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
+import static dev.rondo.etcd.testing.fault.Fault.ISOLATED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.rondo.etcd.Etcd;
-import dev.rondo.etcd.integration.AllConnected;
 import dev.rondo.etcd.integration.BackgroundLoad;
 import dev.rondo.etcd.integration.BackgroundLoad.LoadCall;
+import dev.rondo.etcd.integration.CallerMix;
+import dev.rondo.etcd.integration.FaultRig;
+import dev.rondo.etcd.integration.WithFaultRig;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
-import dev.rondo.etcd.testing.etcd.EtcdClusterBuilder;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.timing.Figure;
@@ -23,10 +25,11 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.Parameter;
 
 /**
  * Tests the return of an isolated member. Without pre-vote, which is the default of etcd 3.4, it
@@ -34,8 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * that could, so the election may take longer than the default timeout of a call.
  */
 @FullRun.Scenarios
-@ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#processes")
+@WithFaultRig
 @Timeout(180)
 class PreVoteTest {
   /** The longest backoff of a call, plus a margin. */
@@ -43,58 +45,52 @@ class PreVoteTest {
 
   private static final Pattern CAMPAIGN = Pattern.compile("became (pre-)?candidate");
   private static final Pattern CANDIDATE = Pattern.compile("became candidate at term (\\d+)");
-  private static final int CALLERS = 4;
 
-  private final EtcdClusterBuilder builder;
+  @Parameter @AutoClose FaultRig rig;
 
-  PreVoteTest(EtcdBackend backend) {
-    this.builder = backend.cluster().members(3).partitionable();
+  @BeforeEach
+  void requireLogs() {
+    rig.requireAmong(EtcdBackend.processes());
   }
 
   @Test
   void inTheClustersOfOtherTestsAnIsolatedMemberKeepsItsTerm() throws IOException {
-    try (EtcdCluster cluster = builder.start()) {
-      EtcdMember follower = cluster.followers().get(0);
-      long before = appliedTerm(follower);
-      long earlier = campaigns(follower);
+    rig.start(PARTITIONABLE);
+    EtcdMember follower = rig.follower();
+    long before = appliedTerm(follower);
+    long earlier = campaigns(follower);
 
-      follower.isolate();
-      await().until(() -> campaigns(follower) > earlier);
+    follower.isolate();
+    await().until(() -> campaigns(follower) > earlier);
 
-      assertThat(candidateTerm(follower)).isLessThanOrEqualTo(before);
-    }
+    assertThat(candidateTerm(follower)).isLessThanOrEqualTo(before);
   }
 
   @Test
   @Measured
   void withoutPreVoteCallsGoOnAsSoonAsTheForcedElectionIsOver() throws IOException {
-    try (EtcdCluster cluster = builder.flag("--pre-vote=false").start();
-        Etcd etcd = Etcd.builder().endpoints(cluster.endpoints()).build();
-        BackgroundLoad load = BackgroundLoad.start(patient(etcd), "load/", CALLERS, CALLERS)) {
-      await().until(() -> AllConnected.of(etcd.connection()) && load.successes() > 200);
-      EtcdMember old = cluster.leader();
-      old.isolate();
-      EtcdMember successor = cluster.awaitLeaderOtherThan(old);
-      await().until(() -> candidateTerm(old) > candidateTerm(successor));
-      long disruptive = candidateTerm(old);
+    EtcdCluster cluster = rig.start(rig.members(ISOLATED).flag("--pre-vote=false"));
+    KvClient patient = rig.connect().kv().with(call -> call.timeout(PATIENCE.multipliedBy(2)));
+    BackgroundLoad load = rig.load(patient, CallerMix.of(4, 4));
+    load.awaitProgress();
+    EtcdMember old = cluster.leader();
+    old.isolate();
+    EtcdMember successor = cluster.awaitLeaderOtherThan(old);
+    await().until(() -> candidateTerm(old) > candidateTerm(successor));
+    long disruptive = candidateTerm(old);
 
-      old.heal();
-      await().until(() -> appliedTerm(cluster.awaitLeader()) >= disruptive);
-      cluster.awaitHealthy(PATIENCE);
-      long elected = System.nanoTime();
-      List<LoadCall> calls = load.stop();
+    old.heal();
+    await().until(() -> appliedTerm(cluster.awaitLeader()) >= disruptive);
+    cluster.awaitHealthy(PATIENCE);
+    long elected = System.nanoTime();
+    List<LoadCall> calls = load.stop();
 
-      BackgroundLoad.assertNoReadFailed(calls);
-      load.assertAppliedAtMostOnce(calls);
-      long lastRead =
-          calls.stream().filter(LoadCall::isRead).mapToLong(LoadCall::end).max().orElseThrow();
-      new Figure("last read after an election without pre-vote", AFTER_ELECTION)
-          .check(Duration.ofNanos(lastRead - elected));
-    }
-  }
-
-  private static KvClient patient(Etcd etcd) {
-    return etcd.kv().with(call -> call.timeout(PATIENCE.multipliedBy(2)));
+    BackgroundLoad.assertNoReadFailed(calls);
+    load.assertAppliedAtMostOnce(calls);
+    long lastRead =
+        calls.stream().filter(LoadCall::isRead).mapToLong(LoadCall::end).max().orElseThrow();
+    new Figure("last read after an election without pre-vote", AFTER_ELECTION)
+        .check(Duration.ofNanos(lastRead - elected));
   }
 
   private static long appliedTerm(EtcdMember member) {

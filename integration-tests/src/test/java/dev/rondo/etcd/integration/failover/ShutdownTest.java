@@ -1,6 +1,8 @@
 package dev.rondo.etcd.integration.failover;
 
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
+import static dev.rondo.etcd.testing.fault.Fault.KILLED;
+import static dev.rondo.etcd.testing.fault.Fault.STOPPED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -11,28 +13,25 @@ import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.MemberId;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus.State;
-import dev.rondo.etcd.integration.AllConnected;
-import dev.rondo.etcd.integration.SharedCluster;
+import dev.rondo.etcd.integration.FaultRig;
+import dev.rondo.etcd.integration.WithFaultRig;
 import dev.rondo.etcd.integration.kv.KvCall;
+import dev.rondo.etcd.integration.kv.KvCall.KvCallResult;
 import dev.rondo.etcd.kv.KvClient;
-import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
+import dev.rondo.etcd.testing.fault.ActiveFault;
 import dev.rondo.etcd.testing.run.FullRun;
 import dev.rondo.etcd.testing.run.Lengths;
-import dev.rondo.etcd.testing.timing.Figure;
 import dev.rondo.etcd.testing.timing.Measured;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -40,42 +39,28 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Stops members that a client uses, and changes the endpoint list. */
 @FullRun.Scenarios
 @Timeout(120)
-@ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.SharedCluster#ofThree")
+@WithFaultRig
 class ShutdownTest {
   private static final Duration DEADLINE = Duration.ofSeconds(5);
 
   /** Enough calls to reach each of two members three times. */
   private static final int CALLS = 6;
 
-  private final SharedCluster shared;
-  private final EtcdBackend backend;
-  private final EtcdCluster cluster;
-  private final List<Etcd> clients = new ArrayList<>();
+  @Parameter
+  @AutoClose("reset")
+  FaultRig rig;
 
-  ShutdownTest(SharedCluster shared) {
-    this.shared = shared;
-    this.backend = shared.backend();
-    this.cluster = shared.cluster();
-  }
+  private EtcdCluster cluster;
 
-  @AfterEach
-  void restart() {
-    clients.forEach(Etcd::close);
-    cluster.members().stream().filter(member -> !member.isRunning()).forEach(EtcdMember::restart);
-    cluster.awaitHealthy(PATIENCE);
+  @BeforeEach
+  void start() {
+    cluster = rig.start();
   }
 
   private Etcd connect(EtcdMember... members) {
-    Etcd client = Etcd.builder().endpoints(urls(members)).build();
-    clients.add(client);
-    await().until(() -> AllConnected.of(client.connection()));
+    Etcd client = rig.connect(members);
     client.kv().put("key", "before");
     return client;
-  }
-
-  private static List<String> urls(EtcdMember... members) {
-    return Arrays.stream(members).map(EtcdMember::endpoint).toList();
   }
 
   private static KvClient within(Duration deadline, Etcd client) {
@@ -83,9 +68,7 @@ class ShutdownTest {
   }
 
   private static void assertAllSucceed(KvCall call, KvClient kv) {
-    List<KvCall.KvCallResult> calls =
-        Stream.generate(() -> call.tried(kv, "key")).limit(CALLS).toList();
-    assertThat(calls).as("%s", call).extracting(KvCall.KvCallResult::failure).containsOnlyNulls();
+    assertThat(call.tried(CALLS, kv)).as("%s", call).map(KvCallResult::failure).containsOnlyNulls();
   }
 
   private static void awaitCutOff(Etcd client, EtcdMember member) {
@@ -99,10 +82,10 @@ class ShutdownTest {
 
   @Test
   void writesSucceedWithinASecondOnceAMemberIsShutDown() {
-    EtcdMember member = cluster.followers().get(0);
+    EtcdMember member = rig.follower();
     Etcd client = connect(member, cluster.leader());
 
-    member.stop();
+    rig.begin(STOPPED, member);
     awaitCutOff(client, member);
 
     for (KvCall write : List.of(KvCall.PUT, KvCall.DELETE, KvCall.TXN)) {
@@ -113,9 +96,9 @@ class ShutdownTest {
   @Test
   void readsSucceedRightAfterTheLeaderIsShutDown() {
     EtcdMember leader = cluster.leader();
-    Etcd client = connect(leader, cluster.followers().get(0));
+    Etcd client = connect(leader, rig.follower());
 
-    leader.stop();
+    rig.begin(STOPPED, leader);
 
     assertAllSucceed(KvCall.LOCAL_GET, within(Duration.ofSeconds(2), client));
     assertAllSucceed(KvCall.GET, within(DEADLINE, client));
@@ -138,49 +121,51 @@ class ShutdownTest {
   @MethodSource("orders")
   @Measured
   void readsOnTheirWayAreAnsweredOnceTheOnlyEndpointIsBack(boolean isLeader, boolean isFirst) {
-    EtcdMember pinned = isLeader ? cluster.leader() : cluster.followers().get(0);
-    EtcdMember other = shared.others(pinned).get(0);
+    EtcdMember pinned = isLeader ? cluster.leader() : rig.follower();
+    EtcdMember other = rig.others(pinned)[0];
     Etcd client = connect(pinned);
     KvClient kv = within(Duration.ofSeconds(20), client);
 
-    (isFirst ? pinned : other).stop();
-    (isFirst ? other : pinned).stop();
+    if (!isFirst) {
+      rig.begin(STOPPED, other);
+    }
+    ActiveFault outage = rig.begin(STOPPED, pinned);
+    if (isFirst) {
+      rig.begin(STOPPED, other);
+    }
     CompletableFuture<?> read = kv.async().get("key");
     CompletableFuture<?> localRead = kv.async().get(KeyRange.key("key"), get -> get.serializable());
     awaitCutOff(client, pinned);
     long start = System.nanoTime();
-    pinned.restart();
+    outage.close();
 
-    assertThat(CompletableFuture.allOf(read, localRead))
-        .succeedsWithin(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-    new Figure(
-            backend + ", only endpoint restarted: reads in flight are answered",
-            Duration.ofSeconds(7))
+    assertThat(CompletableFuture.allOf(read, localRead)).succeedsWithin(PATIENCE);
+    rig.figure(" only endpoint restarted: reads in flight are answered", Duration.ofSeconds(7))
         .check(Duration.ofNanos(System.nanoTime() - start));
   }
 
   @Test
   void readsGoToTheNewEndpointWhenTheOldOneDiesAfterTheChange() {
-    EtcdMember old = cluster.followers().get(0);
+    EtcdMember old = rig.follower();
     Etcd client = connect(old);
 
-    client.connection().replaceEndpoints(urls(cluster.leader()));
-    old.kill();
+    client.connection().replaceEndpoints(FaultRig.endpoints(cluster.leader()));
+    rig.begin(KILLED, old);
 
     assertAllSucceed(KvCall.GET, within(DEADLINE, client));
   }
 
   @Test
   void readsGoToTheNewEndpointWhenTheOldOneIsDeadAlready() {
-    EtcdMember old = cluster.followers().get(0);
+    EtcdMember old = rig.follower();
     EtcdMember leader = cluster.leader();
     Etcd client = connect(old);
     KvClient kv = within(DEADLINE, client);
 
-    old.kill();
+    rig.begin(KILLED, old);
     CompletableFuture<?> waiting = kv.async().get("key");
     awaitCutOff(client, old);
-    client.connection().replaceEndpoints(urls(leader));
+    client.connection().replaceEndpoints(FaultRig.endpoints(leader));
 
     assertThat(waiting).succeedsWithin(DEADLINE);
     assertAllSucceed(KvCall.GET, kv);
@@ -195,7 +180,7 @@ class ShutdownTest {
     KvClient kv = within(DEADLINE, client);
 
     for (int i = 1; i <= 20; i++) {
-      client.connection().replaceEndpoints(urls(i % 2 == 0 ? a : b));
+      client.connection().replaceEndpoints(FaultRig.endpoints(i % 2 == 0 ? a : b));
       assertThat(KvCall.PUT.of(kv, "key").memberId()).isEqualTo(ids.get(i % 2));
     }
   }
@@ -221,10 +206,10 @@ class ShutdownTest {
     Etcd client = connect(alone);
     client.kv().delete("refused");
 
-    shared.others(alone).forEach(EtcdMember::kill);
-    await().until(() -> alone.status().getLeader() == 0);
+    ActiveFault outage = rig.begin(KILLED, rig.others(alone));
+    FaultRig.awaitNoLeaderAt(alone);
     KvCall.KvCallResult put = KvCall.PUT.tried(within(Duration.ofSeconds(1), client), "refused");
-    shared.others(alone).forEach(EtcdMember::restart);
+    outage.close();
     cluster.awaitHealthy(PATIENCE);
 
     assertThat(put).matches(kvCallResult -> kvCallResult.wasRefused(Code.NO_LEADER));

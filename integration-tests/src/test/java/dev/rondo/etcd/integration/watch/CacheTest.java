@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.watch;
 
+import static dev.rondo.etcd.integration.ClusterTrait.PROXIED;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -13,7 +14,8 @@ import dev.rondo.etcd.api.Code;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.integration.SharedCluster;
+import dev.rondo.etcd.integration.FaultRig;
+import dev.rondo.etcd.integration.WithFaultRig;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
@@ -40,17 +42,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.Parameter;
 
 /** Tests caches of key ranges. */
 @Timeout(120)
-@ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.SharedCluster#bridged")
+@WithFaultRig
 class CacheTest {
   private static final int KEYS = Lengths.of(20_000, 100_000);
   private static final int OPS = 100; // per transaction; etcd allows 128
@@ -59,31 +59,24 @@ class CacheTest {
   private static final Figure QUIET =
       new Figure("a cache reaches a revision though its range is quiet", ofMillis(150));
 
-  private final SharedCluster shared;
+  @Parameter
+  @AutoClose("reset")
+  FaultRig rig;
+
   private Etcd client;
   private Etcd past; // connects past the proxies
   private String prefix;
 
-  CacheTest(SharedCluster shared) {
-    this.shared = shared;
-  }
-
   @BeforeEach
   void connect() {
-    client = Etcd.builder().endpoints(shared.cluster().endpoints()).build();
+    List<EtcdMember> members = rig.start(PROXIED).members();
+    client = rig.connect();
     past =
-        Etcd.builder()
-            .endpoints(shared.cluster().members().stream().map(EtcdMember::directEndpoint).toList())
-            .build();
-    prefix = "cache-" + System.nanoTime() + "/";
-  }
-
-  @AfterEach
-  void close() {
-    client.close();
-    past.close();
-    shared.cluster().members().forEach(member -> member.proxy().heal());
-    shared.cluster().awaitHealthy(PATIENCE);
+        rig.connect(
+            builder ->
+                builder.endpoints(members.stream().map(EtcdMember::directEndpoint).toList()));
+    rig.afterTest(() -> members.forEach(member -> member.proxy().heal()));
+    prefix = rig.newPrefix();
   }
 
   private KeyRange range() {
@@ -95,11 +88,11 @@ class CacheTest {
   }
 
   private void cutOff() {
-    shared.cluster().members().forEach(member -> member.proxy().refuse());
+    rig.cluster().members().forEach(member -> member.proxy().refuse());
   }
 
   private void heal() {
-    shared.cluster().members().forEach(member -> member.proxy().heal());
+    rig.cluster().members().forEach(member -> member.proxy().heal());
   }
 
   /** Returns the keys that etcd has at the revision of {@code snapshot}. */

@@ -1,5 +1,6 @@
 package dev.rondo.etcd.integration.watch;
 
+import static dev.rondo.etcd.integration.ClusterTrait.PROXIED;
 import static dev.rondo.etcd.testing.MissingPrerequisite.assumeVersion;
 import static dev.rondo.etcd.testing.Patience.PATIENCE;
 import static java.time.Duration.ofMillis;
@@ -19,8 +20,9 @@ import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.cluster.Member;
+import dev.rondo.etcd.integration.FaultRig;
 import dev.rondo.etcd.integration.RecordedEvents;
-import dev.rondo.etcd.integration.SharedCluster;
+import dev.rondo.etcd.integration.WithFaultRig;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.Op;
 import dev.rondo.etcd.kv.Txn;
@@ -44,45 +46,36 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.Parameter;
 
 /** Tests watches. The names of the tests contain the numbers of scenarios in etcd's own tests. */
 @Timeout(120)
-@ParameterizedClass(name = "{0}")
-@MethodSource("dev.rondo.etcd.integration.SharedCluster#bridged")
+@WithFaultRig
 class WatchTest {
 
-  private final SharedCluster shared;
+  @Parameter
+  @AutoClose("reset")
+  FaultRig rig;
+
   private final RecordedEvents heard = new RecordedEvents();
   private Etcd client;
   private Etcd past; // connects past the proxies
   private String prefix;
 
-  WatchTest(SharedCluster shared) {
-    this.shared = shared;
-  }
-
   @BeforeEach
   void connect() {
-    client = Etcd.builder().endpoints(shared.cluster().endpoints()).build();
+    List<EtcdMember> members = rig.start(PROXIED).members();
+    client = rig.connect();
     past =
-        Etcd.builder()
-            .endpoints(shared.cluster().members().stream().map(EtcdMember::directEndpoint).toList())
-            .build();
-    prefix = "watch-" + System.nanoTime() + "/";
-  }
-
-  @AfterEach
-  void close() {
-    client.close();
-    past.close();
-    shared.cluster().members().forEach(member -> member.proxy().heal());
-    shared.cluster().awaitHealthy(PATIENCE);
+        rig.connect(
+            builder ->
+                builder.endpoints(members.stream().map(EtcdMember::directEndpoint).toList()));
+    rig.afterTest(() -> members.forEach(member -> member.proxy().heal()));
+    prefix = rig.newPrefix();
   }
 
   private Watch watch(Consumer<WatchOptions> options) {
@@ -103,7 +96,7 @@ class WatchTest {
   }
 
   private LongStream applied() {
-    return shared.cluster().members().stream()
+    return rig.cluster().members().stream()
         .mapToLong(
             member ->
                 past.maintenance()
@@ -112,7 +105,7 @@ class WatchTest {
   }
 
   private void cutAll() {
-    shared.cluster().members().forEach(member -> member.proxy().cut());
+    rig.cluster().members().forEach(member -> member.proxy().cut());
   }
 
   private List<String> puts(int from, int to) {
@@ -198,11 +191,11 @@ class WatchTest {
 
   @Test
   void aWatchThatIsCancelledBeforeItIsCreatedHearsNothing() {
-    shared.cluster().members().forEach(member -> member.proxy().refuse());
+    rig.cluster().members().forEach(member -> member.proxy().refuse());
     var created = client.kv().async().watch(KeyRange.prefix(prefix), heard);
 
     created.cancel(true);
-    shared.cluster().members().forEach(member -> member.proxy().heal());
+    rig.cluster().members().forEach(member -> member.proxy().heal());
     put("key", "0");
 
     requireSilence(heard);
@@ -275,12 +268,12 @@ class WatchTest {
     put("key", "0");
     heard.awaitChanges(1);
 
-    shared.cluster().members().forEach(member -> member.proxy().refuse());
+    rig.cluster().members().forEach(member -> member.proxy().refuse());
     await().until(() -> watch.disconnectedFor().isPresent());
     for (int i = 1; i < 20; i++) {
       put("key", Integer.toString(i));
     }
-    shared.cluster().members().forEach(member -> member.proxy().heal());
+    rig.cluster().members().forEach(member -> member.proxy().heal());
     heard.awaitChanges(20);
 
     assertThat(heard.told()).isEqualTo(puts(0, 20));
@@ -328,11 +321,11 @@ class WatchTest {
     watch(options -> {});
     put("key", "0");
     heard.awaitChanges(1);
-    shared.cluster().members().forEach(member -> member.proxy().refuse());
+    rig.cluster().members().forEach(member -> member.proxy().refuse());
     put("key", "1");
     Revision last = put("key", "2");
     compact(last);
-    shared.cluster().members().forEach(member -> member.proxy().heal());
+    rig.cluster().members().forEach(member -> member.proxy().heal());
 
     heard.awaitEnd();
 
@@ -370,7 +363,7 @@ class WatchTest {
   void theLossOfTheLeaderLosesNothing() {
     var watch = watch(options -> {});
     put("key", "0");
-    EtcdMember leader = shared.cluster().awaitLeader();
+    EtcdMember leader = rig.cluster().awaitLeader();
 
     leader.kill();
     KvClient patient =
@@ -445,7 +438,7 @@ class WatchTest {
 
   @Test
   void progressIsToldWhenItIsAskedFor() {
-    assumeVersion(shared.backend().version().isAtLeast(3, 5), "3.5 or newer");
+    assumeVersion(rig.backend().version().isAtLeast(3, 5), "3.5 or newer");
     Watch watch = client.kv().watch(KeyRange.prefix(prefix), heard);
     Revision other = client.kv().put("other", "1").header().revision();
 
@@ -495,7 +488,7 @@ class WatchTest {
   @Test
   void closingAWatchAndThenTheClientIsNoFailure() {
     for (int i = 0; i < 20; i++) {
-      try (var other = Etcd.builder().endpoints(shared.cluster().endpoints()).build()) {
+      try (var other = Etcd.builder().endpoints(rig.cluster().endpoints()).build()) {
         var watch = other.kv().watch(KeyRange.prefix(prefix), heard);
         watch.close();
         other.close();
@@ -548,7 +541,7 @@ class WatchTest {
   @Measured
   void closingIsPromptWhileNothingIsInReach() {
     var watch = watch(options -> {});
-    shared.cluster().members().forEach(member -> member.proxy().refuse());
+    rig.cluster().members().forEach(member -> member.proxy().refuse());
     await().until(() -> watch.state() == WatchState.DISCONNECTED);
 
     long start = System.nanoTime();
@@ -570,7 +563,7 @@ class WatchTest {
     }
     try (var small =
         Connection.builder()
-            .endpoints(shared.cluster().endpoints())
+            .endpoints(rig.cluster().endpoints())
             .maxResponseBytes(3_000_000)
             .build()) {
       KvClient.over(small)
@@ -590,7 +583,7 @@ class WatchTest {
     var others = new ArrayList<RecordedEvents>();
     try (var small =
         Connection.builder()
-            .endpoints(shared.cluster().endpoints())
+            .endpoints(rig.cluster().endpoints())
             .maxResponseBytes(500_000)
             .build()) {
       KvClient kv = KvClient.over(small);
@@ -625,16 +618,16 @@ class WatchTest {
     }
     try (var small =
         Connection.builder()
-            .endpoints(shared.cluster().endpoints())
+            .endpoints(rig.cluster().endpoints())
             .maxResponseBytes(500_000)
             .build()) {
       KvClient.over(small)
           .watch(KeyRange.prefix(prefix), options -> options.startRevision(first), heard);
       await().until(() -> !heard.ends.isEmpty() || heard.changes().size() == 8);
 
-      assertThat(heard.changes()).hasSize(shared.backend().isReal() ? 0 : 8);
+      assertThat(heard.changes()).hasSize(rig.backend().isReal() ? 0 : 8);
       assertThat(heard.ends)
-          .isEqualTo(shared.backend().isReal() ? List.of(new WatchEnd.TooLarge(first)) : List.of());
+          .isEqualTo(rig.backend().isReal() ? List.of(new WatchEnd.TooLarge(first)) : List.of());
     }
   }
 
