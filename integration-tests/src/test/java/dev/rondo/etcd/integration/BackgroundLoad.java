@@ -127,13 +127,19 @@ public final class BackgroundLoad implements AutoCloseable {
 
   /**
    * Waits for as many more successes as the callers have in a second at their pace, but a thousand
-   * at most. Then waits until each caller has had one, and all calls from before that have ended.
+   * at most, and then for {@link #awaitEachCaller}.
    */
   public void awaitProgress() {
-    long since = System.nanoTime();
     long inASecond = threads.size() * 1_000L / Math.max(1, mix.pace().toMillis());
     long wanted = successes() + Math.min(1_000, inASecond);
-    await().until(() -> successes() >= wanted && callersWithSuccess(since) == threads.size());
+    await("more successes").until(() -> successes() >= wanted);
+    awaitEachCaller();
+  }
+
+  /** Waits until each caller has had another success, and all calls from before that have ended. */
+  public void awaitEachCaller() {
+    long since = System.nanoTime();
+    await("a success of each caller").until(() -> callersWithSuccess(since) == threads.size());
     List.copyOf(unawaited).forEach(CompletableFuture::join);
   }
 

@@ -70,7 +70,7 @@ final class FaultRun {
     rig.start(row.traits.toArray(ClusterTrait[]::new));
     Etcd client = row.front == null ? connect() : connectBehindFront();
     load = rig.load(client.kv(), row.load);
-    load.awaitProgress();
+    awaitCalls();
     warm = System.nanoTime();
     Sleep.of(row.calm);
 
@@ -133,9 +133,18 @@ final class FaultRun {
       }
       applications.forEach(FaultRun::useAllFeatures);
       watches.forEach(watch -> watch.awaitChanges(APPLICATIONS));
-      load.awaitProgress();
+      awaitCalls();
       Sleep.of(row.length.minusNanos(System.nanoTime() - settled));
       ended = System.nanoTime();
+    }
+  }
+
+  /** A balancer of requests goes on sending some calls to the faulty member, so they are few. */
+  private void awaitCalls() {
+    if (row.front == null) {
+      load.awaitProgress();
+    } else {
+      load.awaitEachCaller();
     }
   }
 

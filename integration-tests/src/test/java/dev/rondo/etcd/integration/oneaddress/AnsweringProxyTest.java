@@ -14,12 +14,11 @@ import dev.rondo.etcd.balancer.endpoint.ConnectionEvent;
 import dev.rondo.etcd.balancer.endpoint.ConnectionEvent.Disconnected;
 import dev.rondo.etcd.balancer.endpoint.Endpoint;
 import dev.rondo.etcd.balancer.endpoint.EndpointStatus;
-import dev.rondo.etcd.integration.FaultRig;
 import dev.rondo.etcd.integration.Renewals;
-import dev.rondo.etcd.integration.WithFaultRig;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.cache.KeyCache;
 import dev.rondo.etcd.lease.KeptLease;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.front.DnsName;
@@ -34,44 +33,53 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests clients behind proxies that keep the connection, and answer for a dead member. */
-@WithFaultRig
+@ParameterizedClass(name = "{0}")
+@MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#all")
 @Timeout(180)
 class AnsweringProxyTest {
-  @Parameter @AutoClose FaultRig rig;
+  @Parameter EtcdBackend backend;
   private final List<Etcd> clients = new ArrayList<>();
-
+  private final List<Front> fronts = new ArrayList<>();
   private EtcdCluster cluster;
 
   @BeforeEach
   void start() {
-    cluster = rig.start();
+    cluster = backend.cluster().members(3).start();
+  }
+
+  @AfterEach
+  void close() {
+    clients.forEach(Etcd::close);
+    fronts.forEach(Front::close);
+    cluster.close();
   }
 
   private Sidecars sidecars() {
     Sidecars sidecars = Sidecars.start(cluster);
-    rig.afterTest(sidecars::close);
+    fronts.add(sidecars);
     return sidecars;
   }
 
   private Front balancer() {
     Front balancer = Haproxy.start(cluster, options -> options.http2().roundRobin());
-    rig.afterTest(balancer::close);
+    fronts.add(balancer);
     return balancer;
   }
 
   private Etcd connect(ConnectionBuilder<Etcd> builder) {
     Etcd etcd = builder.build();
     clients.add(etcd);
-    rig.afterTest(etcd::close);
     return etcd;
   }
 
@@ -139,7 +147,7 @@ class AnsweringProxyTest {
   @Test
   void aBalancerWithoutMembersIsAnOutageFromTheStart() {
     Front balancer = Nginx.start(cluster);
-    rig.afterTest(balancer::close);
+    fronts.add(balancer);
     cluster.members().forEach(EtcdMember::kill);
 
     Etcd etcd = connect(Fronts.builder(balancer).calls(call -> call.waitForReady(false)));

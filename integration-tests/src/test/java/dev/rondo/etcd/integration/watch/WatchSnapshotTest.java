@@ -1,16 +1,14 @@
 package dev.rondo.etcd.integration.watch;
 
-import static dev.rondo.etcd.testing.fault.Fault.ISOLATED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.KeyRange;
 import dev.rondo.etcd.api.Revision;
-import dev.rondo.etcd.integration.FaultRig;
 import dev.rondo.etcd.integration.RecordedEvents;
-import dev.rondo.etcd.integration.WithFaultRig;
 import dev.rondo.etcd.kv.AsyncKvClient;
+import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import dev.rondo.etcd.testing.etcd.EtcdMember;
 import dev.rondo.etcd.testing.run.FullRun;
@@ -23,16 +21,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests watches on a member that was isolated for so long that it must load a snapshot from the
  * leader.
  */
-@WithFaultRig
 @Timeout(120)
 @FullRun.Scenarios
 class WatchSnapshotTest {
@@ -44,30 +40,40 @@ class WatchSnapshotTest {
   private static final int AT_A_TIME = 100;
   private static final String VALUE = "x".repeat(1_000);
 
-  @Parameter @AutoClose FaultRig rig;
-
-  @Test
-  void aWatchOfOldRevisionsHearsAllFromAFollowerThatWasRestoredFromASnapshot() throws IOException {
+  @ParameterizedTest
+  @MethodSource("dev.rondo.etcd.testing.etcd.EtcdBackend#partitionable")
+  void aWatchOfOldRevisionsHearsAllFromAFollowerThatWasRestoredFromASnapshot(EtcdBackend backend)
+      throws IOException {
     var heard = new RecordedEvents();
     var later = new RecordedEvents();
-    EtcdCluster cluster = rig.start(rig.members(ISOLATED).flag("--snapshot-count=500"));
-    EtcdMember follower = cluster.followers().get(0);
-    Etcd behind = rig.connect(follower);
-    Etcd ahead = rig.connect(rig.others(follower));
-    Revision first = ahead.kv().put("key/0", VALUE).header().revision();
-    behind.kv().watch(KeyRange.prefix("key/"), options -> options.startRevision(first), heard);
-    heard.awaitChanges(1);
+    try (EtcdCluster cluster =
+        backend.cluster().members(3).partitionable().flag("--snapshot-count=500").start()) {
+      EtcdMember follower = cluster.followers().get(0);
+      List<String> others =
+          cluster.members().stream()
+              .filter(member -> member != follower)
+              .map(EtcdMember::endpoint)
+              .toList();
+      try (Etcd behind = Etcd.builder().endpoints(follower.endpoint()).build();
+          Etcd ahead = Etcd.builder().endpoints(others).build()) {
+        Revision first = ahead.kv().put("key/0", VALUE).header().revision();
+        behind.kv().watch(KeyRange.prefix("key/"), options -> options.startRevision(first), heard);
+        heard.awaitChanges(1);
 
-    rig.during(ISOLATED, List.of(follower), () -> write(ahead));
-    cluster.awaitHealthy(LONG_WAIT);
-    behind.kv().watch(KeyRange.prefix("key/"), options -> options.startRevision(first), later);
+        follower.isolate();
+        write(ahead);
+        follower.heal();
+        cluster.awaitHealthy(LONG_WAIT);
+        behind.kv().watch(KeyRange.prefix("key/"), options -> options.startRevision(first), later);
 
-    Revision last = ahead.kv().put("key/end", VALUE).header().revision();
-    await().atMost(LONG_WAIT).until(() -> hasTold(later, last));
-    await().atMost(LONG_WAIT).until(() -> hasTold(heard, last));
-    assertThat(heard.ends).isEmpty();
-    if (rig.backend().isReal()) {
-      assertThat(Files.readString(follower.log())).contains("applied snapshot");
+        Revision last = ahead.kv().put("key/end", VALUE).header().revision();
+        await().atMost(LONG_WAIT).until(() -> hasTold(later, last));
+        await().atMost(LONG_WAIT).until(() -> hasTold(heard, last));
+        assertThat(heard.ends).isEmpty();
+      }
+      if (backend.isReal()) {
+        assertThat(Files.readString(follower.log())).contains("applied snapshot");
+      }
     }
 
     List<String> all =
