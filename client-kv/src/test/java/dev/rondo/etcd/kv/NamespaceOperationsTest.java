@@ -2,9 +2,9 @@ package dev.rondo.etcd.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
+import dev.rondo.etcd.api.KeyValue;
 import dev.rondo.etcd.api.LeaseId;
 import dev.rondo.etcd.api.Revision;
 import dev.rondo.etcd.balancer.internal.Namespace;
