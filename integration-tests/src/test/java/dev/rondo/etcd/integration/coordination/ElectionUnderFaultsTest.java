@@ -103,8 +103,9 @@ class ElectionUnderFaultsTest {
     for (int i = 0; i < CANDIDATES; i++) {
       candidates.add(new Candidate("c" + i, cluster));
     }
+    KeyRange queue = KeyRange.prefix(CandidateProgram.ELECTION);
     JavaProgram.awaitStart()
-        .until(() -> kv.get(KeyRange.prefix(CandidateProgram.ELECTION)).count() == CANDIDATES);
+        .untilAsserted(() -> assertThat(kv.get(queue).kvs()).hasSize(CANDIDATES));
 
     for (Fault fault : FAULTS) {
       String name = awaitWorkOfAnotherThan("nobody", kv);
