@@ -3,195 +3,178 @@ package main
 import (
 	"context"
 	"fmt"
+	"net"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"go.etcd.io/etcd/client/pkg/v3/transport"
 	clientv3 "go.etcd.io/etcd/client/v3"
-	"golang.org/x/sys/unix"
+	"go.etcd.io/etcd/client/v3/concurrency"
+	"google.golang.org/grpc"
 )
 
-// callers are the readers and writers of one round.
-type callers struct {
-	stopping  atomic.Bool
-	running   sync.WaitGroup
-	mutex     sync.Mutex
-	calls     []string
-	answering map[uint64]bool
-	failures  map[string]string
+// group is some clients with the same endpoints and the same size of values, as ClientGroup in Java.
+type group struct {
+	name       string
+	sharedKey  string
+	value      string
+	clients    []*clientv3.Client
+	callers    callers
+	keptLeases int
+	mutex      sync.Mutex // guards heard
+	heard      []string
 }
 
-// openFaults runs readers and writers until they are stopped, and reports each of their calls.
-func openFaults(arguments []string) func(string) []string {
-	config := clientv3.Config{Endpoints: strings.Split(arguments[0], ",")}
-	if len(arguments) > 1 {
-		trust(&config, arguments[1])
-	}
-	client := connect(config)
-	clients := map[string]*clientv3.Client{arguments[0]: client}
-	var current *callers
-	var watching watchers
+// openFaults accepts the commands of GroupWorker in Java, except for the one about newcomers.
+func openFaults([]string) func(string) []string {
+	groups := map[string]*group{}
 	return func(command string) []string {
-		words := strings.Fields(command)
-		switch words[0] {
+		var lines []string
+		switch words := strings.SplitN(command, " ", 8); words[0] {
 		case "clock":
-			return []string{strconv.FormatInt(nanoTime(), 10)}
-		case "use":
-			if clients[words[1]] == nil {
-				config.Endpoints = strings.Split(words[1], ",")
-				clients[words[1]] = connect(config)
-			}
-			client = clients[words[1]]
-			return []string{"using"}
-		case "start":
-			var options []clientv3.OpOption
-			if len(words) > 5 && words[5] == "serializable" {
-				options = append(options, clientv3.WithSerializable())
-			}
-			current = start(client, words[1], number(words[2]), number(words[3]), time.Duration(number(words[4]))*time.Millisecond, options)
-			return []string{"started"}
-		case "watch":
-			config.Endpoints = strings.Split(words[1], ",")
-			watching.add(connect(config), words[2])
-			return []string{"watching"}
-		case "heard":
-			return watching.events()
-		case "answering":
-			return []string{current.takeAnswering()}
-		case "failures":
-			return []string{current.lastFailures()}
+			lines = []string{strconv.FormatInt(nanoTime(), 10)}
+		case "open":
+			groups[words[1]] = openGroup(words[1], number(words[2]), number(words[3]), configure(words[4], words[5], words[6], words[7]))
+		case "close":
+			groups[words[1]].close()
+			delete(groups, words[1])
 		default:
-			return counted(current.stop())
+			lines = groups[words[1]].answer(words[0], words[2:])
 		}
+		return append([]string{strconv.Itoa(len(lines))}, lines...)
 	}
 }
 
-func trust(config *clientv3.Config, ca string) {
-	tls, err := transport.TLSInfo{TrustedCAFile: ca}.ClientConfig()
-	check(err)
-	config.TLS = tls
-}
-
-// watchers are clients with one watch each, and the events that they have had.
-type watchers struct {
-	mutex sync.Mutex
-	count int
-	heard []string
-}
-
-// add starts a watch that asks for a leader, and starts it again where it was if etcd ends it for lack of one.
-func (all *watchers) add(client *clientv3.Client, key string) {
-	index := all.count
-	all.count++
-	go func() {
-		var next int64
-		for ; client.Ctx().Err() == nil; time.Sleep(50 * time.Millisecond) {
-			for response := range client.Watch(clientv3.WithRequireLeader(context.Background()), key, clientv3.WithRev(next)) {
-				for _, event := range response.Events {
-					next = event.Kv.ModRevision + 1
-					all.mutex.Lock()
-					all.heard = append(all.heard, fmt.Sprintf("%d %d %s", index, nanoTime(), event.Kv.Value))
-					all.mutex.Unlock()
-				}
-			}
-		}
-	}()
-}
-
-func (all *watchers) events() []string {
-	all.mutex.Lock()
-	defer all.mutex.Unlock()
-	return counted(all.heard)
-}
-
-// counted returns the number of the lines, followed by the lines.
-func counted(lines []string) []string {
-	return append([]string{strconv.Itoa(len(lines))}, lines...)
-}
-
-func start(client *clientv3.Client, prefix string, readers, writers int, pause time.Duration, readOptions []clientv3.OpOption) *callers {
-	all := &callers{answering: map[uint64]bool{}, failures: map[string]string{}}
-	for i := range readers {
-		all.running.Go(func() {
-			all.repeat("READ", i, pause, func(ctx context.Context, _ int) (uint64, error) {
-				found, err := client.Get(ctx, prefix+"/read", readOptions...)
-				if err != nil {
-					return 0, err
-				}
-				return found.Header.MemberId, nil
-			})
-		})
+// configure takes the words of ClientAccess in Java.
+func configure(endpoints, dnsPort, login, ca string) clientv3.Config {
+	config := clientv3.Config{Endpoints: strings.Split(endpoints, ",")}
+	if dnsPort != "-" {
+		dialer := net.Dialer{Resolver: &net.Resolver{
+			PreferGo: true,
+			Dial: func(ctx context.Context, network, _ string) (net.Conn, error) {
+				return new(net.Dialer).DialContext(ctx, network, "127.0.0.1:"+dnsPort)
+			},
+		}}
+		config.DialOptions = append(config.DialOptions, grpc.WithContextDialer(func(ctx context.Context, address string) (net.Conn, error) {
+			return dialer.DialContext(ctx, "tcp", address)
+		}))
 	}
-	for i := range writers {
-		all.running.Go(func() {
-			all.repeat("WRITE", i, pause, func(ctx context.Context, value int) (uint64, error) {
-				done, err := client.Put(ctx, prefix+"/"+strconv.Itoa(i), strconv.Itoa(value))
-				if err != nil {
-					return 0, err
-				}
-				return done.Header.MemberId, nil
-			})
-		})
+	if login != "-" {
+		config.Username, config.Password = login, login
+	}
+	if ca != "-" {
+		tls, err := transport.TLSInfo{TrustedCAFile: ca}.ClientConfig()
+		check(err)
+		config.TLS = tls
+	}
+	return config
+}
+
+// openGroup gives each client another endpoint first.
+func openGroup(name string, clients, valueBytes int, config clientv3.Config) *group {
+	all := &group{name: name, sharedKey: "shared/" + strconv.Itoa(valueBytes), value: strings.Repeat("v", valueBytes)}
+	for range clients {
+		all.clients = append(all.clients, connect(config))
+		config.Endpoints = slices.Concat(config.Endpoints[1:], config.Endpoints[:1])
 	}
 	return all
 }
 
-func (all *callers) repeat(operation string, caller int, pause time.Duration, call func(context.Context, int) (uint64, error)) {
-	var own []string
-	for !all.stopping.Load() {
-		ctx, cancel := context.WithTimeout(context.Background(), limit)
-		begin := nanoTime()
-		member, err := call(ctx, len(own))
-		end := nanoTime()
-		cancel()
+func (all *group) answer(command string, arguments []string) []string {
+	switch command {
+	case "call":
+		all.callers.repeat(arguments[0], number(arguments[1]), time.Duration(number(arguments[2])), all.call)
+		return nil
+	case "stop":
+		return all.callers.stop()
+	case "failures":
+		return all.callers.lastFailures()
+	case "heard":
 		all.mutex.Lock()
-		result := "SUCCEEDED"
-		if err == nil {
-			all.answering[member] = true
-		} else {
-			result = "FAILED"
-			all.failures[operation] = strings.ReplaceAll(err.Error(), "\n", " ")
+		defer all.mutex.Unlock()
+		return all.heard
+	}
+	var lines []string
+	for i := range all.clients {
+		lines = append(lines, all.prepare(i, command, arguments)...)
+	}
+	return lines
+}
+
+// prepare executes a command that is for each client.
+func (all *group) prepare(index int, command string, arguments []string) []string {
+	ctx, cancel := context.WithTimeout(context.Background(), limit)
+	defer cancel()
+	client := all.clients[index]
+	switch command {
+	case "connect":
+		member, err := all.call(ctx, "READ", index)
+		check(err)
+		return []string{strconv.FormatInt(member, 10)}
+	case "keep":
+		key := fmt.Sprintf("leases/%s/%d", all.name, all.keptLeases)
+		all.keptLeases++
+		_, err := client.Put(ctx, key, "", clientv3.WithLease(session(client, arguments[0]).Lease()))
+		check(err)
+	case "hold":
+		check(concurrency.NewMutex(session(client, arguments[0]), fmt.Sprintf("locks/%s/%d", all.name, index)).Lock(ctx))
+	case "watch":
+		go all.watch(index)
+	default:
+		check(fmt.Errorf("unknown command %s", command))
+	}
+	return nil
+}
+
+func session(client *clientv3.Client, ttlMillis string) *concurrency.Session {
+	kept, err := concurrency.NewSession(client, concurrency.WithTTL(number(ttlMillis)/1000))
+	check(err)
+	return kept
+}
+
+// call returns the id of the member that responded, with a sign as in Java. The clients take turns.
+func (all *group) call(ctx context.Context, operation string, turn int) (int64, error) {
+	client := all.clients[turn%len(all.clients)]
+	if operation == "WRITE" {
+		done, err := client.Put(ctx, fmt.Sprintf("writes/%s/%d", all.name, turn), all.value)
+		if err != nil {
+			return 0, err
 		}
-		all.mutex.Unlock()
-		// Java reads the id as a signed number
-		own = append(own, fmt.Sprintf("%s %d %d %d %d %s", operation, caller, begin, end, int64(member), result))
-		time.Sleep(pause)
+		return int64(done.Header.MemberId), nil
 	}
-	all.mutex.Lock()
-	all.calls = append(all.calls, own...)
-	all.mutex.Unlock()
-}
-
-// stop waits for the calls in flight, and returns all calls.
-func (all *callers) stop() []string {
-	all.stopping.Store(true)
-	all.running.Wait()
-	return all.calls
-}
-
-func (all *callers) takeAnswering() string {
-	all.mutex.Lock()
-	defer all.mutex.Unlock()
-	var members []string
-	for member := range all.answering {
-		members = append(members, strconv.FormatInt(int64(member), 10))
+	var options []clientv3.OpOption
+	if operation == "SERIALIZABLE_READ" {
+		options = append(options, clientv3.WithSerializable())
 	}
-	all.answering = map[uint64]bool{}
-	return strings.Join(members, " ")
+	found, err := client.Get(ctx, all.sharedKey, options...)
+	if err != nil {
+		return 0, err
+	}
+	return int64(found.Header.MemberId), nil
 }
 
-func (all *callers) lastFailures() string {
-	all.mutex.Lock()
-	defer all.mutex.Unlock()
-	return fmt.Sprint(all.failures)
+// watch asks for a leader, and starts again where it was if etcd ends the watch for lack of one.
+func (all *group) watch(index int) {
+	client := all.clients[index]
+	var next int64
+	for ; client.Ctx().Err() == nil; time.Sleep(50 * time.Millisecond) {
+		for response := range client.Watch(clientv3.WithRequireLeader(context.Background()), all.sharedKey, clientv3.WithRev(next)) {
+			for _, event := range response.Events {
+				next = event.Kv.ModRevision + 1
+				all.mutex.Lock()
+				all.heard = append(all.heard, fmt.Sprintf("%d %d %s", index, nanoTime(), strings.TrimSpace(string(event.Kv.Value))))
+				all.mutex.Unlock()
+			}
+		}
+	}
 }
 
-// nanoTime has the same origin as System.nanoTime of Java on Linux.
-func nanoTime() int64 {
-	var now unix.Timespec
-	check(unix.ClockGettime(unix.CLOCK_MONOTONIC, &now))
-	return now.Nano()
+func (all *group) close() {
+	all.callers.stop()
+	for _, client := range all.clients {
+		client.Close()
+	}
 }

@@ -13,12 +13,10 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-const loadValueSize = 100
-
 // openLoad runs turns in which each goroutine makes one call after the other on its own key.
 func openLoad(arguments []string) func(string) []string {
 	client := connect(clientv3.Config{Endpoints: strings.Split(arguments[0], ",")})
-	value := strings.Repeat("v", loadValueSize)
+	var value string
 	operations := map[string]func(context.Context, string){
 		"put": func(ctx context.Context, key string) {
 			_, err := client.Put(ctx, key, value)
@@ -27,13 +25,14 @@ func openLoad(arguments []string) func(string) []string {
 		"get": func(ctx context.Context, key string) {
 			found, err := client.Get(ctx, key)
 			check(err)
-			if len(found.Kvs[0].Value) != loadValueSize {
+			if len(found.Kvs[0].Value) != len(value) {
 				check(fmt.Errorf("read %d bytes", len(found.Kvs[0].Value)))
 			}
 		},
 	}
 	return func(command string) []string {
 		words := strings.Fields(command)
+		value = strings.Repeat("v", number(words[3]))
 		return []string{turn(operations[words[1]], number(words[2]), time.Duration(number(words[0]))*time.Millisecond)}
 	}
 }

@@ -21,7 +21,6 @@ func main() {
 		"cost":    openCost,
 		"watches": openWatches,
 		"faults":  openFaults,
-		"groups":  openGroups,
 		"load":    openLoad,
 	}[os.Args[1]](os.Args[2:])
 	fmt.Println("ready")

@@ -1,6 +1,7 @@
 #!/usr/bin/python3
-"""Runs Debian's python3-etcd3 under faults, with the commands of FaultWorker. Without TLS."""
+"""Runs Debian's python3-etcd3 under faults, with those commands of GroupWorker that the drill uses."""
 
+import itertools
 import sys
 import threading
 import time
@@ -17,39 +18,38 @@ def connect(endpoints):
 
 
 class Callers:
-    """Readers and writers that each make one call at a time."""
+    """The threads of one client, which each make one call at a time."""
 
-    def __init__(self, client, prefix, readers, writers, pause_millis):
-        self.pause = pause_millis / 1000
+    def __init__(self, name, value_bytes, endpoints):
+        self.client = connect(endpoints)
+        self.name = name
+        self.value = "v" * value_bytes
+        self.writes = itertools.count()
         self.stopping = threading.Event()
         self.threads = []
         self.calls = []
-        self.answering = set()
-        self.failures = {}
-        for number in range(readers):
-            self.start("READ", number, lambda _: client.get_response(f"{prefix}/read"))
-        for number in range(writers):
-            self.start("WRITE", number, lambda own: client.put(f"{prefix}/{own}", "value"))
 
-    def start(self, *arguments):
-        self.threads.append(threading.Thread(target=self.repeat, args=arguments, daemon=True))
-        self.threads[-1].start()
+    def call(self, operation):
+        """Returns the id of the member that responded, with a sign as in Java."""
+        if operation == "WRITE":
+            response = self.client.put(f"writes/{self.name}/{next(self.writes)}", self.value)
+        else:
+            response = self.client.get_response(f"shared/{len(self.value)}")
+        return int.from_bytes(response.header.member_id.to_bytes(8, "big"), "big", signed=True)
 
-    def repeat(self, operation, number, call):
-        while not self.stopping.wait(self.pause):
+    def start(self, operation, threads, pause_nanos):
+        for _ in range(threads):
+            self.threads.append(threading.Thread(target=self.repeat, args=(operation, pause_nanos / 1e9), daemon=True))
+            self.threads[-1].start()
+
+    def repeat(self, operation, pause):
+        while not self.stopping.wait(pause):
             begin = time.monotonic_ns()
             try:
-                unsigned = call(number).header.member_id.to_bytes(8, "big")
-                member, result = int.from_bytes(unsigned, "big", signed=True), "SUCCEEDED"
-                self.answering.add(member)
-            except Exception as failure:
-                member, result = 0, "FAILED"
-                self.failures[operation] = type(failure).__name__
-            self.calls.append(f"{operation} {number} {begin} {time.monotonic_ns()} {member} {result}")
-
-    def take_answering(self):
-        members, self.answering = self.answering, set()
-        return list(members)
+                member = self.call(operation)
+            except Exception:
+                member = 0
+            self.calls.append(f"{operation} {begin} {time.monotonic_ns()} {member}")
 
     def stop(self):
         self.stopping.set()
@@ -60,22 +60,23 @@ class Callers:
 
 def main():
     sys.stdout.reconfigure(line_buffering=True)
-    client = connect(sys.argv[1])
     print("ready")
     for command in sys.stdin:
+        lines = []
         match command.split():
             case ["clock"]:
-                print(time.monotonic_ns())
-            case ["start", prefix, *numbers]:
-                callers = Callers(client, prefix, *map(int, numbers))
-                print("started")
-            case ["answering"]:
-                print(*callers.take_answering())
-            case ["failures"]:
-                print(callers.failures)
-            case ["stop"]:
-                calls = callers.stop()
-                print(len(calls), *calls, sep="\n")
+                lines = [time.monotonic_ns()]
+            case ["open", name, "1", value_bytes, endpoints, "-", "-", "-"]:
+                callers = Callers(name, int(value_bytes), endpoints)
+            case ["connect", _]:
+                lines = [callers.call("READ")]
+            case ["call", _, operation, threads, pause_nanos]:
+                callers.start(operation, int(threads), int(pause_nanos))
+            case ["stop", _]:
+                lines = callers.stop()
+            case _:
+                sys.exit(f"unknown command {command}")
+        print(len(lines), *lines, sep="\n")
 
 
 if __name__ == "__main__":

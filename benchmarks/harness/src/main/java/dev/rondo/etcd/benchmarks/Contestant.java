@@ -22,9 +22,6 @@ public record Contestant(String name, Path program, List<String> arguments, bool
   /** The client that the goals are for. */
   public static final String RONDO = "Rondo";
 
-  /** {@link #RONDO} with exactly-once writes. */
-  public static final String EXACTLY_ONCE = "Rondo, exactly once";
-
   /** One of the other clients, with its version. */
   public static final String JETCD = "jetcd 0.8.7";
 
@@ -95,9 +92,9 @@ public record Contestant(String name, Path program, List<String> arguments, bool
     return java(name, ROOT + mainClass, classPath(benchmarks, "rondo-and-stub", "shaded-grpc"));
   }
 
-  /** Returns this program on {@code jetcd-over-rondo} with exactly-once writes. */
-  public Contestant exactlyOnce() {
-    return variant("exactly once", "-Drondo.jetcd.exactlyOnce=true");
+  /** Returns this program for {@link #RONDO} with this heartbeat. */
+  public Contestant withHeartbeat(int millis) {
+    return variant("heartbeat " + millis + " ms", "-D" + HEARTBEAT_MILLIS + "=" + millis);
   }
 
   /** Returns this program for {@link #RONDO} with the pick policy of this name. */

@@ -3,6 +3,7 @@ package dev.rondo.etcd.benchmarks;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /** Splits options of the form {@code --name=value}, and passes each to its setter. */
@@ -19,6 +20,23 @@ public final class OptionParser {
   public OptionParser on(String name, Consumer<OptionValues> setter) {
     setters.put(name, setter);
     return this;
+  }
+
+  /** Adds another spelling of an option. */
+  public OptionParser alias(String spelling, String name) {
+    return on(spelling, Objects.requireNonNull(setters.get(name), name));
+  }
+
+  /** Adds an option that takes no value. */
+  public OptionParser flag(String name, Runnable setter) {
+    return on(
+        name,
+        option -> {
+          if (!option.value().equals(name)) {
+            throw new IllegalArgumentException(name + " takes no value, was " + option.value());
+          }
+          setter.run();
+        });
   }
 
   /** Applies the options in order. An invalid one causes an {@link IllegalArgumentException}. */

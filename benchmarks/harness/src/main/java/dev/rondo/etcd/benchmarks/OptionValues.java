@@ -1,10 +1,12 @@
 package dev.rondo.etcd.benchmarks;
 
 import java.time.Duration;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -16,8 +18,15 @@ public record OptionValues(String name, String value) {
     return number(name, value);
   }
 
-  /** Returns the positive number in a value of this option. */
-  public static int number(String name, String value) {
+  /** Returns a number that may be 0. */
+  public int count() {
+    if (!value.matches("[0-9]{1,9}")) {
+      throw new IllegalArgumentException(name + " must be at least 0, was " + value);
+    }
+    return Integer.parseInt(value);
+  }
+
+  private static int number(String name, String value) {
     if (!value.matches("[1-9][0-9]{0,8}")) {
       throw new IllegalArgumentException(name + " must be at least 1, was " + value);
     }
@@ -41,45 +50,37 @@ public record OptionValues(String name, String value) {
 
   /** Returns the words between the commas. */
   public List<String> list() {
-    return list(value);
-  }
 
-  /** Returns the words between the commas of a value. */
-  public static List<String> list(String value) {
     return List.of(value.split(",", -1));
   }
 
   /** Returns the constants of {@code type} that {@code value} lists. */
   public <E extends Enum<E>> Set<E> some(Class<E> type) {
-    return some(EnumSet.allOf(type));
+    return new TreeSet<>(choose(byWord(type)));
   }
 
-  /** Returns the constants that {@code value} lists, in lower case and with hyphens. */
-  public <E extends Enum<E>> Set<E> some(Collection<E> choices) {
-    return some(choices, name, value);
-  }
-
-  /** Returns the constants that a value of this option lists. */
-  public static <E extends Enum<E>> Set<E> some(Collection<E> choices, String name, String value) {
-    Set<E> chosen = new TreeSet<>();
-    for (String word : list(value)) {
-      chosen.add(
-          choices.stream()
-              .filter(constant -> word(constant).equalsIgnoreCase(word))
-              .findAny()
-              .orElseThrow(
-                  () ->
-                      new IllegalArgumentException(
-                          name + " must be of " + words(choices) + ", was " + word)));
+  /** Returns the choices whose words {@code value} lists, in any case. */
+  public <T> List<T> choose(Map<String, T> choices) {
+    List<T> chosen = new ArrayList<>();
+    for (String word : list()) {
+      T choice = choices.get(word.toLowerCase(Locale.ROOT).replace('_', '-'));
+      if (choice == null) {
+        throw new IllegalArgumentException(
+            name + " must be of " + String.join(", ", choices.keySet()) + ", was " + word);
+      }
+      chosen.add(choice);
     }
     return chosen;
   }
 
-  private static String words(Collection<? extends Enum<?>> choices) {
-    return choices.stream().map(OptionValues::word).collect(Collectors.joining(", "));
+  private static <E extends Enum<E>> Map<String, E> byWord(Class<E> type) {
+    Map<String, E> constants = new LinkedHashMap<>();
+    EnumSet.allOf(type).forEach(constant -> constants.put(word(constant), constant));
+    return constants;
   }
 
-  private static String word(Enum<?> constant) {
+  /** Returns the name of a constant on the command line: in lower case, and with hyphens. */
+  public static String word(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 

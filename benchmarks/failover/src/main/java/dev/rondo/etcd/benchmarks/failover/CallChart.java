@@ -9,7 +9,7 @@ import java.util.Locale;
 /** Draws the calls around a frozen leader as SVG: a lane for each client, a mark for each call. */
 final class CallChart {
   /** The time that is shown before and after the fault. */
-  static final Duration MARGIN = Duration.ofSeconds(3);
+  private static final Duration MARGIN = Duration.ofSeconds(3);
 
   private static final Duration LONG_WAIT = Duration.ofMillis(500);
   private static final int LEFT = 56;

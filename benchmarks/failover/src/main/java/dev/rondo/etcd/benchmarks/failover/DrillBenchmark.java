@@ -3,13 +3,18 @@ package dev.rondo.etcd.benchmarks.failover;
 import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.Child;
 import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.MarkdownTable;
 import dev.rondo.etcd.benchmarks.OptionParser;
+import dev.rondo.etcd.benchmarks.faults.CallPace;
+import dev.rondo.etcd.benchmarks.faults.ClientAccess;
 import dev.rondo.etcd.benchmarks.faults.TimedCall;
+import dev.rondo.etcd.benchmarks.faults.TimedCall.CalledOperation;
+import dev.rondo.etcd.benchmarks.setup.ClientProcess;
+import dev.rondo.etcd.benchmarks.setup.RemoteGroup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,14 +24,14 @@ import java.util.Optional;
 public final class DrillBenchmark {
   private static final String USAGE = "This benchmark has no options.\n";
 
-  private static final int CALLERS = 2; // readers, and as many writers
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final CallPace PACE = new CallPace(2, Duration.ofMillis(100));
+  private static final int VALUE_BYTES = 4;
 
   /** Leaves out the calls that fail because the drill's process ends. */
   private static final Duration LAST_MOMENTS = Duration.ofMillis(500);
 
   private final Child drill;
-  private final List<ClientProcess> clients = new ArrayList<>();
+  private final List<RemoteGroup> clients = new ArrayList<>();
   private final Map<String, List<String>> rows = new LinkedHashMap<>();
 
   private DrillBenchmark(Child drill) {
@@ -38,8 +43,7 @@ public final class DrillBenchmark {
     BenchmarkLauncher.launch(arguments, USAGE, DrillBenchmark::runDrill);
   }
 
-  private static void runDrill(Path folder, List<String> options)
-      throws IOException, InterruptedException {
+  private static void runDrill(Path folder, List<String> options) throws IOException {
     new OptionParser(USAGE).parse(options);
     List<Contestant> contestants = contestants(folder);
     Contestant program =
@@ -69,25 +73,30 @@ public final class DrillBenchmark {
         new Contestant("Python etcd3", folder.resolve("peers/python/faults.py"), List.of(), false));
   }
 
-  private void run(List<Contestant> contestants) throws IOException, InterruptedException {
+  private void run(List<Contestant> contestants) throws IOException {
     List<String> endpoints = List.of(skipTo("endpoints")[1].split(",", -1));
+    var access = new ClientAccess(endpoints, Optional.empty(), Optional.empty(), Optional.empty());
+    List<ClientProcess> processes = new ArrayList<>();
     try {
       // One by one, because the drill numbers its clients in the order of their first calls.
       for (Contestant contestant : contestants) {
-        ClientProcess client = ClientProcess.start(contestant, endpoints, Optional.empty());
+        ClientProcess process = ClientProcess.start(contestant);
+        processes.add(process);
+        RemoteGroup client = process.open(1, VALUE_BYTES, access);
         clients.add(client);
-        client.awaitReady();
-        client.begin(CALLERS, CALLERS, PAUSE);
-        client.awaitAnswer();
+        var unused = client.connect();
+        client.call(CalledOperation.READ, PACE);
+        client.call(CalledOperation.WRITE, PACE);
       }
       readVerdicts();
       countErrors(System.nanoTime() - LAST_MOMENTS.toNanos());
     } finally {
-      clients.forEach(ClientProcess::close);
+      processes.forEach(ClientProcess::close);
     }
-    printRow("fault", clients.stream().map(ClientProcess::name).toList());
-    printRow("---", Collections.nCopies(clients.size(), "---"));
-    rows.forEach(DrillBenchmark::printRow);
+    var table =
+        new MarkdownTable(List.of("fault"), contestants.stream().map(Contestant::name).toList());
+    rows.forEach((title, cells) -> table.row(List.of(title), cells));
+    System.out.print(table);
   }
 
   private void readVerdicts() throws IOException {
@@ -108,9 +117,8 @@ public final class DrillBenchmark {
 
   /** Adds what no server can see. */
   private void countErrors(long until) throws IOException {
-    clients.forEach(ClientProcess::stop);
-    for (ClientProcess client : clients) {
-      List<TimedCall> calls = client.calls().stream().filter(call -> call.end() < until).toList();
+    for (RemoteGroup client : clients) {
+      List<TimedCall> calls = client.stop().stream().filter(call -> call.end() < until).toList();
       long errors = calls.stream().filter(call -> !call.hasSucceeded()).count();
       addCell("errors in the program", errors + " of " + calls.size() + " calls");
     }
@@ -132,9 +140,5 @@ public final class DrillBenchmark {
 
   private void addCell(String row, String cell) {
     rows.computeIfAbsent(row, unused -> new ArrayList<>()).add(cell);
-  }
-
-  private static void printRow(String title, List<String> cells) {
-    System.out.println("| " + title + " | " + String.join(" | ", cells) + " |");
   }
 }

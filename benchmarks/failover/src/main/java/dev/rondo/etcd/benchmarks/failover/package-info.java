@@ -1,7 +1,7 @@
 /**
- * Compares Rondo with other clients while members of their cluster are killed, frozen, restarted or
- * unresponsive. {@link dev.rondo.etcd.benchmarks.failover.FailoverBenchmark} controls the clients
- * and causes the faults, which affect all clients at the same time.
+ * Compares Rondo with other clients while members of their cluster fail. {@link
+ * dev.rondo.etcd.benchmarks.failover.FaultBenchmark} runs a {@code FaultRound} for each {@code
+ * FaultScenario}, and prints a table for each {@code FaultFigure}.
  */
 @NullMarked
 package dev.rondo.etcd.benchmarks.failover;

@@ -3,13 +3,19 @@ package dev.rondo.etcd.benchmarks.fleet;
 import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.Child;
 import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.MarkdownTable;
+import dev.rondo.etcd.benchmarks.OptionValues;
+import dev.rondo.etcd.benchmarks.TurnSettings;
 import dev.rondo.etcd.benchmarks.instances.FleetWorker;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Measures each fleet once per round, and prints the tables. One fleet runs at a time, on a new
@@ -20,10 +26,12 @@ public final class FleetBenchmark {
 
   private final FleetSettings settings;
   private final EtcdBackend backend = EtcdBackend.processes().get(0);
-  private final FleetTables tables = new FleetTables();
+  private final Map<Integer, Map<FleetPhase, PhaseTable>> tables = new TreeMap<>(); // by size
+  private final MarginalCost marginalCost;
 
   private FleetBenchmark(FleetSettings settings) {
     this.settings = settings;
+    this.marginalCost = new MarginalCost(settings.sizes);
   }
 
   /**
@@ -47,21 +55,17 @@ public final class FleetBenchmark {
   static String run(Path folder, List<String> options) throws IOException, InterruptedException {
     FleetBenchmark benchmark = new FleetBenchmark(new FleetSettings(options));
     benchmark.measure(benchmark.clients(folder));
-    return benchmark.title() + benchmark.tables.markdown();
+    return benchmark.markdown();
   }
 
   private List<Contestant> clients(Path folder) throws IOException {
     Contestant rondo = Contestant.built(folder, Contestant.RONDO, "rondo-and-stub", RONDO_PROGRAM);
     List<Contestant> known = new ArrayList<>(List.of(rondo));
-    settings.heartbeatMillis().ifPresent(millis -> known.add(withHeartbeat(rondo, millis)));
-    settings.livenessMillis().ifPresent(millis -> known.add(withLiveness(rondo, millis)));
+    settings.heartbeatMillis.ifPresent(millis -> known.add(rondo.withHeartbeat(millis)));
+    settings.livenessMillis.ifPresent(millis -> known.add(withLiveness(rondo, millis)));
     known.add(Contestant.built(folder, Contestant.JETCD, "peers/jetcd", "jetcd.JetcdInFleet"));
-    return settings.clients(Contestant.withEarlierLibrary(folder, RONDO_PROGRAM, known));
-  }
-
-  private static Contestant withHeartbeat(Contestant rondo, int millis) {
-    return rondo.variant(
-        "heartbeat " + millis + " ms", "-D" + Contestant.HEARTBEAT_MILLIS + "=" + millis);
+    return OptionValues.clients(
+        settings.clients, Contestant.withEarlierLibrary(folder, RONDO_PROGRAM, known));
   }
 
   private static Contestant withLiveness(Contestant rondo, int millis) {
@@ -70,22 +74,20 @@ public final class FleetBenchmark {
   }
 
   private void measure(List<Contestant> clients) throws IOException, InterruptedException {
-    List<Contestant> order = new ArrayList<>(clients);
-    for (int round = 1; round <= settings.rounds(); round++) {
-      for (int size : settings.sizes()) {
-        for (Contestant client : order) {
-          settings
-              .lineup()
-              .tell("round %d, %d clients of %s".formatted(round, size, client.name()));
-          takeTurn(client, size);
+    for (int round = 0; round < settings.rounds; round++) {
+      for (int size : settings.sizes) {
+        for (Contestant client : TurnSettings.order(clients, round)) {
+          settings.lineup.tell(
+              "round %d, %d clients of %s".formatted(round + 1, size, client.name()));
+          takeTurn(client, size, round);
         }
       }
-      Collections.rotate(order, 1);
     }
   }
 
-  private void takeTurn(Contestant client, int size) throws IOException, InterruptedException {
-    try (FleetCluster cluster = new FleetCluster(backend, settings.bcryptCost());
+  private void takeTurn(Contestant client, int size, int round)
+      throws IOException, InterruptedException {
+    try (FleetCluster cluster = new FleetCluster(backend, settings.bcryptCost);
         FleetOperator operator = new FleetOperator(cluster.endpoints());
         Child worker = startWorker(client, cluster.endpoints())) {
       worker.answer(); // wait until it is ready
@@ -93,7 +95,13 @@ public final class FleetBenchmark {
       turn.warmUp();
       for (FleetPhase phase : settings.phases(size)) {
         PhaseFigures figures = turn.measure(phase);
-        tables.add(size, phase, client.name(), figures);
+        tables
+            .computeIfAbsent(size, any -> new EnumMap<>(FleetPhase.class))
+            .computeIfAbsent(phase, any -> new PhaseTable(size, phase))
+            .add(client.name(), figures);
+        if (phase == FleetPhase.IDLE) {
+          marginalCost.addIdle(client.name(), round, size, figures);
+        }
         if (figures.atWork().isEmpty()) {
           return; // the next phase would only measure the rest of this one
         }
@@ -104,16 +112,16 @@ public final class FleetBenchmark {
   /** The optimizing compiler is off, because it would compete with the fleet for the whole turn. */
   private Child startWorker(Contestant client, List<String> endpoints) throws IOException {
     Contestant program = client.withFlag("-Xmx2g").withFlag("-XX:TieredStopAtLevel=1");
-    return settings.lineup().start(program, endpoints.toArray(String[]::new));
+    return settings.lineup.start(program, endpoints.toArray(String[]::new));
   }
 
-  private String title() {
-    return "Three members of %s, bcrypt cost %d, %d processors, Java %d. Rounds: %d.%n"
-        .formatted(
-            backend,
-            settings.bcryptCost(),
-            Runtime.getRuntime().availableProcessors(),
-            Runtime.version().feature(),
-            settings.rounds());
+  private String markdown() {
+    String title =
+        "Three members of %s, bcrypt cost %d, %s. Rounds: %d.%n"
+            .formatted(backend, settings.bcryptCost, MarkdownTable.machine(), settings.rounds);
+    return tables.values().stream()
+        .flatMap(phases -> phases.values().stream())
+        .map(PhaseTable::markdown)
+        .collect(Collectors.joining("", title, marginalCost.markdown()));
   }
 }

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.benchmarks.fleet;
 
-import dev.rondo.etcd.benchmarks.failover.SyncedDisks;
+import dev.rondo.etcd.benchmarks.setup.SyncedDisks;
 import dev.rondo.etcd.testing.Patience;
 import dev.rondo.etcd.testing.Polling;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;

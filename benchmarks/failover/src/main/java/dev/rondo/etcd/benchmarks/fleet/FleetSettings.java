@@ -1,9 +1,7 @@
 package dev.rondo.etcd.benchmarks.fleet;
 
-import dev.rondo.etcd.benchmarks.Contestant;
 import dev.rondo.etcd.benchmarks.Lineup;
 import dev.rondo.etcd.benchmarks.OptionParser;
-import dev.rondo.etcd.benchmarks.OptionValues;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -11,12 +9,15 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/** The settings of a run, parsed from the command line. */
+/**
+ * The settings of a run, parsed from the command line. They do not change after the constructor.
+ */
 final class FleetSettings {
   static final String USAGE =
       """
       options:
-        --sizes=10,100          how many clients a fleet has; only the largest gets the faults
+        --sizes=10,100          how many clients a fleet has; only the largest gets the faults. The least and the
+                                largest give the cost of one more client
         --rounds=3              how often each fleet is measured
         --clients=NAME,NAME     Rondo, jetcd; both by default
         --heartbeat-millis=N    adds Rondo with this heartbeat
@@ -29,17 +30,17 @@ final class FleetSettings {
         --profiles=FOLDER       leave a flight recording of each client's last fleet there; costs time of its own
       """;
 
-  private List<Integer> sizes = List.of(10, 100);
-  private int rounds = 3;
-  private List<String> clients = List.of("");
-  private OptionalInt heartbeatMillis = OptionalInt.empty();
-  private OptionalInt livenessMillis = OptionalInt.empty();
+  List<Integer> sizes = List.of(10, 100);
+  int rounds = 3;
+  List<String> clients = List.of("");
+  OptionalInt heartbeatMillis = OptionalInt.empty();
+  OptionalInt livenessMillis = OptionalInt.empty();
   private Set<FleetPhase> phases = EnumSet.allOf(FleetPhase.class);
   private int idleSeconds = 10;
   private int phaseSeconds = 15;
-  private int limitSeconds = 60;
-  private int bcryptCost = 10;
-  private final Lineup lineup = new Lineup();
+  Duration limit = Duration.ofMinutes(1);
+  int bcryptCost = 10;
+  final Lineup lineup = new Lineup();
 
   FleetSettings(List<String> options) {
     new OptionParser(USAGE)
@@ -51,7 +52,7 @@ final class FleetSettings {
         .on("--phases", option -> phases = option.some(FleetPhase.class))
         .on("--idle-seconds", option -> idleSeconds = option.number())
         .on("--phase-seconds", option -> phaseSeconds = option.number())
-        .on("--limit-seconds", option -> limitSeconds = option.number())
+        .on("--limit-seconds", option -> limit = option.seconds())
         .on("--bcrypt-cost", option -> bcryptCost = validCost(option.number()))
         .on("--profiles", lineup::setProfiles)
         .parse(options);
@@ -63,27 +64,6 @@ final class FleetSettings {
       throw new IllegalArgumentException("--bcrypt-cost must be 4 to 31, was " + cost);
     }
     return cost;
-  }
-
-  List<Integer> sizes() {
-    return sizes;
-  }
-
-  int rounds() {
-    return rounds;
-  }
-
-  /** Returns those of {@code known} that are selected. */
-  List<Contestant> clients(List<Contestant> known) {
-    return OptionValues.clients(clients, known);
-  }
-
-  OptionalInt heartbeatMillis() {
-    return heartbeatMillis;
-  }
-
-  OptionalInt livenessMillis() {
-    return livenessMillis;
   }
 
   /** Returns the phases of a fleet of this size, in their order. */
@@ -98,17 +78,5 @@ final class FleetSettings {
 
   Duration leastLength(FleetPhase phase) {
     return Duration.ofSeconds(phase == FleetPhase.IDLE ? idleSeconds : phaseSeconds);
-  }
-
-  Duration limit() {
-    return Duration.ofSeconds(limitSeconds);
-  }
-
-  int bcryptCost() {
-    return bcryptCost;
-  }
-
-  Lineup lineup() {
-    return lineup;
   }
 }

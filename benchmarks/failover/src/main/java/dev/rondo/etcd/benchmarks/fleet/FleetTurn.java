@@ -33,7 +33,7 @@ final class FleetTurn {
   /** Starts the first client, or all would wait while their shared event loops load classes. */
   void warmUp() {
     worker.tell("start 1");
-    Polling.await("the first client", settings.limit(), () -> areAtWork(1, FleetPhase.START));
+    Polling.await("the first client", settings.limit, () -> areAtWork(1, FleetPhase.START));
   }
 
   PhaseFigures measure(FleetPhase phase) throws IOException, InterruptedException {
@@ -74,7 +74,7 @@ final class FleetTurn {
     Optional<Duration> atWork = Optional.empty();
     while (true) {
       atWork = areAtWork(size, phase) ? Optional.of(atWork.orElse(since(start))) : Optional.empty();
-      Duration end = atWork.isPresent() ? settings.leastLength(phase) : settings.limit();
+      Duration end = atWork.isPresent() ? settings.leastLength(phase) : settings.limit;
       if (since(start).compareTo(end) >= 0) {
         return atWork;
       }

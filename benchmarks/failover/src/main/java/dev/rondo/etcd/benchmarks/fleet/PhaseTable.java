@@ -1,5 +1,6 @@
 package dev.rondo.etcd.benchmarks.fleet;
 
+import dev.rondo.etcd.benchmarks.MarkdownTable;
 import dev.rondo.etcd.benchmarks.Spread;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,7 +9,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.Collectors;
 
 /** The table of one phase: a row for each figure, and a column for each client. */
 final class PhaseTable {
@@ -29,56 +29,41 @@ final class PhaseTable {
   }
 
   String markdown() {
-    return heading() + times() + costs() + requests();
-  }
-
-  private String heading() {
-    return "\n### %d clients: %s\n\n| | %s |\n|---|%s\n"
-        .formatted(
-            size,
-            phase.title(),
-            String.join(" | ", roundsByClient.keySet()),
-            "--:|".repeat(roundsByClient.size()));
-  }
-
-  private String times() {
-    String atWork = row("all at work, s", "%.1f", PhaseTable::atWork);
-    return switch (phase) {
-      case START -> atWork;
-      case IDLE -> "";
-      case LEADER, RESTART ->
-          atWork
-              + row(
-                  "of these after the marker, s",
-                  "%.1f",
-                  round -> atWork(round) - seconds(round.marked()));
-    };
+    var table = new MarkdownTable(List.of(""), roundsByClient.keySet());
+    if (phase != FleetPhase.IDLE) {
+      addRow(table, "all at work, s", "%.1f", PhaseTable::atWork);
+    }
+    if (phase.isFault()) {
+      addRow(
+          table,
+          "of these after the marker, s",
+          "%.1f",
+          round -> atWork(round) - seconds(round.marked()));
+    }
+    addCosts(table);
+    return "\n### %d clients: %s\n\n%s".formatted(size, phase.title(), table);
   }
 
   private static double atWork(PhaseFigures round) {
     return round.atWork().map(PhaseTable::seconds).orElse(Double.POSITIVE_INFINITY);
   }
 
-  private String costs() {
-    return row("leases lost", "%.0f", PhaseFigures::leasesLost)
-        + row(
-            "most watches at one member, %",
-            "%.0f", round -> 100 * round.etcd().largestShareOfWatches())
-        + row("length of the phase, s", "%.1f", round -> seconds(round.length()))
-        + row("clients' CPU, s", "%.1f", round -> seconds(round.clientCpu()))
-        + row("clients' threads", "%.0f", PhaseFigures::clientThreads)
-        + row("etcd's CPU, s", "%.2f", round -> round.etcd().cpuSeconds())
-        + row("etcd's log lines", "%.0f", round -> (double) round.etcd().logLines());
-  }
-
-  private String requests() {
-    var rows =
-        new StringBuilder(
-            row("requests per client", "%.1f", round -> round.etcd().requests() / size));
+  private void addCosts(MarkdownTable table) {
+    addRow(table, "leases lost", "%.0f", PhaseFigures::leasesLost);
+    addRow(
+        table,
+        "most watches at one member, %",
+        "%.0f",
+        round -> 100 * round.etcd().largestShareOfWatches());
+    addRow(table, "length of the phase, s", "%.1f", round -> seconds(round.length()));
+    addRow(table, "clients' CPU, s", "%.1f", round -> seconds(round.clientCpu()));
+    addRow(table, "clients' threads", "%.0f", PhaseFigures::clientThreads);
+    addRow(table, "etcd's CPU, s", "%.2f", round -> round.etcd().cpuSeconds());
+    addRow(table, "etcd's log lines", "%.0f", round -> (double) round.etcd().logLines());
+    addRow(table, "requests per client", "%.1f", round -> round.etcd().requests() / size);
     for (String method : notableMethods()) {
-      rows.append(row("`" + method + "`", "%.1f", round -> round.etcd().requests(method) / size));
+      addRow(table, "`" + method + "`", "%.1f", round -> round.etcd().requests(method) / size);
     }
-    return rows.toString();
   }
 
   private List<String> notableMethods() {
@@ -93,14 +78,17 @@ final class PhaseTable {
         .toList();
   }
 
-  private String row(String title, String format, ToDoubleFunction<PhaseFigures> figure) {
-    return roundsByClient.values().stream()
-        .map(rounds -> cell(format, rounds.stream().mapToDouble(figure).toArray()))
-        .collect(Collectors.joining(" | ", "| " + title + " | ", " |\n"));
+  private void addRow(
+      MarkdownTable table, String title, String format, ToDoubleFunction<PhaseFigures> figure) {
+    table.row(
+        List.of(title),
+        roundsByClient.values().stream()
+            .map(rounds -> cell(format, rounds.stream().mapToDouble(figure).toArray()))
+            .toList());
   }
 
   /** A single round has no range. A fleet that was given up has an infinite time. */
-  private static String cell(String format, double[] rounds) {
+  static String cell(String format, double[] rounds) {
     String text =
         rounds.length == 1
             ? String.format(Locale.ROOT, format, rounds[0])

@@ -1,6 +1,6 @@
 package dev.rondo.etcd.benchmarks.fleet;
 
-import dev.rondo.etcd.benchmarks.failover.MemberMetrics;
+import dev.rondo.etcd.benchmarks.setup.MemberMetrics;
 import java.util.HashMap;
 import java.util.Map;
 

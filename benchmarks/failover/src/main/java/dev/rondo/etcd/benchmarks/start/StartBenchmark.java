@@ -3,14 +3,19 @@ package dev.rondo.etcd.benchmarks.start;
 import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.Child;
 import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.MarkdownTable;
+import dev.rondo.etcd.benchmarks.OptionParser;
+import dev.rondo.etcd.benchmarks.RoundResults;
+import dev.rondo.etcd.benchmarks.Spread;
+import dev.rondo.etcd.benchmarks.TurnSettings;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import dev.rondo.etcd.testing.etcd.EtcdCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Starts a JVM for each client and round, one at a time, and each round begins with another client.
@@ -20,15 +25,31 @@ public final class StartBenchmark {
   /** The periods differ, because a JVM goes on compiling, and timers may take minutes. */
   private static final int IDLE_PERIODS = 3;
 
-  private final StartSettings settings;
-  private final List<Contestant> clients;
-  private final List<String> endpoints;
-  private final StartTable table = new StartTable();
+  private static final String USAGE =
+      """
+      options:
+        --rounds=15          how often each client starts
+        --idle-copies=5      how many processes of each client are idle side by side
+        --settle-seconds=10  how long they are idle before that is measured
+        --idle-seconds=60    how long it is measured, three times in a row
+        --jvm-flags=A,B      for all clients; none by default
+      """;
 
-  private StartBenchmark(StartSettings settings, List<Contestant> clients, List<String> endpoints) {
-    this.settings = settings;
-    this.clients = clients;
-    this.endpoints = endpoints;
+  private final RoundResults<String, String, Duration> times = new RoundResults<>();
+  private int rounds = 15;
+  private int idleCopies = 5;
+  private Duration settle = Duration.ofSeconds(10);
+  private Duration idle = Duration.ofMinutes(1);
+  private List<String> jvmFlags = List.of();
+
+  private StartBenchmark(List<String> options) {
+    new OptionParser(USAGE)
+        .on("--rounds", option -> rounds = option.number())
+        .on("--idle-copies", option -> idleCopies = option.number())
+        .on("--settle-seconds", option -> settle = option.seconds())
+        .on("--idle-seconds", option -> idle = option.seconds())
+        .on("--jvm-flags", option -> jvmFlags = option.list())
+        .parse(options);
   }
 
   /**
@@ -37,19 +58,16 @@ public final class StartBenchmark {
    */
   public static void main(String[] arguments) throws InterruptedException {
     BenchmarkLauncher.launch(
-        arguments,
-        StartSettings.USAGE,
-        (folder, options) -> System.out.print(run(folder, options)));
+        arguments, USAGE, (folder, options) -> System.out.print(run(folder, options)));
   }
 
   /** Returns the table in Markdown. */
   static String run(Path folder, List<String> options) throws IOException, InterruptedException {
-    StartSettings settings = new StartSettings(options);
+    var benchmark = new StartBenchmark(options);
     try (EtcdCluster cluster = EtcdBackend.any().cluster().members(3).start()) {
-      var benchmark = new StartBenchmark(settings, clients(folder), cluster.endpoints());
-      benchmark.measureStarts();
-      benchmark.measureIdle();
-      return benchmark.table.markdown();
+      benchmark.measureStarts(clients(folder), cluster.endpoints());
+      benchmark.measureIdle(clients(folder), cluster.endpoints());
+      return benchmark.table();
     }
   }
 
@@ -63,35 +81,33 @@ public final class StartBenchmark {
             Contestant.built(folder, Contestant.RONDO, "rondo-and-stub", "rondo.RondoFirstPut")));
   }
 
-  private void measureStarts() throws IOException {
-    List<Contestant> inTurn = new ArrayList<>(clients);
-    for (int round = 0; round < settings.rounds(); round++) {
-      for (Contestant client : inTurn) {
+  private void measureStarts(List<Contestant> clients, List<String> endpoints) throws IOException {
+    for (int round = 0; round < rounds; round++) {
+      for (Contestant client : TurnSettings.order(clients, round)) {
         long start = System.nanoTime();
-        try (Child child = startAndAwaitPut(client)) {
+        try (Child child = startAndAwaitPut(client, endpoints)) {
           Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
           Duration cpu = child.process().info().totalCpuDuration().orElseThrow();
-          table.add("CPU to the first put", client, cpu);
-          table.add("time to the first put", client, elapsed);
+          times.add("CPU to the first put", client.name(), cpu);
+          times.add("time to the first put", client.name(), elapsed);
         }
       }
-      Collections.rotate(inTurn, 1);
     }
   }
 
-  private void measureIdle() throws IOException, InterruptedException {
+  private void measureIdle(List<Contestant> clients, List<String> endpoints)
+      throws IOException, InterruptedException {
     List<Child> children = new ArrayList<>();
     try {
-      for (int copy = 0; copy < settings.idleCopies(); copy++) {
+      for (int copy = 0; copy < idleCopies; copy++) {
         for (Contestant client : clients) {
-          children.add(startAndAwaitPut(client));
+          children.add(startAndAwaitPut(client, endpoints));
         }
       }
-      Thread.sleep(settings.settle().toMillis());
+      Thread.sleep(settle.toMillis());
       for (int period = 1; period <= IDLE_PERIODS; period++) {
         measureIdlePeriod(
-            "CPU in idle period %d of %d s".formatted(period, settings.idle().toSeconds()),
-            children);
+            "CPU in idle period %d of %d s".formatted(period, idle.toSeconds()), children);
       }
     } finally {
       children.forEach(Child::close);
@@ -101,23 +117,40 @@ public final class StartBenchmark {
   private void measureIdlePeriod(String what, List<Child> children)
       throws IOException, InterruptedException {
     List<ThreadTimes> before = timesOf(children);
-    Thread.sleep(settings.idle().toMillis());
+    Thread.sleep(idle.toMillis());
     List<ThreadTimes> after = timesOf(children);
     for (int i = 0; i < children.size(); i++) {
-      table.add(what, children.get(i).contestant(), after.get(i).since(before.get(i)));
+      times.add(what, children.get(i).contestant().name(), after.get(i).since(before.get(i)));
     }
   }
 
   private static List<ThreadTimes> timesOf(List<Child> children) throws IOException {
-    List<ThreadTimes> times = new ArrayList<>();
+    List<ThreadTimes> readings = new ArrayList<>();
     for (Child child : children) {
-      times.add(ThreadTimes.of(child.process()));
+      readings.add(ThreadTimes.of(child.process()));
     }
-    return times;
+    return readings;
   }
 
-  private Child startAndAwaitPut(Contestant client) throws IOException {
-    Child child = Child.start(client, settings.jvmFlags(), endpoints.toArray(String[]::new));
+  /** Returns the medians, and the ratios to jetcd's times. */
+  private String table() {
+    var table = new MarkdownTable(List.of("what", "client"), List.of("ms", "to jetcd's"));
+    for (String what : times.rows()) {
+      for (String client : times.clients(what)) {
+        Spread ratio = Spread.of(times.ratios(what, client, Contestant.JETCD, Duration::toNanos));
+        table.row(
+            List.of(what, client),
+            List.of(
+                String.format(
+                    Locale.ROOT, "%,.0f", times.median(what, client, Duration::toNanos) / 1e6),
+                client.equals(Contestant.JETCD) ? "1" : ratio.cell("%.2f", "")));
+      }
+    }
+    return table.toString();
+  }
+
+  private Child startAndAwaitPut(Contestant client, List<String> endpoints) throws IOException {
+    Child child = Child.start(client, jvmFlags, endpoints.toArray(String[]::new));
     child.answer();
     return child;
   }

@@ -3,9 +3,9 @@ package dev.rondo.etcd.benchmarks.throughput;
 import dev.rondo.etcd.Etcd;
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.MemberId;
-import dev.rondo.etcd.benchmarks.failover.MemberMetrics;
-import dev.rondo.etcd.benchmarks.failover.SyncedDisks;
 import dev.rondo.etcd.benchmarks.load.LoadShape;
+import dev.rondo.etcd.benchmarks.setup.MemberMetrics;
+import dev.rondo.etcd.benchmarks.setup.SyncedDisks;
 import dev.rondo.etcd.kv.CompactOptions;
 import dev.rondo.etcd.testing.Closing;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
@@ -32,10 +32,10 @@ final class LoadedCluster implements AutoCloseable {
     return cluster.endpoints();
   }
 
-  /** Writes the keys of this many callers, so that gets find them. */
-  void fill(int callers) {
-    Bytes value = Bytes.of(LoadShape.value());
-    IntStream.range(0, callers)
+  /** Writes the keys of all callers, so that gets find them. */
+  void fill(LoadShape shape) {
+    Bytes value = Bytes.of(shape.value());
+    IntStream.range(0, shape.callers())
         .mapToObj(caller -> etcd.kv().async().put(Bytes.of(LoadShape.key(caller)), value))
         .toList()
         .forEach(CompletableFuture::join);

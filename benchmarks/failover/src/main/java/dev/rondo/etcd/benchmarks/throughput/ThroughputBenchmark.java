@@ -5,15 +5,15 @@ import static java.util.Objects.requireNonNull;
 import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.Child;
 import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.TurnSettings;
 import dev.rondo.etcd.benchmarks.load.LoadReport;
 import dev.rondo.etcd.benchmarks.load.LoadShape;
 import dev.rondo.etcd.benchmarks.load.LoadShape.LoadOperation;
+import dev.rondo.etcd.benchmarks.setup.ProcessorTime;
 import dev.rondo.etcd.testing.etcd.EtcdBackend;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +66,7 @@ public final class ThroughputBenchmark {
         benchmark.start(folder);
         benchmark.warmUp();
         StringBuilder tables = new StringBuilder(title(backend, settings));
-        for (LeaderPlace leader : settings.leaders()) {
+        for (LeaderPlace leader : settings.leaders) {
           tables.append("%nThe leader is %s.%n%n".formatted(leader.description()));
           tables.append(benchmark.measure(leader).markdown());
         }
@@ -78,27 +78,22 @@ public final class ThroughputBenchmark {
   }
 
   private static String title(EtcdBackend backend, ThroughputSettings settings) {
-    return "Three members of %s, %d processors, Java %d. Medians of %d rounds of %d ms. No call failed.%n"
-        .formatted(
-            backend,
-            Runtime.getRuntime().availableProcessors(),
-            Runtime.version().feature(),
-            settings.rounds(),
-            settings.roundMillis());
+    return "Three members of %s, values of %d bytes, %s. No call failed.%n"
+        .formatted(backend, settings.valueBytes, settings.turns);
   }
 
   private void start(Path folder) throws IOException {
     String endpoints = String.join(",", cluster.endpoints());
-    for (ThroughputClient client : settings.clients()) {
+    for (ThroughputClient client : settings.clients) {
       Optional<Contestant> program = client.program(folder);
       if (program.isPresent()) {
-        clients.put(client, settings.lineup().start(program.get(), endpoints));
+        clients.put(client, settings.lineup.start(program.get(), endpoints));
       }
     }
     for (Child child : clients.values()) {
       child.answer(); // wait until it is ready
     }
-    cluster.fill(mostCallers());
+    cluster.fill(new LoadShape(LoadOperation.PUT, mostCallers(), settings.valueBytes));
   }
 
   /**
@@ -108,10 +103,10 @@ public final class ThroughputBenchmark {
    * others.
    */
   private void warmUp() throws IOException {
-    int sixth = settings.warmUpMillis() / 6;
+    int sixth = settings.turns.warmUpMillis() / 6;
     int many = Math.min(WARM_UP_CALLERS, mostCallers());
     for (var client : clients.entrySet()) {
-      settings.lineup().tell("warming up " + client.getKey().title());
+      settings.lineup.tell("warming up " + client.getKey().title());
       warmUp(client.getKey(), settings.rows(), sixth);
       if (client.getValue().contestant().isJvm()) {
         warmUp(client.getKey(), settings.rows(List.of(many)), 4 * sixth);
@@ -136,11 +131,11 @@ public final class ThroughputBenchmark {
   private ThroughputTable measure(LeaderPlace leader) throws IOException, InterruptedException {
     place(leader);
     for (ThroughputClient client : clients.keySet()) {
-      warmUp(client, settings.rows(), settings.roundMillis()); // it learns who leads now
+      warmUp(client, settings.rows(), settings.turns.roundMillis()); // it learns who leads now
     }
     ThroughputTable table = new ThroughputTable();
-    for (int round = 0; round < settings.rounds(); round++) {
-      settings.lineup().tell("round " + (round + 1) + " of " + settings.rounds());
+    for (int round = 0; round < settings.turns.rounds(); round++) {
+      settings.lineup.tell("round " + (round + 1) + " of " + settings.turns.rounds());
       for (LoadShape row : settings.rows()) {
         place(leader);
         takeTurns(row, round).forEach((client, turn) -> table.add(row, client, turn));
@@ -152,16 +147,15 @@ public final class ThroughputBenchmark {
   /** Gives each client one turn, and removes the revisions that they have written. */
   private Map<ThroughputClient, TurnFigures> takeTurns(LoadShape row, int round)
       throws IOException, InterruptedException {
-    List<ThroughputClient> order = new ArrayList<>(clients.keySet());
-    order.removeIf(client -> !client.runs(row));
-    Collections.rotate(order, round);
+    List<ThroughputClient> running =
+        clients.keySet().stream().filter(client -> client.runs(row)).toList();
     Map<ThroughputClient, TurnFigures> turns = new EnumMap<>(ThroughputClient.class);
     ProcessorTime all = ProcessorTime.ofChildren();
     all.awaitIdle();
-    for (ThroughputClient client : order) {
+    for (ThroughputClient client : TurnSettings.order(running, round)) {
       MemberRequests served = cluster.requests();
       Duration before = members.total();
-      LoadReport report = turn(client, row, settings.roundMillis());
+      LoadReport report = turn(client, row, settings.turns.roundMillis());
       all.awaitIdle(); // followers still apply writes, and the JIT compiler may be busy
       Duration etcdCpu = members.total().minus(before);
       turns.put(client, new TurnFigures(report, etcdCpu, cluster.requests().since(served)));

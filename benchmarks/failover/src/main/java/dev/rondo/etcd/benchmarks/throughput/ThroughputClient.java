@@ -51,7 +51,7 @@ enum ThroughputClient {
       case LEADER_FIRST -> Optional.of(rondo(folder).withPolicy("LEADER_FIRST"));
       case BATCHING -> Optional.of(batching(rondo(folder)));
       case BATCHING_BEFORE ->
-          Contestant.withEarlierRondo("rondo.RondoUnderLoad", List.of()).stream()
+          Contestant.withEarlierLibrary(folder, "rondo.RondoUnderLoad", List.of()).stream()
               .map(ThroughputClient::batching)
               .findFirst();
       case EXACTLY_ONCE ->

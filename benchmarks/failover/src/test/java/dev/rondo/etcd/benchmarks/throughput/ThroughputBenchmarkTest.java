@@ -22,6 +22,7 @@ class ThroughputBenchmarkTest {
             "--round-millis=20",
             "--warm-up-millis=1",
             "--callers=8",
+            "--value-bytes=2000",
             "--clients=batching");
 
     assertThat(ThroughputBenchmark.run(Path.of(".."), brief))

@@ -32,7 +32,7 @@ class ThroughputTableTest {
       var turn =
           new TurnFigures(
               report, Duration.ofMillis(1500), new MemberRequests(List.of(1000L, 0L, calls)));
-      table.add(new LoadShape(LoadOperation.PUT, 64), client, turn);
+      table.add(new LoadShape(LoadOperation.PUT, 64, 100), client, turn);
     }
   }
 }

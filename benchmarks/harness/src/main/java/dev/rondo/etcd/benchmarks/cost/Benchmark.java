@@ -3,10 +3,10 @@ package dev.rondo.etcd.benchmarks.cost;
 import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.Child;
 import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.Lineup;
+import dev.rondo.etcd.benchmarks.TurnSettings;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 
 /**
@@ -15,13 +15,46 @@ import java.util.List;
  * round begins with another client, so that other load on the machine affects all clients alike.
  */
 public final class Benchmark {
-  private Benchmark() {}
+  private static final String USAGE =
+      """
+      options:
+        --rounds=11            rounds of each client in each cell
+        --round-millis=1000    how long each lasts
+        --warm-up-millis=1500  how long each client runs each cell first, twice
+        --in-flight=1,64,512   how many calls at a time
+        --cells=TEXT,TEXT      only the cells that contain one of these, such as async or "get 64"
+      """
+          + Lineup.USAGE;
+
+  private final TurnSettings turns = new TurnSettings(11, 1_000, 1_500);
+  private final Lineup lineup = new Lineup();
+  private final List<Cell> cells;
+  private List<Integer> inFlight = List.of(1, 64, 512);
+  private List<String> wantedCells = List.of("");
+
+  private Benchmark(List<String> options) {
+    turns
+        .addTo(lineup.parser(USAGE))
+        .on("--in-flight", option -> inFlight = option.numbers())
+        .on("--cells", option -> wantedCells = option.list())
+        .parse(options);
+    List<Cell> all = Cell.all(inFlight);
+    for (String wanted : wantedCells) {
+      if (all.stream().noneMatch(cell -> cell.toString().contains(wanted))) {
+        throw new IllegalArgumentException("--cells must be parts of " + all + ", was " + wanted);
+      }
+    }
+    cells =
+        all.stream()
+            .filter(cell -> wantedCells.stream().anyMatch(cell.toString()::contains))
+            .toList();
+  }
 
   /** Runs the benchmark. See {@link BenchmarkLauncher#launch} for the arguments. */
   public static void main(String[] arguments) {
     BenchmarkLauncher.launch(
         arguments,
-        CostSettings.USAGE,
+        USAGE,
         (folder, options) ->
             System.out.print(
                 run(
@@ -58,42 +91,35 @@ public final class Benchmark {
    */
   public static String run(List<String> options, Contestant server, List<Contestant> clients)
       throws IOException {
-    CostSettings costSettings = new CostSettings(options);
-    Scores scores =
-        costSettings.lineup().play(server, clients, children -> measure(costSettings, children));
-    return CostTable.of(scores, costSettings);
+    Benchmark benchmark = new Benchmark(options);
+    return benchmark.lineup.play(server, clients, benchmark::measure);
   }
 
   /**
    * Measures all cells. Warms up on all cells first, so that the first cell runs the same compiled
    * code as the last.
    */
-  private static Scores measure(CostSettings costSettings, List<Child> children)
-      throws IOException {
-    for (Cell cell : costSettings.cells()) {
-      costSettings.lineup().tell("warming up on " + cell);
-      warmUp(costSettings, cell, children);
+  private String measure(List<Child> children) throws IOException {
+    for (Cell cell : cells) {
+      lineup.tell("warming up on " + cell);
+      warmUp(cell, children);
     }
-    Scores scores = new Scores();
-    for (Cell cell : costSettings.cells()) {
-      costSettings.lineup().tell(cell.toString());
-      warmUp(costSettings, cell, children);
-      List<Child> inTurn = new ArrayList<>(children);
-      for (int i = 0; i < costSettings.rounds(); i++) {
-        for (Child child : inTurn) {
-          Measurement measured = measure(child, cell, costSettings.roundMillis());
-          scores.add(cell, child.contestant().name(), measured);
+    CostTable table = new CostTable();
+    for (Cell cell : cells) {
+      lineup.tell(cell.toString());
+      warmUp(cell, children);
+      for (int round = 0; round < turns.rounds(); round++) {
+        for (Child child : TurnSettings.order(children, round)) {
+          table.add(cell, child.contestant().name(), measure(child, cell, turns.roundMillis()));
         }
-        Collections.rotate(inTurn, 1);
       }
     }
-    return scores;
+    return table.markdown(turns);
   }
 
-  private static void warmUp(CostSettings costSettings, Cell cell, List<Child> children)
-      throws IOException {
+  private void warmUp(Cell cell, List<Child> children) throws IOException {
     for (Child child : children) {
-      var unused = measure(child, cell, costSettings.warmUpMillis());
+      var unused = measure(child, cell, turns.warmUpMillis());
     }
   }
 

@@ -9,83 +9,85 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 
 /**
- * Runs many clients in one process, in groups with the same endpoints. {@code clock} returns its
- * {@link System#nanoTime}. All other commands return a number of lines, followed by these lines:
+ * Runs many clients in one process, in groups. Each command returns a number of lines, followed by
+ * these lines. Times are in milliseconds, intervals in nanoseconds.
  *
  * <ul>
- *   <li>{@code group NAME ACCESS}: creates a group without clients, for a {@link ClientAccess};
- *   <li>{@code work NAME COUNT}: opens that many clients for each role;
- *   <li>{@code idle NAME COUNT}: opens clients that read once, and then only watch;
- *   <li>{@code open NAME COUNT}: opens clients that make no call yet;
- *   <li>{@code keep NAME TTL}: gives each client one more lease;
- *   <li>{@code hold-and-watch NAME TTL}: gives each client a lock and a watch;
- *   <li>{@code read NAME INTERVAL}, {@code write NAME INTERVAL}: starts calls at a fixed rate;
+ *   <li>{@code clock}: returns its {@link System#nanoTime};
+ *   <li>{@code open NAME CLIENTS VALUE-BYTES ACCESS}: creates a group for a {@link ClientAccess};
+ *   <li>{@code connect NAME}: lets each client read once, and returns the members that responded;
+ *   <li>{@code keep NAME TTL}, {@code hold NAME TTL}, {@code watch NAME}: gives each client one
+ *       more lease, a lock or a watch;
+ *   <li>{@code call NAME OPERATION THREADS INTERVAL}: starts calls at a {@link CallPace};
  *   <li>{@code newcomer NAME}: opens a client that reads once, in the background;
- *   <li>{@code first-reads NAME}: returns the reads of the newcomers;
  *   <li>{@code heard NAME}: returns the client, the time and the value of each event;
- *   <li>{@code stop NAME}: stops the callers, and returns all their calls;
- *   <li>{@code failures NAME}: returns the last failures of each client that calls;
+ *   <li>{@code stop NAME}: stops the calls, and returns each as a {@link TimedCall};
+ *   <li>{@code failures NAME}: returns the last failure of each operation;
  *   <li>{@code close NAME}: closes the clients.
  * </ul>
  */
-public final class GroupWorker implements Worker.Service {
-  private final GroupClient.GroupClientFactory factory;
+public final class GroupWorker {
+  private final FaultTarget.FaultTargetFactory factory;
   private final Map<String, ClientGroup> groups = new HashMap<>();
 
-  private GroupWorker(GroupClient.GroupClientFactory factory) {
+  private GroupWorker(FaultTarget.FaultTargetFactory factory) {
     this.factory = factory;
   }
 
   /** Serves until standard input ends. The clients log nothing: each fault would fill screens. */
-  public static void serve(GroupClient.GroupClientFactory factory) {
+  public static void serve(FaultTarget.FaultTargetFactory factory) {
     Logger.getLogger("").setLevel(Level.OFF);
     System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "off");
-    Worker.serve(() -> new GroupWorker(factory));
+    GroupWorker worker = new GroupWorker(factory);
+    Worker.serve(() -> command -> counted(worker.answer(command.split(" ", 5))));
   }
 
-  @Override
-  public List<String> answer(String command) throws Exception {
-    String[] words = command.split(" ", 3);
-    if (words[0].equals("clock")) {
-      return List.of(Long.toString(System.nanoTime()));
-    }
-    return FaultWorker.counted(
-        switch (words[0]) {
-          case "first-reads" -> group(words[1]).firstReads();
-          case "heard" -> group(words[1]).heard();
-          case "stop" -> group(words[1]).stop();
-          case "failures" -> group(words[1]).lastFailures();
-          default -> {
-            execute(words);
-            yield List.of();
-          }
-        });
+  private static List<String> counted(List<?> items) {
+    return Stream.concat(Stream.of(items.size()), items.stream()).map(String::valueOf).toList();
+  }
+
+  private List<?> answer(String[] words) throws Exception {
+    return switch (words[0]) {
+      case "clock" -> List.of(System.nanoTime());
+      case "connect" -> group(words).connect();
+      case "heard" -> group(words).heard();
+      case "stop" -> group(words).callers().stop();
+      case "failures" -> group(words).callers().lastFailures();
+      default -> {
+        execute(words);
+        yield List.of();
+      }
+    };
   }
 
   private void execute(String[] words) throws Exception {
-    String name = words[1];
     switch (words[0]) {
-      case "group" ->
-          groups.put(name, new ClientGroup(name, ClientAccess.parse(words[2]), factory));
-      case "work" -> group(name).work(Integer.parseInt(words[2]));
-      case "idle" -> group(name).idle(Integer.parseInt(words[2]));
-      case "open" -> group(name).open(Integer.parseInt(words[2]));
-      case "keep" -> group(name).keep(Duration.parse(words[2]));
-      case "hold-and-watch" -> group(name).holdAndWatch(Duration.parse(words[2]));
-      case "read" -> group(name).pace(CalledOperation.READ, Duration.parse(words[2]));
-      case "write" -> group(name).pace(CalledOperation.WRITE, Duration.parse(words[2]));
-      case "newcomer" -> group(name).addNewcomer();
-      case "close" -> {
-        group(name).close();
-        groups.remove(name);
+      case "open" -> {
+        groups.put(
+            words[1],
+            new ClientGroup(
+                words[1], Integer.parseInt(words[3]), ClientAccess.parse(words[4]), factory));
+        group(words).open(Integer.parseInt(words[2]));
       }
+      case "keep" -> group(words).keep(Duration.ofMillis(Long.parseLong(words[2])));
+      case "hold" -> group(words).hold(Duration.ofMillis(Long.parseLong(words[2])));
+      case "watch" -> group(words).watch();
+      case "call" ->
+          group(words)
+              .call(
+                  CalledOperation.valueOf(words[2]),
+                  new CallPace(
+                      Integer.parseInt(words[3]), Duration.ofNanos(Long.parseLong(words[4]))));
+      case "newcomer" -> group(words).addNewcomer();
+      case "close" -> Objects.requireNonNull(groups.remove(words[1]), words[1]).close();
       default -> throw new IllegalArgumentException("unknown command " + words[0]);
     }
   }
 
-  private ClientGroup group(String name) {
-    return Objects.requireNonNull(groups.get(name), name);
+  private ClientGroup group(String[] words) {
+    return Objects.requireNonNull(groups.get(words[1]), words[1]);
   }
 }

@@ -1,41 +1,32 @@
 package dev.rondo.etcd.benchmarks.faults;
 
-import java.util.Locale;
-
 /**
  * The result of one call.
  *
- * @param operation the kind of call
- * @param caller the number of the thread among those with the same operation
- * @param start the start as a value of {@link System#nanoTime}, which has the same origin in all
- *     processes of a Linux machine
+ * @param start when the call was due, as a value of {@link System#nanoTime}, which has the same
+ *     origin in all processes of a Linux machine
  * @param end the end as such a value
- * @param member the id of the member that responded, or 0
- * @param ending how the call ended
+ * @param member the id of the member that responded, or 0 if the call failed
  */
-public record TimedCall(
-    CalledOperation operation, int caller, long start, long end, long member, TimedCallEnd ending) {
+public record TimedCall(CalledOperation operation, long start, long end, long member) {
   /** The kinds of calls. */
   public enum CalledOperation {
-    /** A read, which is linearizable unless the callers were told otherwise. */
+    /** A linearizable read. */
     READ,
-    /** A write to a key that only this caller writes. */
+    /** A read to which the member responds from its own state. */
+    SERIALIZABLE_READ,
+    /** A put of a new key, so that the key's version shows how often it was applied. */
     WRITE
-  }
-
-  /** The ways in which a call can end. */
-  public enum TimedCallEnd {
-    /** With a response. */
-    SUCCEEDED,
-    /** With an exception. */
-    FAILED,
-    /** With an exception that says that the write may have been applied. */
-    UNKNOWN
   }
 
   /** Returns whether the call succeeded. */
   public boolean hasSucceeded() {
-    return ending == TimedCallEnd.SUCCEEDED;
+    return member != 0;
+  }
+
+  /** Returns the time from when the call was due until it succeeded or failed. */
+  public double seconds() {
+    return (end - start) / 1e9;
   }
 
   /** Parses the result of {@link #toString}. */
@@ -43,17 +34,14 @@ public record TimedCall(
     String[] words = line.split(" ", -1);
     return new TimedCall(
         CalledOperation.valueOf(words[0]),
-        Integer.parseInt(words[1]),
+        Long.parseLong(words[1]),
         Long.parseLong(words[2]),
-        Long.parseLong(words[3]),
-        Long.parseLong(words[4]),
-        TimedCallEnd.valueOf(words[5]));
+        Long.parseLong(words[3]));
   }
 
   /** Returns the text that {@link #parse} reads. */
   @Override
   public String toString() {
-    return String.format(
-        Locale.ROOT, "%s %d %d %d %d %s", operation, caller, start, end, member, ending);
+    return operation + " " + start + " " + end + " " + member;
   }
 }

@@ -1,8 +1,8 @@
 /**
- * The client side of the failover benchmark: readers and writers that record the start and the end
- * of each call. Each client runs a {@link dev.rondo.etcd.benchmarks.faults.FaultWorker} with its
- * own {@link dev.rondo.etcd.benchmarks.faults.FaultTarget}. The process that controls the clients
- * evaluates the calls.
+ * The clients' side of the benchmarks of faults. Each process runs a {@link
+ * dev.rondo.etcd.benchmarks.faults.GroupWorker} with its own {@link
+ * dev.rondo.etcd.benchmarks.faults.FaultTarget}, and records calls and events. The process that
+ * controls the clients evaluates them.
  */
 @NullMarked
 package dev.rondo.etcd.benchmarks.faults;

@@ -17,13 +17,15 @@ final class ClosedLoop {
   private static final long DRAIN_SECONDS = 30;
 
   private final boolean isGet;
+  private final int valueBytes;
   private final List<CallChain> chains = new ArrayList<>();
   private volatile boolean isOver;
 
   ClosedLoop(LoadClient client, LoadShape shape) {
     this.isGet = shape.operation() == LoadOperation.GET;
+    this.valueBytes = shape.valueBytes();
     for (int i = 0; i < shape.callers(); i++) {
-      chains.add(new CallChain(client.target(LoadShape.key(i), LoadShape.value())));
+      chains.add(new CallChain(client.target(LoadShape.key(i), shape.value())));
     }
   }
 
@@ -86,7 +88,7 @@ final class ClosedLoop {
       times.add(System.nanoTime() - callBegin);
       if (failure != null) {
         end.completeExceptionally(failure);
-      } else if (isGet && valueSize != LoadShape.VALUE_SIZE) {
+      } else if (isGet && valueSize != valueBytes) {
         end.completeExceptionally(new IllegalStateException("read " + valueSize + " bytes"));
       } else if (isOver) {
         end.complete(null);

@@ -4,10 +4,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.util.Locale;
 
-/** An operation, and the number of callers that repeat it, each on its own key. */
-public record LoadShape(LoadOperation operation, int callers) {
-  /** The size of each value in bytes. */
-  public static final int VALUE_SIZE = 100;
+/**
+ * An operation, the number of callers that repeat it, each on its own key, and the size of the
+ * values.
+ */
+public record LoadShape(LoadOperation operation, int callers, int valueBytes) {
 
   /** What the callers do. Gets are linearizable. */
   public enum LoadOperation {
@@ -26,19 +27,21 @@ public record LoadShape(LoadOperation operation, int callers) {
   }
 
   /** Returns the value of all keys. */
-  public static byte[] value() {
-    return "v".repeat(VALUE_SIZE).getBytes(US_ASCII);
+  public byte[] value() {
+    return "v".repeat(valueBytes).getBytes(US_ASCII);
   }
 
   static LoadShape parse(String text) {
     String[] words = text.split(" ", -1);
     return new LoadShape(
-        LoadOperation.valueOf(words[0].toUpperCase(Locale.ROOT)), Integer.parseInt(words[1]));
+        LoadOperation.valueOf(words[0].toUpperCase(Locale.ROOT)),
+        Integer.parseInt(words[1]),
+        Integer.parseInt(words[2]));
   }
 
-  /** Returns the text that {@link #parse} reads, such as {@code put 64}. */
+  /** Returns the text that {@link #parse} reads, such as {@code put 64 100}. */
   @Override
   public String toString() {
-    return operation + " " + callers;
+    return operation + " " + callers + " " + valueBytes;
   }
 }

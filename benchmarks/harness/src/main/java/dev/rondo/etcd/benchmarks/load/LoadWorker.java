@@ -9,7 +9,8 @@ import java.util.logging.Logger;
  * Runs one client in its own process. A failed call ends the process. It accepts these commands:
  *
  * <ul>
- *   <li>{@code MILLIS OPERATION CALLERS}: runs one turn, and returns a {@link LoadReport};
+ *   <li>{@code MILLIS OPERATION CALLERS VALUE-BYTES}: runs one turn, and returns a {@link
+ *       LoadReport};
  *   <li>{@code member}: returns {@link LoadClient#onlyMember}.
  * </ul>
  */

@@ -3,11 +3,11 @@ package dev.rondo.etcd.benchmarks.watches;
 import dev.rondo.etcd.benchmarks.BenchmarkLauncher;
 import dev.rondo.etcd.benchmarks.Child;
 import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.Lineup;
+import dev.rondo.etcd.benchmarks.TurnSettings;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 
 /**
@@ -21,13 +21,32 @@ public final class WatchBenchmark {
   /** Without these, a round of single events mostly measures the JIT compiler. */
   private static final int RAPID_TURNS = 8;
 
-  private WatchBenchmark() {}
+  private static final String USAGE =
+      """
+      options:
+        --rounds=7             rounds of each client
+        --round-millis=5000    how long each listens, twice
+        --warm-up-millis=2000  how long it does so before that is counted
+        --watches=10000        how many idle watches are created
+      """
+          + Lineup.USAGE;
+
+  private final TurnSettings turns = new TurnSettings(7, 5_000, 2_000);
+  private final Lineup lineup = new Lineup();
+  private int watches = 10_000;
+
+  private WatchBenchmark(List<String> options) {
+    turns
+        .addTo(lineup.parser(USAGE))
+        .on("--watches", option -> watches = option.number())
+        .parse(options);
+  }
 
   /** Runs the benchmark. See {@link BenchmarkLauncher#launch} for the arguments. */
   public static void main(String[] arguments) {
     BenchmarkLauncher.launch(
         arguments,
-        WatchBenchmarkSettings.USAGE,
+        USAGE,
         (folder, options) ->
             System.out.print(
                 run(
@@ -57,56 +76,45 @@ public final class WatchBenchmark {
    */
   public static String run(List<String> options, Contestant server, List<Contestant> clients)
       throws IOException {
-    WatchBenchmarkSettings settings = new WatchBenchmarkSettings(options);
-    WatchScores scores =
-        settings.lineup().play(server, clients, children -> measure(settings, children));
-    return WatchTable.of(scores, settings);
+    WatchBenchmark benchmark = new WatchBenchmark(options);
+    return benchmark.lineup.play(server, clients, benchmark::measure);
   }
 
-  private static WatchScores measure(WatchBenchmarkSettings settings, List<Child> children)
-      throws IOException {
-    settings.lineup().tell("warming up");
+  private String measure(List<Child> children) throws IOException {
+    lineup.tell("warming up");
     for (Child child : children) {
-      measure(child, settings, new WatchScores());
+      measure(child, new WatchTable());
       for (int i = 0; i < RAPID_TURNS && child.contestant().isJvm(); i++) {
-        var unused = hear(child, settings, WatchKeys.RAPID, HEARERS);
+        var unused = hear(child, WatchKeys.RAPID, HEARERS);
       }
     }
-    WatchScores scores = new WatchScores();
-    List<Child> inTurn = new ArrayList<>(children);
-    for (int i = 1; i <= settings.rounds(); i++) {
-      settings.lineup().tell("round " + i);
-      for (Child child : inTurn) {
-        measure(child, settings, scores);
+    WatchTable table = new WatchTable();
+    for (int round = 0; round < turns.rounds(); round++) {
+      lineup.tell("round " + (round + 1));
+      for (Child child : TurnSettings.order(children, round)) {
+        measure(child, table);
       }
-      Collections.rotate(inTurn, 1);
     }
-    return scores;
+    return "%d idle watches; plaintext, loopback, %s; ratios are to the stub in the same round, (least..greatest).%n%n%s"
+        .formatted(watches, turns, table.markdown());
   }
 
-  private static void measure(Child child, WatchBenchmarkSettings settings, WatchScores scores)
-      throws IOException {
+  private void measure(Child child, WatchTable table) throws IOException {
     String client = child.contestant().name();
-    double[] created = numbers(child.ask("create " + settings.watches()));
-    scores.add(client, Quantity.CREATION, created[0]);
-    scores.add(client, Quantity.HEAP, created[1]);
-    double[] flood = hear(child, settings, WatchKeys.FLOOD, 1);
-    scores.add(client, Quantity.FLOOD, flood[0] * 1e9 / flood[1]);
-    double[] paced = hear(child, settings, WatchKeys.PACED, HEARERS);
-    scores.add(client, Quantity.PACED, paced[1] / 1e3 / paced[0]);
+    double[] created = numbers(child.ask("create " + watches));
+    table.add(Quantity.CREATION, client, created[0]);
+    table.add(Quantity.HEAP, client, created[1]);
+    double[] flood = hear(child, WatchKeys.FLOOD, 1);
+    table.add(Quantity.FLOOD, client, flood[0] * 1e9 / flood[1]);
+    double[] paced = hear(child, WatchKeys.PACED, HEARERS);
+    table.add(Quantity.PACED, client, paced[1] / 1e3 / paced[0]);
   }
 
-  private static double[] hear(
-      Child child, WatchBenchmarkSettings settings, String prefix, int count) throws IOException {
+  private double[] hear(Child child, String prefix, int count) throws IOException {
     return numbers(
         child.ask(
-            String.join(
-                " ",
-                "hear",
-                prefix,
-                Integer.toString(count),
-                Long.toString(settings.warmUpMillis()),
-                Long.toString(settings.roundMillis()))));
+            "hear %s %s %s %s"
+                .formatted(prefix, count, turns.warmUpMillis(), turns.roundMillis())));
   }
 
   private static double[] numbers(String answer) {

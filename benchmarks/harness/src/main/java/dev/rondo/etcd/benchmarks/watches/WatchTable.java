@@ -1,73 +1,43 @@
 package dev.rondo.etcd.benchmarks.watches;
 
 import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.MarkdownTable;
+import dev.rondo.etcd.benchmarks.RoundResults;
 import dev.rondo.etcd.benchmarks.Spread;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
-/** Formats the scores in Markdown, with the goals that Rondo missed. */
+/** Formats the measurements in Markdown, with the goals that Rondo missed. */
 final class WatchTable {
-  private final WatchScores scores;
-  private final WatchBenchmarkSettings settings;
-  private final StringBuilder text = new StringBuilder();
-  private final List<String> missed = new ArrayList<>();
+  private final RoundResults<Quantity, String, Double> results = new RoundResults<>();
 
-  private WatchTable(WatchScores scores, WatchBenchmarkSettings settings) {
-    this.scores = scores;
-    this.settings = settings;
+  void add(Quantity quantity, String client, double value) {
+    results.add(quantity, client, value);
   }
 
-  static String of(WatchScores scores, WatchBenchmarkSettings settings) {
-    WatchTable table = new WatchTable(scores, settings);
-    table.print();
-    return table.text.toString();
-  }
-
-  private void print() {
-    line(
-        "%d idle watches; plaintext, loopback, %d processors, Java %s."
-            + " Medians of %d rounds of %d ms; ratios are to the stub in the same round,"
-            + " (least..greatest).",
-        settings.watches(),
-        Runtime.getRuntime().availableProcessors(),
-        Runtime.version().feature(),
-        settings.rounds(),
-        settings.roundMillis());
-    line("");
-    line("| what | client | figure | to the stub's | goal for Rondo |");
-    line("|---|---|--:|--:|--:|");
-    for (Quantity quantity : Quantity.values()) {
-      scores.clients().forEach(client -> row(quantity, client));
+  String markdown() {
+    var table =
+        new MarkdownTable(
+            List.of("what", "client"), List.of("figure", "to the stub's", "goal for Rondo"));
+    List<String> missed = new ArrayList<>();
+    for (Quantity quantity : results.rows()) {
+      for (String client : results.clients(quantity)) {
+        boolean isRondo = client.equals(Contestant.RONDO);
+        double median = results.median(quantity, client, Double::doubleValue);
+        Spread ratio =
+            Spread.of(results.ratios(quantity, client, Contestant.STUB, Double::doubleValue));
+        table.row(
+            List.of(quantity.title(), client),
+            List.of(
+                quantity.text(median),
+                client.equals(Contestant.STUB) || !quantity.isRatio() ? "" : ratio.cell("%.2f", ""),
+                isRondo ? quantity.goal() : ""));
+        if (isRondo && !quantity.isKept(quantity.isRatio() ? ratio.median() : median)) {
+          missed.add(quantity.title());
+        }
+      }
     }
-    line("");
-    line("Rondo's goals: %s.", missed.isEmpty() ? "all reached" : "missed in " + missed);
-  }
-
-  private void row(Quantity quantity, String client) {
-    boolean isRondo = client.equals(Contestant.RONDO);
-    Spread absolute = scores.absolute(client, quantity);
-    line(
-        "| %s | %s | %s | %s | %s |",
-        quantity.title(),
-        client,
-        quantity.text(absolute.median()),
-        client.equals(Contestant.STUB) || !quantity.isRatio() ? "" : ratio(client, quantity),
-        isRondo ? quantity.goal() : "");
-    if (isRondo && !quantity.isKept(judged(quantity, client).median())) {
-      missed.add(quantity.title());
-    }
-  }
-
-  private Spread judged(Quantity quantity, String client) {
-    return quantity.isRatio() ? scores.ratio(client, quantity) : scores.absolute(client, quantity);
-  }
-
-  private String ratio(String client, Quantity quantity) {
-    return scores.ratio(client, quantity).cell("%.2f", "");
-  }
-
-  private void line(String format, Object... arguments) {
-    text.append(String.format(Locale.ROOT, format, arguments)).append('\n');
+    return "%s%nRondo's goals: %s.%n"
+        .formatted(table, missed.isEmpty() ? "all reached" : "missed in " + missed);
   }
 }

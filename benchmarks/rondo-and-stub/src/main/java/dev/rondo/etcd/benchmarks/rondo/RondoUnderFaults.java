@@ -2,61 +2,59 @@ package dev.rondo.etcd.benchmarks.rondo;
 
 import dev.rondo.etcd.api.Bytes;
 import dev.rondo.etcd.api.KeyRange;
-import dev.rondo.etcd.api.OutcomeUnknownException;
 import dev.rondo.etcd.balancer.Connection;
 import dev.rondo.etcd.balancer.ConnectionBuilder;
 import dev.rondo.etcd.balancer.Tls;
 import dev.rondo.etcd.balancer.endpoint.PickPolicy;
 import dev.rondo.etcd.benchmarks.Contestant;
+import dev.rondo.etcd.benchmarks.faults.ClientAccess;
 import dev.rondo.etcd.benchmarks.faults.FaultTarget;
-import dev.rondo.etcd.benchmarks.faults.FaultWorker;
+import dev.rondo.etcd.benchmarks.faults.GroupWorker;
+import dev.rondo.etcd.coordination.CoordinationClient;
 import dev.rondo.etcd.kv.KvClient;
 import dev.rondo.etcd.kv.watch.WatchEvent;
-import java.nio.file.Path;
+import dev.rondo.etcd.lease.KeptLease;
+import dev.rondo.etcd.lease.LeaseClient;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Rondo with its default settings, which include the timeout of {@link #LIMIT}. The system property
- * {@link Contestant#POLICY} may name another policy, and {@link Contestant#HEARTBEAT_MILLIS}
- * another heartbeat.
+ * Rondo with its default settings, which include the timeout of {@link #LIMIT}. The system
+ * properties {@link Contestant#POLICY}, {@link Contestant#HEARTBEAT_MILLIS} and {@link
+ * Contestant#WRITES_EXACTLY_ONCE} change them.
  */
 public final class RondoUnderFaults implements FaultTarget {
   private final Connection connection;
   private final KvClient kv;
 
-  RondoUnderFaults(
-      ConnectionBuilder<Connection> builder, List<String> endpoints, Optional<Path> ca) {
-    ca.ifPresent(file -> builder.tls(Tls.builder().trust(file).build()));
+  private RondoUnderFaults(ClientAccess access) {
+    ConnectionBuilder<Connection> builder = Connection.builder();
+    if (Boolean.getBoolean(Contestant.WRITES_EXACTLY_ONCE)) {
+      builder.exactlyOnce();
+    }
+    access.dnsServer().ifPresent(builder::dnsServers);
+    access.user().ifPresent(user -> builder.user(user, user));
+    access.ca().ifPresent(file -> builder.tls(Tls.builder().trust(file).build()));
     Optional.ofNullable(System.getProperty(Contestant.POLICY))
         .map(PickPolicy::valueOf)
         .ifPresent(builder::policy);
     Optional.ofNullable(Long.getLong(Contestant.HEARTBEAT_MILLIS))
         .map(Duration::ofMillis)
         .ifPresent(builder::heartbeat);
-    connection = builder.endpoints(endpoints).build();
+    connection = builder.endpoints(access.endpoints()).build();
     kv = KvClient.over(connection);
   }
 
-  Connection connection() {
-    return connection;
-  }
-
   public static void main(String[] arguments) {
-    FaultWorker.serve(
-        arguments, (endpoints, ca) -> new RondoUnderFaults(Connection.builder(), endpoints, ca));
+    GroupWorker.serve(RondoUnderFaults::new);
   }
 
   @Override
-  public long read(String key) {
-    return kv.get(KeyRange.key(key)).header().memberId().value();
-  }
-
-  @Override
-  public long readSerializable(String key) {
-    return kv.get(KeyRange.key(key), get -> get.serializable()).header().memberId().value();
+  public long read(String key, boolean isSerializable) {
+    KeyRange range = KeyRange.key(key);
+    var found = isSerializable ? kv.get(range, get -> get.serializable()) : kv.get(range);
+    return found.header().memberId().value();
   }
 
   @Override
@@ -78,7 +76,18 @@ public final class RondoUnderFaults implements FaultTarget {
   }
 
   @Override
-  public boolean isUnknown(Exception failure) {
-    return failure instanceof OutcomeUnknownException;
+  public void keep(String key, Duration ttl) {
+    KeptLease lease = LeaseClient.over(connection).keep(ttl);
+    kv.put(key, "", put -> put.lease(lease.id()));
+  }
+
+  @Override
+  public void hold(String lock, Duration ttl) {
+    var unused = CoordinationClient.over(connection).withTtl(ttl).lock(lock).acquire(LIMIT);
+  }
+
+  @Override
+  public void close() {
+    connection.close();
   }
 }

@@ -4,14 +4,12 @@ import com.google.common.io.Files;
 import com.google.protobuf.ByteString;
 import com.ibm.etcd.client.EtcdClient;
 import com.ibm.etcd.client.kv.KvClient;
+import dev.rondo.etcd.benchmarks.faults.ClientAccess;
 import dev.rondo.etcd.benchmarks.faults.FaultTarget;
-import dev.rondo.etcd.benchmarks.faults.FaultWorker;
+import dev.rondo.etcd.benchmarks.faults.GroupWorker;
 import io.grpc.Deadline;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -19,37 +17,47 @@ import java.util.concurrent.TimeUnit;
  * get a deadline as well.
  */
 public final class IbmUnderFaults implements FaultTarget {
+  private final EtcdClient client;
   private final KvClient kv;
 
-  private IbmUnderFaults(List<String> endpoints, Optional<Path> ca) throws IOException {
+  private IbmUnderFaults(ClientAccess access) throws IOException {
     EtcdClient.Builder builder =
         EtcdClient.forEndpoints(
-            endpoints.stream().map(endpoint -> URI.create(endpoint).getAuthority()).toList());
-    if (ca.isPresent()) {
-      builder.withCaCert(Files.asByteSource(ca.get().toFile()));
+            access.endpoints().stream()
+                .map(endpoint -> URI.create(endpoint).getAuthority())
+                .toList());
+    access.user().ifPresent(user -> builder.withCredentials(user, user));
+    if (access.ca().isPresent()) {
+      builder.withCaCert(Files.asByteSource(access.ca().get().toFile()));
     } else {
       builder.withPlainText();
     }
-    kv = builder.build().getKvClient();
+    client = builder.build();
+    kv = client.getKvClient();
   }
 
   public static void main(String[] arguments) {
-    FaultWorker.serve(arguments, IbmUnderFaults::new);
+    GroupWorker.serve(IbmUnderFaults::new);
   }
 
   @Override
-  public long read(String key) {
-    return kv.get(bytes(key)).deadline(limit()).sync().getHeader().getMemberId();
-  }
-
-  @Override
-  public long readSerializable(String key) {
-    return kv.get(bytes(key)).serializable(true).deadline(limit()).sync().getHeader().getMemberId();
+  public long read(String key, boolean isSerializable) {
+    return kv.get(bytes(key))
+        .serializable(isSerializable)
+        .deadline(limit())
+        .sync()
+        .getHeader()
+        .getMemberId();
   }
 
   @Override
   public long write(String key, String value) {
     return kv.put(bytes(key), bytes(value)).deadline(limit()).sync().getHeader().getMemberId();
+  }
+
+  @Override
+  public void close() {
+    client.close();
   }
 
   private static ByteString bytes(String text) {

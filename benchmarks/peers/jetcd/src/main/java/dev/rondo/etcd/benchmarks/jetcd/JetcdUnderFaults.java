@@ -1,21 +1,22 @@
 package dev.rondo.etcd.benchmarks.jetcd;
 
+import dev.rondo.etcd.benchmarks.faults.ClientAccess;
 import dev.rondo.etcd.benchmarks.faults.FaultTarget;
-import dev.rondo.etcd.benchmarks.faults.FaultWorker;
+import dev.rondo.etcd.benchmarks.faults.GroupWorker;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
+import io.etcd.jetcd.support.Observers;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.grpc.netty.GrpcSslContexts;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -27,6 +28,9 @@ import javax.net.ssl.SSLException;
  * jetcd with its default settings, except that its keepalive pings detect a dead connection as
  * early as gRPC allows. Its calls have no deadline, so a caller waits for the future until {@link
  * #LIMIT}, then cancels it.
+ *
+ * <p>It looks a name up in the JVM's hosts file, and gets it as a {@code dns:///} target: of an
+ * endpoint, it would use only the first address.
  */
 public final class JetcdUnderFaults implements FaultTarget {
   private static final GetOption SERIALIZABLE = GetOption.builder().withSerializable(true).build();
@@ -34,37 +38,33 @@ public final class JetcdUnderFaults implements FaultTarget {
   private final Client client;
   private final KV kv;
 
-  private JetcdUnderFaults(List<String> endpoints, Optional<Path> ca) throws SSLException {
-    this(Client.builder().endpoints(endpoints.toArray(String[]::new)), ca);
-  }
-
-  JetcdUnderFaults(ClientBuilder builder, Optional<Path> ca) throws SSLException {
+  private JetcdUnderFaults(ClientAccess access) throws SSLException {
+    ClientBuilder builder = Client.builder();
+    if (access.dnsServer().isPresent()) {
+      builder.target("dns:///" + URI.create(access.endpoints().get(0)).getAuthority());
+    } else {
+      builder.endpoints(access.endpoints().toArray(String[]::new));
+    }
+    access.user().ifPresent(user -> builder.user(bytes(user)).password(bytes(user)));
     builder
         .keepaliveTime(Duration.ofSeconds(10)) // instead of 30 s
         .keepaliveTimeout(Duration.ofSeconds(3)); // instead of 10 s
-    if (ca.isPresent()) {
-      builder.sslContext(GrpcSslContexts.forClient().trustManager(ca.get().toFile()).build());
+    if (access.ca().isPresent()) {
+      builder.sslContext(
+          GrpcSslContexts.forClient().trustManager(access.ca().get().toFile()).build());
     }
     client = builder.build();
     kv = client.getKVClient();
   }
 
-  Client client() {
-    return client;
-  }
-
   public static void main(String[] arguments) {
-    FaultWorker.serve(arguments, JetcdUnderFaults::new);
+    GroupWorker.serve(JetcdUnderFaults::new);
   }
 
   @Override
-  public long read(String key) throws Exception {
-    return within(kv.get(bytes(key))).getHeader().getMemberId();
-  }
-
-  @Override
-  public long readSerializable(String key) throws Exception {
-    return within(kv.get(bytes(key), SERIALIZABLE)).getHeader().getMemberId();
+  public long read(String key, boolean isSerializable) throws Exception {
+    GetOption options = isSerializable ? SERIALIZABLE : GetOption.DEFAULT;
+    return within(kv.get(bytes(key), options)).getHeader().getMemberId();
   }
 
   @Override
@@ -100,6 +100,27 @@ public final class JetcdUnderFaults implements FaultTarget {
     WatchOption options =
         WatchOption.builder().withRequireLeader(true).withRevision(revision).build();
     var unused = client.getWatchClient().watch(bytes(key), options, deliver, restart);
+  }
+
+  @Override
+  public void keep(String key, Duration ttl) throws Exception {
+    within(kv.put(bytes(key), bytes(""), PutOption.builder().withLeaseId(keptLease(ttl)).build()));
+  }
+
+  @Override
+  public void hold(String lock, Duration ttl) throws Exception {
+    within(client.getLockClient().lock(bytes(lock), keptLease(ttl)));
+  }
+
+  private long keptLease(Duration ttl) throws Exception {
+    long lease = within(client.getLeaseClient().grant(ttl.toSeconds())).getID();
+    client.getLeaseClient().keepAlive(lease, Observers.observer(renewal -> {}));
+    return lease;
+  }
+
+  @Override
+  public void close() {
+    client.close();
   }
 
   static ByteSequence bytes(String text) {
